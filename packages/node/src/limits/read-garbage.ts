@@ -1,10 +1,10 @@
 /**
- * Lets the garbage collector free the buffers in which a long read has arrived.
+ * Triggers garbage collections during a table's long read, to free the receive buffers early.
  *
- * These buffers wait in the read's window long enough to count as old, so only a full collection frees them. A table
- * puts almost nothing on the heap, and V8 begins a full collection for buffers only after 64 MiB of them. The allocator
- * does not return that memory to the system afterwards, because the table's slabs lie in between. For 100,000 values of
- * 200 bytes, that adds 18 MB to the process.
+ * These buffers wait in the read's window long enough to reach the old generation, so only a full collection frees
+ * them. A table puts almost nothing on the heap, so V8 would start that collection only after 64 MiB of buffers. By
+ * then the table's slabs lie between the buffers, and the allocator cannot return the memory to the system. For 100,000
+ * values of 200 bytes, that adds 18 MB to the process.
  *
  * Owner: a node. Its tables count only the reads with which they catch up.
  */
@@ -14,7 +14,10 @@ const MIB = 1024 * 1024;
 const COLLECT_AFTER_BYTES = 2 * MIB;
 /** V8 begins a full collection when this much has been allocated outside the heap. */
 const PRESSURE_BYTES = 64 * MIB;
-/** With a larger heap, a collection takes long, and the buffers are a small part of the process. */
+/**
+ * No collection is triggered above this heap size, because it would take long and free only a small part of the
+ * process.
+ */
 const MAX_HEAP_BYTES = 64 * MIB;
 
 export class ReadGarbage {
@@ -27,7 +30,8 @@ export class ReadGarbage {
     this.#bytes = 0;
     if (getHeapStatistics().used_heap_size > MAX_HEAP_BYTES) return;
     try {
-      // Node has no call that asks for a collection. Nothing touches this buffer, so it takes only address space.
+      // Node has no API that requests a collection, so provoke one with a large allocation. The buffer is never
+      // touched, and takes only address space.
       Buffer.allocUnsafeSlow(PRESSURE_BYTES);
     } catch {
       // The process has a limit on its address space. V8 then collects at its own pace.

@@ -1,6 +1,6 @@
 /**
- * What a node reports while it runs, for a log. The node publishes each entry on a channel of `node:diagnostics_channel`, and costs nothing
- * while nobody listens. Errors that an operator has to act on are process warnings (warn.ts) and not repeated here.
+ * The log of a running node. Entries are published on a channel of `node:diagnostics_channel`, so logging costs nothing
+ * while nobody listens. Errors that an operator has to act on are process warnings (warn.ts) and are not repeated here.
  */
 import { channel, subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Logger } from "../api/types.js";

@@ -1,8 +1,10 @@
 /**
- * Warnings that other nodes can cause, by mistake or on purpose. They must neither flood the operator's log nor take the places of other warnings.
+ * Rate-limits warnings that other nodes can cause, by mistake or on purpose. They must neither flood the operator's log
+ * nor crowd out other warnings.
  *
- * Of each kind, an hour shows the first three, and then the 10th, 100th and so on with their number. Names and errors of other nodes cannot begin new
- * lines in a log. Bounds: kinds are written in the code, and the last 1,000 keys are remembered.
+ * Per kind and hour, the first three warnings are shown, and then the 10th, the 100th and so on, with the count. Text
+ * from other nodes cannot inject line breaks into the log. Bounds: the kinds are constants in the code, and the last
+ * 1,000 keys are remembered.
  */
 import { dropOldest, type MeshError } from "@meshwork/protocol";
 import { warn } from "./warn.js";
@@ -15,7 +17,7 @@ export class PeerWarnings {
   readonly #counts = new Map<string, { readonly sinceMs: number; count: number }>();
   readonly #keys = new Set<string>();
 
-  /** `kind`: a constant. */
+  /** `kind` must be a constant, so that the number of kinds stays bounded. */
   warn(kind: string, error: MeshError, thrown?: unknown): void {
     const nowMs = performance.now();
     let seen = this.#counts.get(kind);
@@ -40,5 +42,5 @@ export class PeerWarnings {
   }
 }
 
-/** Those of all nodes in this process, because one operator reads them. */
+/** All nodes in this process share one limit, because their warnings go to the same operator. */
 export const peerWarnings = new PeerWarnings();

@@ -1,6 +1,6 @@
 import type { MeshError } from "@meshwork/protocol";
 
-/** A program can repeat a mistake in every call. After this many different ones, further ones of that kind are not reported. */
+/** The most distinct mistakes that are reported per kind, because a program could make a new one in every call. */
 const MAX_MISTAKES = 100;
 /** Holds the reported keys of each kind. */
 const reported = new Map<string, Set<string>>();

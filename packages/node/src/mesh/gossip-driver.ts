@@ -20,7 +20,10 @@ import { reachableAt } from "../addresses/reachable-at.js";
 import type { Hash, Swarm } from "../config/meshes.js";
 import { SharedTimer } from "../timers/shared-timer.js";
 
-/** An observer has to receive broadcasts, but need not relay them for others. Two active links are therefore enough. */
+/**
+ * The number of an observer's gossip neighbours. Two are enough, because it has to receive broadcasts but need not
+ * relay them.
+ */
 const OBSERVER_ACTIVE_VIEW = 2;
 
 export interface GossipEvents {
@@ -65,7 +68,8 @@ export class GossipDriver {
       random: Math.random,
       rttMs: (peer) => transport.peer(peer)?.rttMs,
       connectMs: (peer) => transport.connectMs(peer),
-      // The role is unknown if the connection has just ended. Gossip will be told of that next, so the answer no longer matters.
+      // The role is unknown if the connection has just ended. Any default will do, because the router learns of the
+      // loss next.
       roleOf: (peer, topic) => neighborRole(transport.peer(peer), this.#swarms.get(topic)?.mesh) ?? "member",
     });
   }
@@ -85,7 +89,7 @@ export class GossipDriver {
     }
   }
 
-  /** Joins one more topic. Its first peers come as an input. */
+  /** Joins a further topic without peers. The caller adds peers through `handle`. */
   join(swarm: Swarm): void {
     if (this.#swarms.size === 0) this.publishAddresses();
     this.#swarms.set(swarm.topic, swarm);
@@ -95,7 +99,7 @@ export class GossipDriver {
   leave(swarm: Swarm): void {
     const neighbors = [...this.neighborsIn(swarm)];
     this.#handle(swarm.topic, { kind: "quit" });
-    // A topic that ends reports none of them.
+    // The router emits no neighbor-down events when it quits a topic, so report them here.
     for (const peer of neighbors) this.#neighborDown(swarm, peer);
     this.#swarms.delete(swarm.topic);
   }
@@ -242,7 +246,10 @@ export class GossipDriver {
   }
 }
 
-/** What a peer is to the topic of a mesh, going by its hello, which other makes do not send; undefined without a connection. */
+/**
+ * Returns a peer's role in a mesh according to its hello. Other implementations of iroh-gossip send no hello, and count
+ * as foreign. Returns undefined without a connection.
+ */
 export function neighborRole(peer: PeerInfo | undefined, mesh: string | undefined): NeighborRole | undefined {
   if (peer === undefined) return undefined;
   if (peer.hello === undefined) return "foreign";

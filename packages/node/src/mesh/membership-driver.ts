@@ -35,7 +35,7 @@ export interface MembershipDriverOptions {
   readonly transport: Transport;
   readonly addresses: SeedAddresses;
   readonly admissions: MeshAdmissions;
-  /** These need the membership themselves, and are there once it starts. */
+  /** These three are getters because their objects depend on this driver. They exist by the time the driver starts. */
   readonly reports: () => NodeReports;
   readonly gossip: () => GossipDriver;
   readonly charters: () => CharterKeeper;
@@ -57,7 +57,7 @@ interface Running {
 
 export class MembershipDriver {
   readonly #options: MembershipDriverOptions;
-  /** By mesh. */
+  /** The running membership protocols, by mesh. */
   readonly #running = new Map<string, Running>();
   readonly #streams: PeerStreams;
   readonly #pings: PingLimit;
@@ -155,7 +155,7 @@ export class MembershipDriver {
     this.tell(mesh, { kind: "neighbor-up", peer, foreign });
   }
 
-  /** The peer's process is another one than before. */
+  /** Called when a peer's process has restarted. */
   restarted(peer: string): void {
     for (const running of this.#running.values()) running.peer.peerLost(peer);
   }
@@ -172,7 +172,10 @@ export class MembershipDriver {
     }
   }
 
-  /** The shares of CPU and memory that this node uses. Not to be called if several nodes share the process. */
+  /**
+   * Updates the load class from the shares of CPU and memory that this node uses. Do not call this if several nodes
+   * share the process.
+   */
   loadSampled(cpuShare: number, ramShare: number): void {
     const next = nextLoadClass(cpuShare, ramShare, this.#loadClass);
     if (next === this.#loadClass) return;
@@ -190,8 +193,9 @@ export class MembershipDriver {
   }
 
   /**
-   * A ping says that the peer watches its link to this node, but not in which topic. The topics in which it is a neighbour take it for
-   * theirs. If there is none, all shared topics check whether they have missed something.
+   * Passes a ping to the topics that it concerns. A ping means that the peer considers this node a neighbour, but names
+   * no topic. It goes to the topics in which the peer is a neighbour. If there are none, it goes to all shared topics,
+   * which may have missed a link.
    */
   #probed(peer: string): void {
     const { gossip, transport } = this.#options;
@@ -210,7 +214,8 @@ export class MembershipDriver {
         break;
       case "synced":
         if (report.entries > 0) reports().synced(topic.mesh, report.entries, report.durationMs);
-        // Gossip may have passed on addresses of nodes that joined and left between two looks.
+        // Forget the addresses of departed nodes. Gossip may have spread addresses of nodes that left before this node
+        // ever listed them.
         for (const id of transport.knownPeers()) if (this.isDeparted(id)) transport.forgetAddresses(id);
         break;
       case "mismatch":
@@ -226,8 +231,8 @@ export class MembershipDriver {
   }
 
   /**
-   * A seed that was given up is remembered for all meshes, because only its answer tells to which one it belongs. It is then no mismatch for
-   * the others, unless it was a member of them before.
+   * Whether the peer is just a seed of another of this node's meshes, and so not a mismatch. A seed that never answered
+   * is remembered for all meshes, because its mesh is unknown. A former member of this mesh does count as a mismatch.
    */
   #isSeedOfAnother({ mesh }: Swarm, peer: string): boolean {
     const { topics, transport } = this.#options;

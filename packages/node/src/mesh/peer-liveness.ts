@@ -16,19 +16,28 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { type DirectoryChange, MeshError } from "@meshwork/protocol";
 import { CloseCode, type Transport } from "@meshwork/transport";
 
-/** The next sign of life may be under way. The mesh needs a few seconds more to find out. */
+/**
+ * A peer counts as silent after this time without a sign of life. It may still be alive, and the mesh needs a few more
+ * seconds to decide.
+ */
 export const SILENT_MS = 1_500;
-/** A datagram may be lost, and either end may be busy for a second. */
+/**
+ * How many probes must fail before a connection is closed. One is not enough, because a datagram may be lost, or either
+ * end may be busy for a second.
+ */
 const PROBES = 2;
 const ANSWER_WITHIN_MS = 1_000;
 const LOOK_MS = 1_000;
-/** Looks are counted instead of time, so that a stall of this node is not taken for silence. The mesh takes as long to declare a silent member dead. */
+/**
+ * An unlisted peer is disconnected after this many silent checks, which is as long as the mesh takes to declare a
+ * member dead. Counting checks instead of time keeps a stall of this node from looking like silence.
+ */
 const SILENT_LOOKS = 4;
 
 export class PeerLiveness {
   readonly #transport: Transport;
   readonly #doubted = new Set<string>();
-  /** How many looks in a row found no sign of life, by peer that no mesh examines. */
+  /** The number of consecutive silent checks, for each peer that no mesh's failure detector watches. */
   readonly #strangers = new Map<string, number>();
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #timer: NodeJS.Timeout | undefined;
@@ -45,19 +54,22 @@ export class PeerLiveness {
     return this.#transport.isConnected(id);
   }
 
-  /** `sinceMs`: silence before does not count, for somebody who has just begun to wait, or whose process has stalled. */
+  /**
+   * Silence before `sinceMs` does not count. A caller uses this if it has just begun to wait, or if its process has
+   * stalled.
+   */
   isSilent(id: string, sinceMs: number = Number.NEGATIVE_INFINITY): boolean {
     // A node can call itself, without a connection.
     if (id === this.#transport.id) return false;
     return performance.now() - Math.max(sinceMs, this.#heardMs(id)) >= SILENT_MS;
   }
 
-  /** Asks the peer if it has been silent. */
+  /** Returns whether the peer is alive, and probes it first if it has been silent. */
   async isAlive(id: string): Promise<boolean> {
     if (!this.isSilent(id)) return true;
     const heardMs = this.#heardMs(id);
     await this.#transport.probe(id, SILENT_MS).catch(() => {});
-    // A busy process answers later, but its QUIC acknowledges the ping at once.
+    // Any packet counts, because QUIC acknowledges the ping at once even if the peer's process is busy.
     return this.#heardMs(id) > heardMs;
   }
 
@@ -102,7 +114,10 @@ export class PeerLiveness {
     return this.#transport.peer(id)?.hello?.bootNonce;
   }
 
-  /** Until its connection ends, or the mesh lists it again. A leaf watches its connections by itself, at no cost. */
+  /**
+   * Watches a peer until its connection ends or a mesh lists it again. A leaf does not need this, because it watches
+   * its own connections without extra traffic.
+   */
   watchStranger(id: string): void {
     if (!this.#strangers.has(id)) this.#strangers.set(id, 0);
     this.#timer ??= this.#inOwnContext(() => setInterval(() => this.#lookAtStrangers(), LOOK_MS).unref());

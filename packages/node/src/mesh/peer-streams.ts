@@ -1,7 +1,9 @@
 /**
- * The lanes of a node's `MeshPeer`s, each on a stream of its own: syncs on tag 0x03, questions and notices on tag 0x02.
+ * Carries the lanes of a node's `MeshPeer`s. A lane is one exchange of the membership protocol, and has its own stream.
+ * Syncs use tag 0x03, and questions and notices use tag 0x02.
  *
- * Owner: MembershipDriver. The peers limit the number of lanes. A lane leaves when both halves have ended, with `end`, or with its connection.
+ * Owner: MembershipDriver. The `MeshPeer`s limit the number of lanes. A lane is removed when both directions have
+ * ended, on `end`, or with its connection.
  */
 import {
   decodeProbeFrame,
@@ -37,7 +39,7 @@ interface Lane extends LaneBasis {
   /** Settles when everything so far has been written. */
   written: Promise<FramedWriter>;
   recv: FramedReader | undefined;
-  /** The peer has ended its half. */
+  /** True once the peer has finished sending. */
   isRead: boolean;
   isFinished: boolean;
   hasEnded: boolean;
@@ -105,7 +107,7 @@ export class PeerStreams {
     if (!lane.isFinished) lane.written.then((send) => send.reset(0)).catch(() => {});
   }
 
-  /** No connection to the peer is left. Its lanes have ended without a word. */
+  /** Drops a peer's lanes after its last connection has closed, without notifying their owners. */
   peerLost(peerId: string): void {
     for (const lane of [...this.#lanes.values()]) if (lane.peerId === peerId) this.#lanes.delete(lane.number);
   }
@@ -131,7 +133,7 @@ export class PeerStreams {
     if (!lane.hasEnded) await this.#read(lane, recv);
   }
 
-  /** Reads until the peer ends its half. A half that nobody reads would keep the connection in use. */
+  /** Reads until the peer finishes sending. An unread stream would keep the connection in use. */
   async #read(lane: Lane, recv: FramedReader): Promise<void> {
     const { owner, peerId, number, kind } = lane;
     try {
@@ -141,7 +143,8 @@ export class PeerStreams {
       lane.isRead = true;
       if (lane.hasEnded) return;
       if (kind === "sync") owner.onFrame(peerId, number, { kind: "sync-end" });
-      // The end of a question is no loss: its answer is still to come. Of one's own question it means that none will.
+      // If the peer asked, the lane stays open for this node's answer. If this node has already finished, nothing more
+      // can happen on the lane.
       else if (lane.isFinished) this.#lost(lane);
     } catch {
       this.#lost(lane);
@@ -157,7 +160,7 @@ export class PeerStreams {
     lane.written = lane.written.then(async (send) => {
       if (bytes !== undefined) await send.write(bytes);
       if (isLast) await send.finish();
-      // The answer to a question whose half has ended long ago.
+      // End the lane if this was the answer, and the peer has already finished sending.
       if (isLast && lane.kind === "probe" && lane.isRead) this.end(lane.number);
       return send;
     });

@@ -15,7 +15,7 @@ import { sample } from "../values/sample.js";
 
 const MAX_SEEDS = 64;
 const MAX_NAMES_PER_SEED = 8;
-/** More addresses than this are tried in random order, a part at each attempt. */
+/** The most addresses that one attempt checks. If there are more, each attempt takes a random sample. */
 const MAX_CHECKED = 32;
 const CHECKED_AT_ONCE = 4;
 const RELAY_AFTER_MS = 1_000;
@@ -32,7 +32,7 @@ export class SeedAddresses {
   readonly #fixed = new Map<string, Set<string>>();
   #stopped = false;
 
-  /** `answersAt`: whether the node with this id listens at the address. */
+  /** `answersAt` checks whether the node with this id listens at the address. */
   constructor(transport: Transport, answersAt: (id: string, address: string) => Promise<boolean>, lookUp = lookUpHost) {
     this.#transport = transport;
     this.#answersAt = answersAt;
@@ -68,7 +68,7 @@ export class SeedAddresses {
 
   async connect(id: string, options?: ConnectOptions): Promise<PeerInfo> {
     const failure = await this.#refresh(id);
-    // A seed that only its relay reaches answers no check.
+    // Fall back to the fixed addresses and the relay, because a seed that is reachable only by relay fails every check.
     const relay = this.#relays.get(id) ?? [];
     if (failure !== undefined || !this.#names.has(id))
       this.#transport.learnAddresses(id, [...(this.#fixed.get(id) ?? []), relay].flat());
@@ -79,14 +79,17 @@ export class SeedAddresses {
     }
   }
 
-  /** Replaces the known addresses of the seed by its present one. Returns why there is none. Peers without a host name keep their addresses. */
+  /**
+   * Looks up a seed's host names, and replaces its known addresses with the current address. Returns an error if none
+   * is found. Seeds without a host name keep their addresses.
+   */
   async #refresh(id: string): Promise<MeshError | undefined> {
     const transport = this.#transport;
     const names = [...(this.#names.get(id) ?? [])];
     if (names.length === 0 || transport.isConnected(id)) return undefined;
     const found = await allSettled(names.map((name) => lookUpSockets(name, this.#lookUp)));
     const named = found.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
-    // Another node may have the fixed address now.
+    // Check the fixed addresses too, because another node may have taken them over.
     const addresses = [...new Set([...named, ...(this.#fixed.get(id) ?? [])])];
     if (named.length === 0) {
       const why = found.map((result) => (result.status === "rejected" ? textOf(result.reason) : "no address"));
@@ -108,7 +111,7 @@ export class SeedAddresses {
     const rest = sample(addresses, MAX_CHECKED, Math.random).values();
     return new Promise((resolve, reject) => {
       let isFound = false;
-      // The relay need not wait for checks that nobody answers.
+      // If the seed has a relay, stop waiting early and use the relay.
       if (hasRelay) setTimeout(resolve, RELAY_AFTER_MS, undefined).unref();
       const lane = async () => {
         for (const address of rest) {

@@ -26,7 +26,9 @@ export interface SeedDialerOptions {
   readonly self: string;
   readonly addresses: SeedAddresses;
   readonly topics: readonly Swarm[];
-  /** The node was removed from its mesh. It may stand in the settings for ever, so it is forgotten without a word. */
+  /**
+   * Whether a seed was revoked. Such a seed is skipped without a warning, because it may stay in the settings for ever.
+   */
   readonly isRevoked: (id: string) => boolean;
   readonly reports: NodeReports;
   readonly membership: MembershipDriver;
@@ -48,7 +50,7 @@ export class SeedDialer {
     return this.#dialling.size;
   }
 
-  /** Dials the seeds. One that is already being dialled gets a further address. */
+  /** Dials the seeds. If a seed is already being dialled, its new address is only added. */
   start(seeds: readonly Seed[]): void {
     const others = seeds.filter(({ id }) => id !== this.#options.self);
     for (const seed of others) this.#options.addresses.add(seed);

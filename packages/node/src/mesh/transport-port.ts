@@ -1,4 +1,7 @@
-/** The port of a `MeshPeer` on the transport, one per topic. Owner: MembershipDriver; ends with `stop`. */
+/**
+ * Implements a `MeshPeer`'s network interface on top of the transport. Each topic has one port. Owner:
+ * MembershipDriver; ends with `stop`.
+ */
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { GossipInput, LaneFrame, MeshPeer, PeerPort, PeerTimer } from "@meshwork/protocol";
 import { CloseCode, type Transport } from "@meshwork/transport";
@@ -18,7 +21,7 @@ export interface TransportPortOptions {
   readonly pings: PingLimit;
   readonly addresses: SeedAddresses;
   readonly gossip: (topic: Swarm, input: GossipInput) => void;
-  /** The port of the first topic, whose looks this one joins. */
+  /** The port of the node's first topic. This port aligns its periodic checks with that port's checks. */
   readonly first: TransportPort | undefined;
   /** Called when a peer that is known to be gone could not be reached. */
   readonly onUnreachable: (peerId: string) => void;
@@ -88,7 +91,7 @@ export class TransportPort implements PeerPort {
     }
     if (!dial) return;
     this.#learn(peerId);
-    // If the peer cannot be reached, the machine finds silence.
+    // Ignore a failed dial. The failure detector then sees the peer as silent.
     transport.connect(peerId).then(
       () => {
         if (this.#peer === undefined) return;
@@ -99,7 +102,7 @@ export class TransportPort implements PeerPort {
     );
   }
 
-  /** QUIC's acknowledgements are signs of life that no event reports. */
+  /** Asks the transport, because QUIC acknowledgements count as signs of life but cause no event. */
   wasHeardSince(peerId: string, ms: number): boolean {
     return (this.#options.transport.lastHeardMs(peerId) ?? Number.NEGATIVE_INFINITY) > ms;
   }
@@ -133,7 +136,10 @@ export class TransportPort implements PeerPort {
     this.#options.gossip(this.#options.topic, input);
   }
 
-  /** Gossip and streams dial by id alone. The directory knows the newest addresses. */
+  /**
+   * Passes the peer's newest addresses from the directory to the transport, because gossip and streams dial by id
+   * alone.
+   */
   #learn(peerId: string): void {
     const entry = this.#peer?.directory.get(peerId);
     if (entry !== undefined) this.#options.transport.learnAddresses(peerId, reachableAt(entry.record));
@@ -142,19 +148,20 @@ export class TransportPort implements PeerPort {
 
 /** Node's timers and its clock differ by up to a millisecond. A timer that fires this much early counts as due. */
 const EARLY_MS = 1;
-/** A look that found everything well is followed by the next one after this time. */
+/** The interval between two liveness checks while all neighbours are healthy. */
 const LOOK_MS = 1_000;
 const MEET_STEP_MS = 100;
 const TOGETHER_MS = 5;
 
 /**
- * The one timer of a topic. Every wake-up costs, so the regular looks of a node's topics, a second apart each, come to fall together: those
- * of the others wait up to 100 ms longer until they meet the first topic's. Owner: TransportPort; ends with `stop`.
+ * The single timer of a topic. Each topic checks its neighbours once a second, and every wake-up costs CPU time. A
+ * node's further topics therefore delay each check by up to 100 ms, until their checks coincide with those of the first
+ * topic. Owner: TransportPort; ends with `stop`.
  */
 export class WakeTimer {
   readonly #wake: () => void;
   readonly #first: WakeTimer | undefined;
-  /** A call of the program may set the timer. What the node finds later does not belong to it. */
+  /** A program's call may set the timer, but the timer must not run in that call's async context. */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #timer: NodeJS.Timeout | undefined;
   #armedForMs = Number.POSITIVE_INFINITY;
@@ -162,13 +169,15 @@ export class WakeTimer {
   #askedForMs = Number.POSITIVE_INFINITY;
   #isStopped = false;
 
-  /** `first`: the topic whose looks this one joins. */
+  /** `first` is the timer of the node's first topic, with which this timer aligns its checks. */
   constructor(wake: () => void, first?: WakeTimer) {
     this.#wake = wake;
     this.#first = first;
   }
 
-  /** A timer that is armed for an earlier time stays: it finds nothing due, and sets the next one. */
+  /**
+   * Arms the timer for `atMs`. If it is already armed for an earlier time, it stays, and is armed again after it fires.
+   */
   set(atMs: number): void {
     if (this.#isStopped || atMs >= this.#armedForMs || atMs === this.#askedForMs) return;
     clearTimeout(this.#timer);
@@ -184,7 +193,10 @@ export class WakeTimer {
     clearTimeout(this.#timer);
   }
 
-  /** Only a look that finds everything well is a whole second away. Anything else is in a hurry. */
+  /**
+   * Moves a routine check towards the first topic's next check. Only routine checks are a whole second away, and all
+   * other times stay unchanged.
+   */
   #meeting(atMs: number, nowMs: number): number {
     const firstMs = this.#first === undefined ? Number.POSITIVE_INFINITY : this.#first.#armedForMs;
     if (!Number.isFinite(firstMs) || atMs - nowMs < LOOK_MS - TOGETHER_MS || atMs - nowMs > LOOK_MS) return atMs;

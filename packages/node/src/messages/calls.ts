@@ -66,7 +66,10 @@ export class Calls {
     this.#messages.peerLost(peerId);
   }
 
-  /** Asks one node. `find` may connect to it first, and takes a part of the time. */
+  /**
+   * Sends a request to the node that `find` returns. The time that `find` needs, e.g. to connect, counts towards the
+   * timeout.
+   */
   request(
     find: () => Callee | Promise<Callee>,
     operation: string,
@@ -79,8 +82,8 @@ export class Calls {
   }
 
   /**
-   * Checks the arguments, and runs `work` inside a client span. Every failure of the work becomes a `MeshError`. `checkedTarget` returns what the span
-   * says of the target, or throws.
+   * Checks the arguments, and runs `work` inside a client span. Every failure of `work` becomes a `MeshError`.
+   * `checkedTarget` validates the target and returns its span attributes.
    */
   async traced<T>(
     kind: SpanKind,
@@ -102,7 +105,7 @@ export class Calls {
     const busy = BusyTime.during(span);
     let outcome = "ok";
     try {
-      // Spread syntax would take a third of the time of a request.
+      // The fields are listed one by one, because spread syntax would take a third of the time of a request.
       return await work({ timeoutMs, signal, retry, operation, body, span, startMs });
     } catch (error) {
       const meshError = asMeshError(error);
@@ -117,7 +120,7 @@ export class Calls {
     }
   }
 
-  /** Sends a request. Throws or rejects. */
+  /** Sends a request. Errors may be thrown synchronously, or reject the promise. */
   ask(node: Callee, call: Call): Promise<Reply> {
     const { operation, body, span, signal } = call;
     nameTarget(span, node);
@@ -159,7 +162,7 @@ export class Calls {
   }
 }
 
-/** A search or another node has taken a part of the time. */
+/** Returns what remains of the call's timeout, after the search for a target and any earlier attempts. */
 function leftMs({ timeoutMs, startMs }: Call): number {
   return Math.max(1, timeoutMs - Math.floor(performance.now() - startMs));
 }

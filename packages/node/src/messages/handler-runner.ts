@@ -42,7 +42,7 @@ export interface HandlerCall {
   /** Monotonic time of the caller's deadline. */
   readonly deadlineAtMs: number;
   readonly expectsReply: boolean;
-  /** How long the message waited for its place. Absent if it did not. */
+  /** How long the message waited for a handler slot. Absent if it did not wait. */
   readonly queuedMs?: number;
 }
 
@@ -53,9 +53,9 @@ export interface HandlerRunnerOptions {
   readonly telemetry: Telemetry;
   readonly directories: Directories;
   readonly handlers: Handlers<Handler>;
-  /** Why the peer may not call this operation. Undefined: it may. */
+  /** Returns why the peer may not call this operation, or undefined if the call is allowed. */
   readonly refusalOf: (peerId: string, operation: string) => string | undefined;
-  /** A handler has thrown an error that is no refusal. */
+  /** Called when a handler throws an error other than a refusal. */
   readonly onFailed: (operation: string, from: IncomingRequest["from"], error: unknown) => void;
 }
 
@@ -66,7 +66,10 @@ export class HandlerRunner {
     this.#options = options;
   }
 
-  /** Calls `onOutcome` when the handler has settled or is abandoned. Only then does the span end, because the caller waits for the reply. */
+  /**
+   * Runs the handler, and calls `onOutcome` when it has settled or is abandoned. The span ends after `onOutcome`, so
+   * that ending it does not delay the reply.
+   */
   run(call: HandlerCall, onOutcome: (outcome: ReplyOutcome) => void = () => {}): void {
     const { telemetry } = this.#options;
     const { peerId, message, run, deadlineAtMs } = call;
@@ -85,7 +88,7 @@ export class HandlerRunner {
     const busy = BusyTime.during(span);
     const isLong = deadlineAtMs - performance.now() >= HELD_FROM_MS;
     const release = isLong ? this.#options.transport.hold(peerId, "request") : undefined;
-    // Of an unsampled trace, the caller's span is used again.
+    // An unsampled trace reuses the caller's span, and needs no new context.
     const active = trace.getSpan(parent) === span ? parent : trace.setSpan(parent, span);
     const handled = inOwnScope(() => context.with(active, () => this.#handle(call, from)));
     run.whenOver(handled, (settled) => {
@@ -112,7 +115,9 @@ export class HandlerRunner {
     return type === undefined ? caller : { ...caller, type };
   }
 
-  /** Without a promise if the handler returns none, because promises take much of the time of a short request. */
+  /**
+   * Returns the outcome of a synchronous handler directly, because promises take much of the time of a short request.
+   */
   #handle(call: HandlerCall, from: IncomingRequest["from"]): ReplyOutcome | Promise<ReplyOutcome> {
     const { peerId, message, run, deadlineAtMs } = call;
     const { handlers, refusalOf } = this.#options;
@@ -145,7 +150,7 @@ export class HandlerRunner {
     if (run.abortReason !== undefined) return abortedOutcome(run.abortReason);
     const failure = failureOf(error);
     if (failure.outcome === "handler_failed") this.#options.onFailed(operation, from, error);
-    // The sender of a one-way message does not hear of the failure, so the operator of this node has to.
+    // Warn this node's operator, because the sender of a one-way message is not told of the failure.
     if (!expectsReply)
       warnOnce(
         `handler ${this.#options.node} ${operation}`,
@@ -196,14 +201,17 @@ class IncomingCall implements IncomingRequest {
   }
 }
 
-/** The other authority can give its nodes any type, so a guest has no `type` that a handler for members could trust. */
+/**
+ * Describes a caller from a linked mesh. It gets no `type`, because handlers trust that field, and the other authority
+ * can assign any type.
+ */
 function guestCaller(id: string, guest: LinkedPeer, hello: Hello | undefined): IncomingRequest["from"] {
   const { mesh } = guest;
   const type = parseName(hello?.name ?? "")?.type;
   return { id, name: type === undefined ? undefined : nodeName(mesh, type, id), mesh, guest };
 }
 
-/** Of the outcomes with a text, only these come from errors of this node. */
+/** Hides the text of this node's errors from a guest, except for refusals that guests may see. */
 function toldToGuest(operation: string, outcome: ReplyOutcome): ReplyOutcome {
   const { outcome: kind, notStarted = false } = outcome;
   const isTold =
@@ -221,10 +229,10 @@ function outcomeOf(node: string, { message, run, expectsReply }: HandlerCall, re
   return replyOf(returned);
 }
 
-/** `{ body }` stands for its body. Further fields are a mistake that would otherwise remain unnoticed. */
+/** Warns if a handler returns `{ body }` with further fields, which are silently dropped from the reply. */
 function warnOfDropped(node: string, operation: string, returned: unknown): void {
   if (typeof returned !== "object" || returned === null || !("body" in returned)) return;
-  // A plain object of any realm.
+  // This check also recognises plain objects from other JavaScript realms.
   const prototype: unknown = Object.getPrototypeOf(returned);
   const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
   const others = isPlain ? Object.keys(returned) : [];

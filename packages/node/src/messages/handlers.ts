@@ -20,7 +20,10 @@ export class Handlers<H> {
     return [...this.#handlers.keys()];
   }
 
-  /** Names that start with `mesh.` are reserved for the node itself, so programs register without `mayBeReserved`. */
+  /**
+   * Names that start with `mesh.` are reserved for the node itself, so `mayBeReserved` is false for a program's
+   * handlers.
+   */
   register(operation: string, handler: H, mayBeReserved = true): () => void {
     checkOperation(operation);
     if (!mayBeReserved && isReservedOperation(operation))

@@ -21,7 +21,7 @@ test("of many requests of 1 MiB, 32 run at a time, and all are answered", async 
   });
   const requests = Array.from({ length: 100 }, () => caller.request(server.id, "store", BODY, { timeoutMs: 100_000 }));
   await expect.poll(() => running).toBe(32);
-  // Short requests find their way past the long ones.
+  // Short requests are not blocked by the long requests.
   server.handle("ping", () => "pong");
   expect((await caller.request(server.id, "ping")).text()).toBe("pong");
   const answered = Promise.all(requests);

@@ -8,7 +8,7 @@ import { type Deadline, within } from "../timers/shared-timer.js";
 
 export class MessageClient {
   readonly #transport: Transport;
-  /** A stream replaces its promise once it is open, so that a message need not wait for a promise. */
+  /** The stream to each peer. An open stream replaces its promise, so that messages need not await it. */
   readonly #streams = new Map<string, FramedWriter | Promise<FramedWriter>>();
 
   constructor(transport: Transport) {

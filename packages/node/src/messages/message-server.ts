@@ -30,10 +30,11 @@ export class MessageServer {
 
   async accept(stream: InboundStream): Promise<void> {
     const { peerId, recv, send, share } = stream;
-    // Messages have no answers. A sending half that stayed open would keep the stream's share, even after the connection.
+    // Close the sending side, because messages have no replies. If it stayed open, the stream's resources would never
+    // be released.
     send?.reset(0);
-    // Each stream holds a message that waits for its slot. Nodes send all messages to a peer on one stream.
-    // The message also waits after its stream has ended, so the peer's account holds the slot.
+    // Limit a peer's message streams, because each can hold one message that waits for a handler. A normal peer needs
+    // only one stream. The slot is charged to the peer's account, because the message can outlive its stream.
     const slot = share.account.tryHold("messageStreams");
     if (slot === undefined) return recv.stop(0);
     try {

@@ -64,7 +64,7 @@ describe.each(["another node", "itself"])("a node calls %s", (whom) => {
     await expect(answer(() => returned)).rejects.toMatchObject(failure);
   });
 
-  // Functions, because the test runner itself fails on some of these values.
+  // The values are wrapped in functions, because the test runner itself fails on some of them.
   test.each<[string, () => unknown, string]>([
     ["a text", () => "text", "text"],
     ["nothing", () => undefined, "undefined was thrown"],

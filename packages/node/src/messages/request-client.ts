@@ -25,9 +25,15 @@ import { SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
 import { ShortLived } from "./short-lived.js";
 
 const MAX_PENDING_PER_PEER = 4_096;
-/** Further long bodies wait here. This is half of this node's share at a peer, which also needs room for the replies. */
+/**
+ * The most bytes of long requests in flight to one peer, beyond which requests wait. It is half of this node's memory
+ * share at the peer, which also needs room for replies.
+ */
 const MAX_UPLOAD_BYTES = shareOf(POOLS.memory) / 2;
-/** Longer requests keep their connection, on which nothing may move until the reply. The transport closes unused ones after 5 minutes. */
+/**
+ * A request with at least this timeout holds its connection open. The transport would otherwise close it after 5 idle
+ * minutes, although a reply is pending.
+ */
 export const HELD_FROM_MS = 60_000;
 
 interface Pending {
@@ -72,7 +78,7 @@ class RequestStream {
     try {
       await this.channel.recv.each((frame) => {
         const reply = decodeReply(frame);
-        // Nobody waits any more if the caller gave up.
+        // There is no pending entry if the caller has given up.
         this.pending.take(reply.requestId)?.resolve(reply);
         return undefined;
       });
@@ -83,13 +89,13 @@ class RequestStream {
     this.end(why);
   }
 
-  /** Another connection replaces this one, which ends with its last stream. */
+  /** Finishes the stream after its pending requests. Called when its connection is being replaced. */
   retire(): void {
     this.#isRetired = true;
     this.settled();
   }
 
-  /** A request has ended. */
+  /** Called when a request has ended. */
   settled(): void {
     if (this.#isRetired && this.pending.size === 0) this.channel.send.finish().catch(() => {});
   }
@@ -98,7 +104,7 @@ class RequestStream {
     if (this.closed) return;
     this.closed = true;
     this.#onEnd();
-    // What was sent may have run.
+    // The pending requests were sent, so their handlers may have run.
     for (const pending of this.pending.all())
       pending.reject(new MeshError("MESH_E_UNREACHABLE", why, { mayHaveRun: true }));
   }
@@ -106,9 +112,9 @@ class RequestStream {
 
 export class RequestClient {
   readonly #transport: Transport;
-  /** A stream replaces its promise once it is open, so that a request need not wait for a promise. */
+  /** The shared stream to each peer. An open stream replaces its promise, so that requests need not await it. */
   readonly #shared = new Map<string, RequestStream | Promise<RequestStream>>();
-  /** A shared stream would keep whatever the first caller has in its AsyncLocalStorage. */
+  /** Shared streams are opened in this context, so that they do not retain the first caller's AsyncLocalStorage. */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   /** Requests that wait for their stream, and those that wait for a reply. */
   #opening = 0;
@@ -195,7 +201,7 @@ export class RequestClient {
     const requestId = stream.nextId();
     const deadlineMs = Math.max(1, Math.ceil(deadline.atMs - performance.now()));
     const { operation, body, traceparent, tracestate } = exchange;
-    // Spread syntax would take a tenth of the time of a request.
+    // The fields are set one by one, because spread syntax would take a tenth of the time of a request.
     const request: Writable<RequestFrame> = { requestId, operation, deadlineMs, body };
     if (traceparent !== undefined) request.traceparent = traceparent;
     if (tracestate !== undefined) request.tracestate = tracestate;
@@ -266,7 +272,7 @@ class Uploads {
   }
 }
 
-/** In the order in which they came. */
+/** Starts waiting uploads in order of arrival, as long as they fit. */
 function startNext(peer: Peer): void {
   for (const upload of peer.waiting) {
     if (peer.bytes + upload.bytes > MAX_UPLOAD_BYTES) return;

@@ -14,7 +14,10 @@ import { type HandlerRun, RunningHandlers } from "./running-handlers.js";
 import { ShortLived } from "./short-lived.js";
 
 const MAX_DEADLINE_MS = 3_600_000;
-/** If a stream has 256 running requests, each further one waits for a moment, in which short ones end. A burst of short requests is then no overload. */
+/**
+ * Above this many running requests on a stream, the server yields before it starts each further request. Short handlers
+ * can then finish, so a burst of them does not count as overload.
+ */
 const STARTED_AT_ONCE = 256;
 
 /** A stream of requests. */
@@ -31,7 +34,7 @@ export class RequestServer {
   readonly #runner: HandlerRunner;
   readonly #running = new RunningHandlers("requests");
   #replyBytes = 0;
-  /** Requests that found no place, and replies that found no room. */
+  /** How many requests found no handler slot, and how many replies found no memory. */
   readonly overflows = { requests: 0, replies: 0 };
 
   constructor(runner: HandlerRunner) {
@@ -67,7 +70,7 @@ export class RequestServer {
         const incoming = decodeRequestOrCancel(frame);
         if (incoming.kind === "request") {
           this.#answer(served, incoming.request);
-          // A peer that has no memory left has to read its replies before it is heard again.
+          // If the peer has used up its memory share, stop reading its requests until it has read its replies.
           if (send.queuedBytes > 0 && !peer.share.hasRoom("memory")) return send.drained();
           return served.runs.size < STARTED_AT_ONCE ? undefined : Promise.resolve();
         }
@@ -114,14 +117,17 @@ export class RequestServer {
     };
     this.#runner.run({ peerId, message, run, deadlineAtMs, expectsReply: true }, (outcome) => {
       const frame = run.abortReason === undefined ? encodeReply({ requestId, ...outcome }) : undefined;
-      // The body of the request is given back in a moment, so the reply may take its room.
+      // The request's body is released in a moment, so only the reply's bytes beyond that size count.
       const isLong = frame !== undefined && frame.length - bodyBytes > SHARED_STREAM_MAX_BODY_BYTES;
       if (frame === undefined || (!isLong && send.tryWrite(frame))) done();
       else void this.#replyLater(served, frame, bodyBytes, reply).then(done);
     });
   }
 
-  /** The reply is long, or the stream's queue is full. `instead` answers with an error if the peer has no room. */
+  /**
+   * Sends a reply that is long or has found the stream's queue full. If the peer's memory share has no room for it,
+   * calls `instead` with an error.
+   */
   async #replyLater(
     { peer: { share }, send }: Served,
     frame: Uint8Array,

@@ -23,7 +23,7 @@ test("a peer has 1,024 places, and a message waits until one is free", async () 
   runs[0]?.end();
   runs[0]?.end();
   await vi.advanceTimersByTimeAsync(0);
-  // Two have waited for it, and one gets it.
+  // Two handlers waited for the slot, and only one gets it.
   expect(place).toHaveBeenCalledTimes(1);
   expect(PEER.takenOf("requests")).toBe(1_024);
 });
@@ -55,7 +55,7 @@ test("a handler that never settles loses its place a minute after its caller sto
   await vi.advanceTimersByTimeAsync(60_000);
   expect(PEER.takenOf("requests")).toBe(0);
   expect(abandoned).toHaveBeenCalledTimes(1);
-  // Nobody waits for a message's handler, so it may go on. It still hears when the node closes.
+  // A message has no deadline, so its handler may continue. Its signal still aborts when the node closes.
   expect([running.size, message.signal.aborted]).toEqual([1, false]);
   const drained = running.drain(1_000);
   await vi.advanceTimersByTimeAsync(1_000);

@@ -1,11 +1,12 @@
 /**
- * The handlers that run at the moment, with their limits and signals. Requests and one-way messages have one object each, so that a burst
- * of messages does not keep requests out.
+ * Tracks running handlers, with their limits and signals. Requests and one-way messages each have their own instance,
+ * so that a burst of messages does not block requests.
  *
- * A running handler occupies one place of its peer. The place becomes free when the handler settles, or a minute after its caller stopped
- * waiting. Handlers that never settle therefore cannot shut out their peer for good.
+ * A running handler occupies one of its peer's slots. The slot is freed when the handler settles, or a minute after its
+ * caller stopped waiting. Handlers that never settle therefore cannot shut out their peer for good.
  *
- * A long body takes room of its peer as long as its handler has a place. The bodies of a thousand handlers would otherwise fill the memory.
+ * A long body counts towards the peer's memory share while its handler has a slot. The bodies of a thousand handlers
+ * would otherwise fill the memory.
  *
  * Owner: the node, which ends all runs with `drain`.
  */
@@ -14,9 +15,12 @@ import { isThenable, MeshError, POOLS, type Share } from "@meshwork/protocol";
 import { type Linked, LinkedList } from "../limits/linked-list.js";
 import { type Limit, SharedTimer } from "../timers/shared-timer.js";
 
-/** Includes handlers that have lost their place but still run. Beyond this, the oldest is abandoned. */
+/**
+ * The most handlers that are tracked, including those that have lost their slot but still run. Beyond this, the oldest
+ * is abandoned.
+ */
 const MAX_RUNS = 2 * POOLS.requests.total;
-/** The slot of a handler includes a body of up to this size. */
+/** A body of up to this size is covered by its handler's slot, and does not count towards the peer's memory share. */
 const SHORT_BODY_BYTES = 2 * 1024;
 const LINGER_MS = 60_000;
 const RETRY_MS = 100;
@@ -25,7 +29,10 @@ export class RunningHandlers {
   readonly #pool: "requests" | "messages";
   readonly #runs = new LinkedList<HandlerRun>();
   readonly #limits = new SharedTimer();
-  /** The call that closes the node aborts the signals. Their listeners do not belong to it. */
+  /**
+   * Signals are aborted in this context, so that their listeners do not inherit the async context of the call to
+   * `close`.
+   */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   readonly #waiting = new Set<() => void>();
   #retry: NodeJS.Timeout | undefined;
@@ -54,20 +61,23 @@ export class RunningHandlers {
     return share.hasRoom(this.#pool) ? undefined : this.#pool;
   }
 
-  /** Starts as soon as there is a place. Resolves with undefined if the node closes first. */
+  /** Starts a run as soon as a slot is free. Resolves with undefined if the node closes first. */
   async startLater(peer: Share, deadlineMs: number | undefined, bodyBytes = 0): Promise<HandlerRun | undefined> {
     while (!this.#closing && !this.hasPlace(peer, bodyBytes)) {
       await new Promise<void>((resolve) => {
         this.#waiting.add(resolve);
-        // Other parts of the node free memory too, and do not tell.
+        // Also poll, because other parts of the node free memory without waking this queue.
         this.#retry ??= setTimeout(() => this.#wake(), RETRY_MS).unref();
       });
     }
-    // At once, because others have waited for the same place.
+    // Take the slot without a further await, because other callers wait for it too.
     return this.#closing ? undefined : this.start(peer, deadlineMs, bodyBytes);
   }
 
-  /** To be called only if the peer has a place. `deadlineMs` is how long the caller waits; undefined if it does not wait. */
+  /**
+   * Call this only if the peer has a free slot. `deadlineMs` is how long the caller waits, or undefined if it does not
+   * wait.
+   */
   start(peer: Share, deadlineMs: number | undefined, bodyBytes = 0): HandlerRun {
     // A handler can outlive its stream, so the peer's account holds its slot.
     const { account } = peer;
@@ -124,18 +134,21 @@ export class RunningHandlers {
 
 interface RunOwner {
   readonly limits: SharedTimer;
-  /** The run gives up its place. */
+  /** Releases the run's slot. */
   readonly leave: () => void;
   readonly end: () => void;
 }
 
 /** One run of a handler, from its start until it settles or is abandoned. */
 export class HandlerRun implements Linked<HandlerRun> {
-  /** For the list of all runs. */
+  /** The links of the list of all runs. */
   older: HandlerRun | undefined;
   newer: HandlerRun | undefined;
   readonly #owner: RunOwner;
-  /** Exists only if a handler asks for its signal, because it takes a twentieth of the time of a request. */
+  /**
+   * The controller is created only if the handler reads its signal, because creating it takes a twentieth of the time
+   * of a request.
+   */
   #controller: AbortController | undefined;
   #abortReason: MeshError | undefined;
   #abandon: () => void = () => {};
@@ -160,12 +173,15 @@ export class HandlerRun implements Linked<HandlerRun> {
     return this.#controller.signal;
   }
 
-  /** Why nobody waits for the handler any more. Undefined while somebody does. */
+  /** Why the run was aborted, or undefined if it was not. */
   get abortReason(): MeshError | undefined {
     return this.#abortReason;
   }
 
-  /** Calls `onOver` once: with what `handled` becomes, which must not fail, or with undefined when the node stops waiting for the handler. */
+  /**
+   * Calls `onOver` once with the result of `handled`, which must not reject. If the node abandons the handler first,
+   * the result is undefined.
+   */
   whenOver<T>(handled: T | PromiseLike<T>, onOver: (result: T | undefined) => void): void {
     let isOver = false;
     const end = (result?: T) => {
@@ -179,7 +195,7 @@ export class HandlerRun implements Linked<HandlerRun> {
     else end(handled);
   }
 
-  /** Nobody waits for the handler any more. */
+  /** Aborts the handler's signal, because its result is no longer needed. */
   abort(reason: MeshError): void {
     if (this.#ended || this.#abortReason !== undefined) return;
     this.#owner.limits.stop(this.#limit);
@@ -188,7 +204,7 @@ export class HandlerRun implements Linked<HandlerRun> {
     this.#controller?.abort(reason);
   }
 
-  /** The handler has settled, or the node stops waiting for it. */
+  /** Ends the run when the handler has settled or is abandoned. */
   end(): void {
     if (this.#ended) return;
     this.#ended = true;

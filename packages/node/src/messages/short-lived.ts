@@ -1,10 +1,10 @@
 /**
- * A map from ascending numbers to entries that live for milliseconds.
+ * A map from ascending numbers to entries that live for milliseconds. Each entry takes a slot of an array, which later
+ * keys reuse. If an older entry still occupies the slot, the new entry goes into a `Map`.
  *
- * V8 replaces the table of a `Map` again and again while entries come and go. A table that has lived long enough to reach the old generation
- * keeps its successor alive until the next major collection, and with it everything that passes through. Requests took 40 % more processor
- * time for that. A plain object is slow when properties come and go. Here an entry has a place in an array, which later keys reuse. If an older entry still
- * has the place, the new one goes into a `Map`.
+ * A `Map` alone makes requests take 40 % more CPU time. V8 keeps replacing a `Map`'s hash table as entries come and go.
+ * Once a table has reached the old generation, it keeps its successors and their entries alive until the next major
+ * collection. A plain object is also slow when properties come and go.
  */
 const PLACES = 256;
 
@@ -44,7 +44,7 @@ export class ShortLived<T> {
     return entry;
   }
 
-  /** By growing key. */
+  /** Returns all entries in ascending order of their keys. */
   all(): T[] {
     const placed = this.#keys.flatMap((key, place) => {
       const entry = this.#entries[place];

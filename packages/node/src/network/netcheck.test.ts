@@ -29,7 +29,7 @@ test.each([
   ],
   ["unknown", [["198.51.100.1:7000", A]]],
   ["unknown", []],
-  // Two members on one machine: the router may choose a port for each IP address.
+  // Two members on one machine prove nothing, because the router may choose a port for each IP address.
   [
     "unknown",
     [
@@ -37,7 +37,7 @@ test.each([
       ["198.51.100.1:7000", A],
     ],
   ],
-  // One member in the local network, one beyond the router.
+  // One member is in the local network, and the other is beyond the router.
   [
     "unknown",
     [

@@ -23,9 +23,11 @@ import { pingRelay } from "./web-request.js";
 export interface MemberCheck {
   readonly id: string;
   readonly addresses: readonly string[];
-  /** Its answer then says nothing about the network. */
+  /** True if the member runs on this machine, in which case its answer says nothing about the network. */
   readonly isOnThisMachine: boolean;
-  /** The address at which the member sees this machine. Undefined if it did not say: members of an open mesh do not. */
+  /**
+   * The address at which the member sees this machine. Undefined if the member does not report it, as in an open mesh.
+   */
   readonly seenAt: string | undefined;
   /** Undefined if the member did not answer by UDP. `error` then says why. */
   readonly roundTripMs: number | undefined;
@@ -34,7 +36,7 @@ export interface MemberCheck {
 
 export interface RelayCheck {
   readonly url: string;
-  /** Its answer then says nothing about the network. */
+  /** True if the relay runs on this machine, in which case its answer says nothing about the network. */
   readonly isOnThisMachine: boolean;
   readonly latencyMs: number | undefined;
   readonly error: string | undefined;
@@ -53,7 +55,7 @@ export type AddressTranslation = "none" | "same-port" | "port-per-destination" |
 export interface NetworkReport {
   readonly members: readonly MemberCheck[];
   readonly relays: readonly RelayCheck[];
-  /** Where members on other machines see this one. */
+  /** The addresses at which members on other machines see this machine. */
   readonly publicAddresses: readonly string[];
   readonly translation: AddressTranslation;
 }
@@ -61,7 +63,7 @@ export interface NetworkReport {
 const TIMEOUT_MS = 5_000;
 const MAX_MEMBERS = 8;
 
-/** `certificates`: PEM texts of authorities to trust for relays, besides the public ones. */
+/** `certificates` are CA certificates (PEM) to trust for relays, in addition to the public CAs. */
 export async function checkNetwork(
   seeds: readonly Seed[],
   relays: readonly string[],
@@ -96,7 +98,7 @@ export interface Sighting {
   readonly by: readonly string[];
 }
 
-/** `own`: the machine's IP addresses. */
+/** `own` lists this machine's IP addresses. */
 export function translationOf(
   sightings: readonly Sighting[],
   bound: readonly string[],
@@ -117,7 +119,7 @@ export function translationOf(
 const portOf = (address: string) => splitAddress(address).port;
 const ipOf = (address: string) => splitAddress(address).host;
 
-/** Including those of the loopback interface. */
+/** Returns this machine's IP addresses, including loopback. */
 function ownAddresses(): string[] {
   return Object.values(knownInterfaces()).flatMap((entries) => (entries ?? []).map(({ address }) => address));
 }
@@ -128,7 +130,7 @@ function groupById(seeds: readonly Seed[]): Map<string, string[]> {
   return byId;
 }
 
-/** `sockets`: the member's addresses, with host names looked up. */
+/** In the result, `sockets` lists the member's addresses with host names resolved. */
 async function checkMember(
   endpoint: LinkEndpoint,
   id: string,
@@ -155,7 +157,7 @@ async function ask(endpoint: LinkEndpoint, id: string, addresses: readonly strin
     return { seenAt, roundTripMs: performance.now() - startMs, error: undefined };
   } catch (error) {
     const cause = error instanceof MeshError ? error.cause : error;
-    // Only a member that was reached can refuse the protocol for guests, as those of an open mesh do.
+    // Members of an open mesh refuse the protocol for guests. Such a refusal still proves that the member was reached.
     const isReached = cause instanceof LinkError && cause.code === "refused-alpn";
     if (!isReached) return failure(cause);
     return { seenAt: undefined, roundTripMs: performance.now() - startMs, error: undefined };

@@ -32,7 +32,7 @@ export class ObservedAddresses {
   readonly #options: ObservedAddressesOptions;
   readonly #reports = new Map<string, Report>();
   readonly #asking = new Set<string>();
-  /** Grows when reports on the way are no longer of use. */
+  /** Increases on each reset, so that answers to earlier queries are discarded. */
   #round = 0;
   #confirmed: readonly string[] = [];
 
@@ -44,7 +44,7 @@ export class ObservedAddresses {
     return this.#reports.size;
   }
 
-  /** The newest first. */
+  /** Returns the confirmed addresses, newest first. */
   list(): readonly string[] {
     return this.#confirmed;
   }
@@ -62,7 +62,7 @@ export class ObservedAddresses {
     }
   }
 
-  /** This node's own addresses have changed. */
+  /** Discards all reports and asks again. Call this when the node's own addresses have changed. */
   reset(): void {
     this.#round++;
     this.#asking.clear();

@@ -1,9 +1,10 @@
 /**
- * Keeps the internet out of an open mesh at home.
+ * Protects an open mesh behind a home router from the internet.
  *
- * The npm package `@number0/iroh` asks the router by UPnP to pass a public port on to the node, and has no option to turn that off. (The native
- * library does not ask.) A stranger who finds this port could join an open mesh. A node whose IPv4 addresses are all private therefore accepts strangers
- * from private addresses only, unless its settings say that it is meant to be public.
+ * The npm package `@number0/iroh` asks the router by UPnP to forward a public port to the node, and has no option to
+ * turn that off. (The native library does not ask.) A stranger who finds this port could join an open mesh. A node
+ * whose IPv4 addresses are all private therefore accepts strangers from private addresses only, unless its settings say
+ * that it is meant to be public.
  */
 import { BlockList, isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
@@ -11,7 +12,7 @@ import type { LinkEndpoint } from "@meshwork/transport";
 import { splitAddress } from "../addresses/host-lookup.js";
 import type { ResolvedOptions } from "../config/options.js";
 
-/** RFC 1918, loopback, link-local addresses, and those between a provider and its customers, which VPNs use as well. */
+/** The private IPv4 ranges: RFC 1918, loopback, link-local, and carrier-grade NAT, which VPNs use as well. */
 const PRIVATE = new BlockList();
 for (const [network, prefix] of [
   ["10.0.0.0", 8],

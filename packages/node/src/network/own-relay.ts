@@ -1,4 +1,7 @@
-/** The relay that this node serves, if its settings ask for one: its standing rules, its public URL, and how the node itself reaches it. */
+/**
+ * Starts this node's relay if its settings ask for one. Decides whom the relay serves, its public URL, and how the node
+ * itself reaches it.
+ */
 import { isHostName, MeshError, relayUrl } from "@meshwork/protocol";
 import { splitAddress } from "../addresses/host-lookup.js";
 import type { MeshAdmissions } from "../admission/mesh-admissions.js";
@@ -10,10 +13,10 @@ import type { RelayStanding } from "../relay/relay-clients.js";
 export type OwnRelay = NonNullable<Awaited<ReturnType<typeof startOwnRelay>>>;
 
 /**
- * Undefined without the option `relay`. Rejects with MESH_E_PORT_TAKEN or MESH_E_BIND.
+ * Resolves with undefined without the option `relay`. Rejects with MESH_E_PORT_TAKEN or MESH_E_BIND.
  *
- * `isKnown`: whether the id is a live member of the mesh, connected as its observer, or a guest that has connected with this node before.
- * `addresses`: the first is the one in this node's seed.
+ * `isKnown` tells whether an id is a live member, a connected observer, or a guest that has connected to this node
+ * before. The first of `addresses` is the address in this node's seed.
  */
 export async function startOwnRelay(
   { mesh, network }: ResolvedOptions,
@@ -23,9 +26,9 @@ export async function startOwnRelay(
 ) {
   if (network.relay === undefined) return undefined;
   const { host, port } = splitAddress(network.relay);
-  // Loaded only here, because nodes without a relay need no HTTP server.
+  // The relay is imported lazily, because nodes without one need no HTTP server.
   const { startRelay } = await import("../relay/relay-server.js");
-  // The other meshes of this node do not count. A node that this mesh has removed may still be welcome there.
+  // Only this node's own mesh decides, because a node that it has revoked may still belong to an observed mesh.
   const standingOf = (id: string): RelayStanding => {
     const admission = admissions.of(mesh);
     if (admission?.isRevoked(id) === true) return "refused";
@@ -36,7 +39,7 @@ export async function startOwnRelay(
   const relay = await startRelay({ host, port: Number(port), standingOf });
   const isEverywhere = host === "0.0.0.0" || host === "::";
   const local = `http://${isEverywhere ? "127.0.0.1" : bracketed(host)}:${relay.port}/`;
-  /** By published URL: how this node itself reaches the relay. */
+  /** Maps the relay's published URL to the local URL that this node uses itself. */
   const urls = (): ReadonlyMap<string, string> => {
     const published = isEverywhere ? splitAddress(addresses()[0] ?? "").host : host;
     const url =

@@ -11,10 +11,10 @@ export class PathWatch {
   readonly #transport: Transport;
   readonly #neighbors: () => readonly string[];
   readonly #onChanged: (id: string, path: NetworkPath) => void;
-  /** By neighbour: the URL of the relay, or an empty text for a direct path. */
+  /** Maps each neighbour to the URL of its relay, or to an empty string if the path is direct. */
   readonly #relays = new Map<string, string>();
 
-  /** `neighbors`: their ids in all meshes. */
+  /** `neighbors` returns the ids of the neighbours in all meshes. */
   constructor(
     transport: Transport,
     neighbors: () => readonly string[],
@@ -35,7 +35,10 @@ export class PathWatch {
     for (const id of ids) this.lookAt(id);
   }
 
-  /** The first path of a neighbour is no change. To be called for a new neighbour, because a relayed connection may be direct soon after. */
+  /**
+   * Checks one neighbour's path. The first check only records it. Call this for each new neighbour, because a relayed
+   * connection may soon become direct.
+   */
   lookAt(id: string): void {
     const path = this.#transport.peer(id)?.path;
     // A neighbour without a connection is about to be connected again, or dropped.
@@ -46,7 +49,7 @@ export class PathWatch {
     if (before !== undefined && before !== relay) this.#onChanged(id, path);
   }
 
-  /** The neighbours behind a relay, with its URL. */
+  /** Returns the relay's URL for each neighbour that is reached through a relay. */
   relayed(): Record<string, string> {
     return Object.fromEntries([...this.#relays].filter(([, relay]) => relay !== ""));
   }

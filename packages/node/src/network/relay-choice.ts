@@ -1,8 +1,8 @@
 /**
- * Which relays a node uses: those of its settings, or else those that its seeds and the members' records name. iroh measures them and makes
- * one the home relay, through which others reach the node. The node publishes its URL.
+ * Chooses a node's relays from its settings, or else from its seeds and the members' records. iroh measures these
+ * relays and picks a home relay, through which other nodes reach this node. The node publishes the home relay's URL.
  *
- * Owner: NodeNetwork, which looks again and again. Bound: `MAX_RELAYS`.
+ * Owner: NodeNetwork, which calls `look` regularly. Bound: `MAX_RELAYS`.
  */
 
 import { textOf } from "@meshwork/events/values";
@@ -11,15 +11,15 @@ import type { LinkNetwork } from "@meshwork/transport";
 import { log } from "../logging/log.js";
 import { RelayHealth } from "./relay-health.js";
 
-/** A home relay and two to move to. */
+/** A node uses at most a home relay and two fallbacks. */
 const MAX_RELAYS = 3;
 
 export interface RelayChoiceOptions {
   readonly node: string;
   readonly network: LinkNetwork;
-  /** Undefined: the seeds and the members decide. */
+  /** The relays in the node's settings. If undefined, the node uses the relays of seeds and members. */
   readonly configured: readonly string[] | undefined;
-  /** Relays that lead to this machine, by published URL, and how the node itself reaches them. */
+  /** Maps the published URL of each relay on this machine to the URL that this node uses for it. */
   readonly own: () => ReadonlyMap<string, string>;
   readonly ofSeeds: () => readonly string[];
   /** Relays that the records of live members name, one for each member. */
@@ -30,7 +30,7 @@ export interface RelayChoiceOptions {
   readonly isAllowed: () => boolean;
   /** Asks a relay for a sign of life. */
   readonly answers: (url: string) => Promise<boolean>;
-  /** These relays do not answer. Called after each round of questions, while there are any. */
+  /** Called with the relays that do not answer, after each round of pings that finds any. */
   readonly onSilent: (urls: ReadonlySet<string>) => void;
   readonly onHomeChanged: () => void;
 }
@@ -65,7 +65,10 @@ export class RelayChoice {
     this.#isStopped = true;
   }
 
-  /** A member has fallen silent. Its relay or this node's may be the reason, and this node then moves to another one. */
+  /**
+   * Pings the relays in use, and moves away from silent relays. Call this when a member falls silent, because a relay
+   * may be the cause.
+   */
   check(): void {
     const { own, ofPeers, onSilent, network } = this.#options;
     const others = [...this.#used.split(","), ...ofPeers()].filter((url) => url !== "" && !own().has(url));
@@ -91,7 +94,7 @@ export class RelayChoice {
         log("warn", node, () => `the relays could not be set: ${textOf(error)}`);
       });
     }
-    // A node that serves a relay is its client, too. Others can rely on that from the start.
+    // A node that serves a relay always uses it, so the URL can be published before iroh has chosen a home relay.
     const url = relays.length === 0 ? undefined : (network.homeRelay() ?? own().keys().next().value);
     const home = url === undefined ? undefined : relayUrl(url);
     if (home === this.#home) return;
@@ -99,7 +102,10 @@ export class RelayChoice {
     onHomeChanged();
   }
 
-  /** The home relay stays as long as it is among the candidates, so that the choice does not change with the order of the records. */
+  /**
+   * Returns the relays to use. Current relays stay while they are candidates, so that the choice does not change with
+   * the order of the records.
+   */
   #choose(): string[] {
     const { configured, own, ofSeeds, ofMembers } = this.#options;
     const isAlive = (url: string) => !this.#health.isSilent(url);

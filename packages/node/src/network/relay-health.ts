@@ -10,7 +10,7 @@ const MAX_ASKED = 16;
 
 export class RelayHealth {
   readonly #answers: (url: string) => Promise<boolean>;
-  /** Those that gave no answer to the last question. */
+  /** The relays that did not answer the last ping. */
   #unanswered: ReadonlySet<string> = new Set();
   #hasAnswer = false;
   #isAsking = false;

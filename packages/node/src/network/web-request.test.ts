@@ -1,4 +1,4 @@
-/** Services behind TLS whose certificate is from an own authority. */
+/** Tests requests to TLS servers whose certificates come from a private CA. */
 import { readFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { join } from "node:path";

@@ -1,17 +1,18 @@
 /**
- * Requests to relays and pkarr servers. They may have certificates of the user's own authority, which `fetch` cannot be told to trust.
+ * HTTP requests to relays and pkarr servers. Their certificates may come from a private CA, which `fetch` cannot be
+ * told to trust.
  *
- * Each request has a connection of its own, which ends with it.
+ * Each request opens and closes its own connection.
  */
 import type { IncomingMessage } from "node:http";
 
 export interface WebRequest {
   readonly signal: AbortSignal;
-  /** PEM texts of authorities to trust besides those that Node.js trusts. */
+  /** CA certificates (PEM) to trust in addition to those that Node.js trusts. */
   readonly certificates: readonly string[];
   /** The request rejects if the answer is longer. */
   readonly maxBytes: number;
-  /** Makes it a PUT. */
+  /** A request with a body is a PUT, and any other is a GET. */
   readonly body?: Uint8Array;
 }
 
@@ -22,27 +23,28 @@ export interface WebAnswer {
   readonly body: Buffer;
   /** IP address that answered. */
   readonly from: string | undefined;
-  /** From the request to the answer, without the time to connect. */
+  /** The time from the request to the answer, without the time to connect. */
   readonly roundTripMs: number;
 }
 
-/** The certificate comes from none of the authorities. */
+/** Matches the error codes for a certificate that no trusted CA has signed. */
 const UNKNOWN_AUTHORITY = /^(?:UNABLE_TO_|SELF_SIGNED|DEPTH_ZERO)/;
 
 export async function requestWeb(url: string, request: WebRequest): Promise<WebAnswer> {
   const { certificates } = request;
   if (certificates.length === 0 || !url.startsWith("https:")) return exchange(url, request);
-  // Both in one list would cost 50 ms of the event loop each time, because Node.js reads all public authorities again.
+  // Try the private CAs first, and then the public CAs. A combined list would block the event loop for 50 ms per
+  // request, because Node.js would parse all public CAs again.
   return exchange(url, request, certificates).catch((error: NodeJS.ErrnoException) => {
     if (!UNKNOWN_AUTHORITY.test(error.code ?? "")) throw error;
     return exchange(url, request);
   });
 }
 
-/** `authorities`: instead of those that Node.js trusts. */
+/** `authorities` replaces the CAs that Node.js trusts. */
 async function exchange(url: string, options: WebRequest, authorities?: readonly string[]): Promise<WebAnswer> {
   const { signal, maxBytes, body } = options;
-  // Loaded only here, because most nodes need neither.
+  // The modules are imported lazily, because most nodes need neither.
   const http = url.startsWith("https:") ? await import("node:https") : await import("node:http");
   return new Promise<WebAnswer>((resolve, reject) => {
     const request = http.request(url, {
@@ -80,7 +82,7 @@ async function read(response: IncomingMessage, maxBytes: number): Promise<Buffer
   return Buffer.concat(chunks);
 }
 
-/** Any more is no answer of a relay. */
+/** The size limit of the answer to a ping. A real relay sends far less. */
 const MAX_ANSWER_BYTES = 64 << 10;
 
 /** Asks a relay for a sign of life. Rejects if it does not answer within `timeoutMs`. */

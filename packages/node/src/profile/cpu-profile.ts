@@ -20,7 +20,7 @@ export const CPU_PROFILE_LIMITS = {
   textChars: 2_048,
   /** V8 records at most 255 frames of a stack. */
   depth: 256,
-  /** For the output of `foldStacks`, which leaves out the stacks with the least time first. */
+  /** The maximum length of the output of `foldStacks`, which drops the stacks with the least time first. */
   foldedChars: 16_000_000,
 } as const;
 
@@ -29,7 +29,7 @@ export interface FunctionShare {
   /** `file:line` with a shortened path. Empty for V8's pseudo functions such as `(program)`. */
   readonly location: string;
   readonly selfMs: number;
-  /** Includes the functions that it called. Recursive calls count once. */
+  /** The time in the function and its callees. Recursive calls count once. */
   readonly totalMs: number;
 }
 
@@ -39,11 +39,14 @@ export interface ProfileSummary {
   /** Time in all functions except the profiler's: the program's, its libraries', Node.js's, and native functions that they call. */
   readonly jsMs: number;
   readonly gcMs: number;
-  /** Starting and stopping this profile, and reading the counters. */
+  /** The time spent starting and stopping this profile, and reading the counters. */
   readonly profilerMs: number;
   readonly programMs: number;
   readonly idleMs: number;
-  /** Sorted by self time, highest first. Without V8's pseudo functions, which have fields of their own above. */
+  /**
+   * The functions by self time, highest first. V8's pseudo functions are left out, because they have their own fields
+   * above.
+   */
   readonly functions: readonly FunctionShare[];
 }
 
@@ -226,7 +229,10 @@ function labelOf(frame: CallFrame): string {
   return `${nameOf(frame)} ${locationOf(frame)}`.trimEnd().replace(/[;\r\n]/g, ":");
 }
 
-/** V8 gives all calls into the native library the name of one of its classes, whichever was called. */
+/**
+ * The classes of the native library. V8 labels every native call with one of these names, regardless of what was
+ * called.
+ */
 const NATIVE_CLASSES = ["Native", "SigningKey", "VerifyingKey"];
 
 /** A function with neither a name nor a script is native, for example one of the network binding. */

@@ -25,7 +25,8 @@ export interface ProfileOptions {
 }
 
 /**
- * `topic`: that of the node's own mesh. `profiling`: by default, it is `mesh` for a node that listens only on loopback, and `off` for any other.
+ * `topic` is the gossip topic of the node's own mesh. `profiling` defaults to `mesh` for a node that listens only on
+ * loopback, and to `off` otherwise.
  */
 export function profileHandler(
   node: MeshNode,
@@ -34,7 +35,7 @@ export function profileHandler(
   profiling?: NodeOptions["profiling"],
 ): Handler {
   return async ({ from, body, signal }) => {
-    // A port that a container or router forwards is open, too.
+    // Check the advertised addresses too, because a container or router may forward a port.
     const isLocal = () => [...transport.boundAddresses(), ...node.addresses].every(isLoopback);
     if ((profiling ?? (isLocal() ? "mesh" : "off")) === "off")
       throw new MeshError("MESH_E_REFUSED", "profiling is disabled on this node (MESH_PROFILING)");
@@ -45,7 +46,7 @@ export function profileHandler(
   };
 }
 
-/** Of the node itself, the profile is taken directly. `find` returns the id of the target. */
+/** Profiles the node whose id `find` returns. If that is this node, no request is sent. */
 export async function profileOf(
   node: MeshNode,
   find: (call: TimeLimit) => Promise<string>,

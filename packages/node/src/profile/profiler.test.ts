@@ -63,7 +63,8 @@ async function untilNextMs(): Promise<number> {
 }
 
 test("profiles are taken one at a time with a pause, and show the busiest function and the traffic in the meantime", async () => {
-  // Another test file may have profiled this process just now. If not, this question begins a pause.
+  // Another test file may have just profiled this process. If not, the first call starts a pause, and the second call
+  // measures it.
   const waitMs = (await untilNextMs()) || (await untilNextMs());
   // A timer can fire a little early.
   for (const atMs = performance.now() + waitMs; performance.now() < atMs; ) await sleep(atMs - performance.now());

@@ -6,12 +6,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { MeshError } from "@meshwork/protocol";
 
 const BYTES_PER_MS = 4_096;
-/** So much may go out at once: a quarter of what a connection queues. */
+/** The allowed burst, as time at the normal rate. It amounts to a quarter of a connection's queue. */
 const BURST_MS = 64;
 const MAX_WAIT_MS = 5_000;
 
 export class PublishPace {
-  /** When everything that was published so far has gone out at that pace. */
+  /** The time by which all published bytes would be sent at the allowed rate. */
   #doneAtMs = 0;
 
   /** Waits until `bytes` more may go out. Rejects with MESH_E_OVERLOADED if that takes longer than 5 s. */

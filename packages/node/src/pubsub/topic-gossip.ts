@@ -14,9 +14,12 @@ import { type Hash, type Swarm, swarmOf } from "../config/meshes.js";
 import type { Directories } from "../directory/directories.js";
 import type { GossipDriver } from "../mesh/gossip-driver.js";
 
-/** Known subscribers to which a node turns if its neighbours are gone. */
+/** How many subscribers a node keeps as fallback contacts, in case it loses its neighbours. */
 const MAX_CONTACTS = 16;
-/** A join needs a dial and a round trip. If the subscriber is not a neighbour after this time, gossip has chosen other links. */
+/**
+ * How long a join counts as pending. It needs a dial and a round trip. If the subscriber is not a neighbour by then,
+ * gossip has chosen other links.
+ */
 const JOIN_MS = 5_000;
 
 export interface TopicGossipOptions {
@@ -30,7 +33,7 @@ export interface TopicGossipOptions {
 export class TopicGossip {
   readonly #options: TopicGossipOptions;
   readonly #gossip: GossipDriver;
-  /** By key. */
+  /** The joined swarms, by topic key. */
   readonly #joined = new Map<string, Swarm>();
   /** The subscriber that this node joined last, by key. */
   readonly #nextOf = new Map<string, { readonly id: string; readonly joinedAtMs: number }>();
@@ -110,7 +113,7 @@ export class TopicGossip {
     }
   }
 
-  /** Joins the next subscriber in the order of ids, if this is not the one that it joined last. */
+  /** Links to the subscriber whose id follows this node's id, unless the last join already went to that subscriber. */
   #meet(key: string): void {
     const { transport } = this.#options;
     const subscribers = this.subscribers(key);

@@ -20,7 +20,7 @@ export class TopicSubscription implements Subscription {
   readonly #onClose: () => void;
   readonly #onError: (error: unknown) => void;
   #waiting: { readonly message: Arrived; readonly trace: Context }[] = [];
-  /** Lost since the last message that the listener got. */
+  /** The number of messages that were dropped since the listener last received one. */
   #missedNow = 0;
   #isBusy = false;
   #isClosed = false;
@@ -32,7 +32,7 @@ export class TopicSubscription implements Subscription {
     this.#onError = on.error;
   }
 
-  /** `trace`: that of the message, which the listener continues. */
+  /** `trace` is the message's trace context, in which the listener runs. */
   push(message: Arrived, trace: Context): void {
     if (this.#waiting.length >= MAX_WAITING) {
       this.#waiting.shift();
@@ -51,7 +51,7 @@ export class TopicSubscription implements Subscription {
       try {
         const arrived = { ...next.message, missed };
         const handled = inOwnScope(() => context.with(next.trace, () => this.#listener(arrived)));
-        // Only a promise needs a wait.
+        // Skip the await for a synchronous listener.
         if (isThenable(handled)) await handled;
       } catch (error) {
         this.#onError(error);

@@ -47,7 +47,7 @@ const MAX_HANDOVERS = 4;
 /** This many messages may be on their way to subscribers that are not linked yet. */
 const MAX_PASSING = 256;
 const MAX_RECENT = 4_096;
-/** Topics without a subscription whose counts are kept. */
+/** The most topics whose counters are kept. Above it, the counters of a topic without a subscription are dropped. */
 const MAX_COUNTED = 256;
 
 export interface TopicsOptions extends TopicGossipOptions {
@@ -67,7 +67,7 @@ interface Counts {
   readonly receivedRate: RateWindow;
 }
 
-/** Topics go by their key: "<mesh>/<topic>". */
+/** This class identifies each topic by its key, "<mesh>/<topic>". */
 export class Topics {
   readonly #options: TopicsOptions;
   readonly #gossip: TopicGossip;
@@ -146,7 +146,10 @@ export class Topics {
     this.#declare([...this.#subscriptions.keys()]);
   }
 
-  /** Publishes the subscribed topics in the node's record. Throws if it has no room for them. An observer has none in the meshes that it observes. */
+  /**
+   * Lists the subscribed topics of the node's own mesh in its record. Throws if the record has no room for them. Topics
+   * of observed meshes are left out, because an observer has no record there.
+   */
   #declare(keys: readonly string[]): void {
     const { topics, labels } = this.#options;
     const own = keys.map(parseTopicKey).filter(({ mesh }) => mesh === topics[0]?.mesh);
@@ -178,7 +181,7 @@ export class Topics {
     });
   }
 
-  /** Gives the message to one of the subscribers. */
+  /** Sends the message to one subscriber, which broadcasts it. */
   async #handOver(key: string, content: Uint8Array): Promise<void> {
     let failure: unknown;
     for (const entry of this.#gossip.subscribers(key).slice(0, MAX_HANDOVERS)) {
@@ -186,7 +189,8 @@ export class Topics {
         await this.#handTo(entry, key, content);
         return;
       } catch (error) {
-        // It has just unsubscribed or is closing, which its record does not say yet.
+        // A refusal is not a failure. The subscriber has just unsubscribed or is closing, which its record does not
+        // show yet.
         if (!(error instanceof MeshError && error.code === "MESH_E_REFUSED")) failure = error;
       }
     }
@@ -220,7 +224,10 @@ export class Topics {
     if (this.received(key, content, author)) this.#gossip.broadcast(key, content);
   }
 
-  /** Passes a message on to the listeners. Returns false for copies and forgeries. `author`: the node that certainly wrote it. */
+  /**
+   * Passes a message to the listeners. Returns false for duplicates and forgeries. `author` is the sender if it is
+   * already proven, which saves the signature check.
+   */
   received(key: string, content: Uint8Array, author?: string): boolean {
     const published = readPublished(content);
     if (published === "malformed" || !this.#subscriptions.has(key)) return false;
@@ -230,7 +237,8 @@ export class Topics {
       const { topicBytes } = this.#gossip.swarmOf(key);
       const isProven = published.publisher === author;
       if (!isProven && !verifyPublished(published, topicBytes, this.#options.verifier.verify)) return false;
-      // Only now, because a forgery must not turn the genuine message into a copy.
+      // Remember the message only after verifying it, so that a forgery cannot make the genuine message look like a
+      // duplicate.
       this.#remember(name);
       this.#passAlong(key, content);
     }
@@ -259,7 +267,7 @@ export class Topics {
     };
     const span = telemetry.startSpan(SPAN.messageReceived, { kind: SpanKind.CONSUMER, attributes }, parent);
     const traced = trace.setSpan(parent, span);
-    // A program on this node may be the publisher. The listeners do not belong to its call.
+    // Run listeners outside the publisher's async context, because the publisher may be a program on this node.
     this.#inOwnContext(() => {
       for (const subscription of this.#subscriptions.get(key) ?? []) subscription.push(arrived, traced);
     });
@@ -287,7 +295,7 @@ export class Topics {
   }
 }
 
-/** Undefined: a message of another make. */
+/** Returns undefined for a message from another implementation of iroh-gossip. */
 function readPublished(content: Uint8Array): SignedPublished | undefined | "malformed" {
   try {
     return decodePublished(content);
@@ -297,7 +305,7 @@ function readPublished(content: Uint8Array): SignedPublished | undefined | "malf
   }
 }
 
-/** The length of the topic's name, the name, and the content of the broadcast. */
+/** Encodes a handover as the length of the topic's name, the name, and the content of the broadcast. */
 function encodeHandover(topic: string, content: Uint8Array): Uint8Array {
   return Buffer.concat([Uint8Array.of(topic.length), Buffer.from(topic), content]);
 }

@@ -16,19 +16,19 @@ import type { WebSocket } from "ws";
 import type { RelayLimits } from "./relay-limits.js";
 import { FRAME, forward, frame, PING_BYTES, REPLACED } from "./relay-protocol.js";
 
-/** What a node is to the meshes of the relay's own node. */
+/** A client's status in the mesh of the node that runs the relay. */
 export type RelayStanding = "issuer" | "member" | "stranger" | "refused";
 
 export class RelayClient {
   readonly id: string;
   readonly idBytes: Buffer;
   readonly socket: WebSocket;
-  /** Below the WebSocket. */
+  /** The TCP connection that carries the WebSocket. */
   readonly connection: Socket;
-  /** Clients that received datagrams of this one. They learn when it is gone. */
+  /** The clients that have received datagrams from this client. They are notified when it disconnects. */
   readonly sentTo = new Set<RelayClient>();
   heardAtMs: number;
-  /** For strangers: the bytes that it may send now. */
+  /** How many bytes the client may send now. The limit applies only to strangers. */
   allowanceBytes: number;
 
   constructor(id: string, socket: WebSocket, connection: Socket, nowMs: number, allowanceBytes: number) {
@@ -41,7 +41,7 @@ export class RelayClient {
   }
 }
 
-/** A client tells at most this many others that it is gone. The rest notice it by themselves. */
+/** The most peers that are notified when a client disconnects. Further peers have to notice it themselves. */
 const MAX_SENT_TO = 1_024;
 
 export class RelayClients {
@@ -93,7 +93,7 @@ export class RelayClients {
     if (standing !== "stranger") return this.#all.size < this.#limits.maxMembers;
     const strangers = [...this.#all].filter(({ id }) => this.#standingOf(id) === "stranger");
     if (strangers.length < this.#limits.maxStrangers) return true;
-    // The stranger that came first has had the most time for its ticket.
+    // Evict the oldest stranger, which has had the most time to redeem its ticket.
     strangers[0]?.socket.terminate();
     return true;
   }
@@ -159,7 +159,10 @@ export class RelayClients {
     return true;
   }
 
-  /** Pings all clients, ends those that are silent or no longer admitted, and refills the allowances. `sinceMs`: time since the last call. */
+  /**
+   * Pings all clients, disconnects silent or revoked clients, and refills the allowances. `sinceMs` is the time since
+   * the last call.
+   */
   tend(sinceMs: number): void {
     const nowMs = this.#now();
     const ping = frame(FRAME.ping, Buffer.alloc(PING_BYTES));

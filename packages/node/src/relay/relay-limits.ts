@@ -1,20 +1,28 @@
 export const DEFAULT_RELAY_LIMITS = {
   maxMembers: 4_096,
-  /** Connections with the same id. A client that has moved to another network leaves one behind until it counts as silent. */
+  /**
+   * The most connections with the same id. A client that changes networks leaves its old connection open until it times
+   * out.
+   */
   maxPerId: 4,
-  /** Connections that have not proven an id yet. Beyond it, the address with the most of them loses its oldest. */
+  /**
+   * The most connections that have not proven an id yet. Above the limit, the address with the most such connections
+   * loses its oldest.
+   */
   maxUnproven: 256,
-  /** Clients that are not members, such as nodes that redeem a ticket. */
+  /** The most clients that are not members, such as nodes that redeem a ticket. */
   maxStrangers: 64,
   /** Bytes per second that a stranger may send, and the burst above it. */
   strangerBytesPerSecond: 64 << 10,
   strangerBurstBytes: 256 << 10,
-  /** Frames for a client are dropped while more than this waits for it. QUIC sends its datagrams again. */
+  /**
+   * Frames for a client are dropped while more than this many bytes are queued for it. QUIC retransmits the lost data.
+   */
   maxBufferedBytes: 1 << 20,
   /** A client must prove its id within this time. */
   proofMs: 5_000,
   pingMs: 15_000,
-  /** A client that is silent for this long is gone. */
+  /** A client that is silent for this long is disconnected. */
   silentMs: 45_000,
 };
 

@@ -12,7 +12,7 @@ const sender = newRelayKey().id;
 const receiver = newRelayKey().id;
 const bytes = (...parts) => Buffer.concat(parts.map((part) => (typeof part === "number" ? Buffer.of(part) : part)));
 
-/** A relay that admits every client, and has one: an endpoint of iroh. */
+/** Starts a relay that admits every client, and connects an iroh endpoint to it. */
 async function clientOfIroh() {
   // iroh connects to relays that answer its requests.
   const http = createServer((_, response) => response.end()).listen(0, "127.0.0.1");

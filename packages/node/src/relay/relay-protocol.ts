@@ -18,10 +18,10 @@ import { createPublicKey, verify } from "node:crypto";
 import { blake3 } from "@noble/hashes/blake3.js";
 
 export const RELAY_PATH = "/relay";
-/** The newest first. The server answers with the first that the client offers. */
+/** The supported WebSocket subprotocols, newest first. The server picks the first of them that the client offers. */
 export const RELAY_SUBPROTOCOLS = ["iroh-relay-v2", "iroh-relay-v1"] as const;
 export const CHALLENGE_BYTES = 16;
-/** iroh's clients send no longer ones, and accept none (`MAX_PACKET_SIZE`). */
+/** The largest frame that iroh's clients send or accept (`MAX_PACKET_SIZE`). */
 export const MAX_FRAME_BYTES = 64 << 10;
 export const PING_BYTES = 8;
 const ID_BYTES = 32;
@@ -58,7 +58,10 @@ export function refusedFrame(reason: string): Buffer {
 /** Tells a client that the same id has connected again. Only the second version of the protocol knows it. */
 export const REPLACED = frame(FRAME.status, Uint8Array.of(1));
 
-/** The id that the client proved, in 64 hex digits. Undefined if the frame is no valid proof for this challenge. */
+/**
+ * Returns the id that the client proved, as 64 hex digits, or undefined if the frame is not a valid proof for this
+ * challenge.
+ */
 export function provenId(message: Buffer, challenge: Uint8Array): string | undefined {
   if (message[0] !== FRAME.proof || message.length !== PROOF_BYTES) return undefined;
   if (message[1 + ID_BYTES] !== SIGNATURE_BYTES) return undefined;
@@ -73,8 +76,9 @@ export function provenId(message: Buffer, challenge: Uint8Array): string | undef
 }
 
 /**
- * Returns the destination's id, and the frame for it, with the source in the place of the destination. Undefined if the message carries no datagrams. A client that receives an invalid frame ends its connection to the relay, so none may be
- * passed on. Writes into the message, which nobody needs afterwards.
+ * Rewrites a frame in place for its destination, by replacing the destination's id with the source's id. Returns the
+ * destination and the frame. Returns undefined if the frame carries no datagrams, because a client that receives an
+ * invalid frame disconnects from the relay.
  */
 export function forward(message: Buffer, source: Uint8Array) {
   const type = message[0];

@@ -46,7 +46,7 @@ export async function startRelay(options: RelayOptions) {
     handleProtocols: (offered) => RELAY_SUBPROTOCOLS.find((protocol) => offered.has(protocol)) ?? false,
   });
   sockets.on("connection", (socket, request) => serve(socket, request.socket));
-  // It repeats the errors of the HTTP server, which `listen` reports.
+  // The WebSocket server only repeats the errors of the HTTP server, which `listen` reports.
   sockets.on("error", () => {});
   const connections = new OpenConnections({
     total: limits.maxMembers + limits.maxStrangers + limits.maxUnproven,
@@ -76,7 +76,7 @@ export async function startRelay(options: RelayOptions) {
         return;
       }
       connections.trust(connection);
-      // iroh's relay skips text, too.
+      // Ignore text messages, as iroh's own relay does.
       socket.on("message", (message: Buffer, isBinary) => isBinary && clients.receive(client, message));
       socket.once("close", () => clients.remove(client));
       socket.send(frame(FRAME.admitted));
@@ -87,7 +87,7 @@ export async function startRelay(options: RelayOptions) {
   await listen(http, options);
   const tending = setInterval(() => clients.tend(limits.pingMs), limits.pingMs).unref();
   return {
-    /** On which it listens. */
+    /** The port on which the relay listens. */
     port: (http.address() as AddressInfo).port,
     sizes: (): Record<string, number> => ({ relayClients: clients.size, relayUnproven: unproven.size }),
     stats: (): RelayStats => ({ clients: clients.size, ...clients.counters }),

@@ -57,14 +57,14 @@ export type BootStepName =
   | "gossip_started"
   | "accept_loop_started";
 
-/** For tests that pause a step to check its span, and for a supervisor that shows progress. */
+/** Hooks into the boot, with which tests pause a step and a supervisor shows progress. */
 export interface BootHooks {
   readonly env?: Environment;
-  /** Whether to warn about unknown `MESH_*` variables. Of the processes that a launcher starts, one is enough. */
+  /** Whether to warn about unknown `MESH_*` variables. Only one of a launcher's processes needs to warn. */
   readonly reportsVariables?: boolean;
   /** Runs inside the step's span, before the step's work. */
   readonly onStep?: (step: BootStepName) => Promise<void> | void;
-  /** Runs before the node gets a new identity. If it throws, there is none. */
+  /** Runs before the node creates a new identity. If the hook throws, no identity is created. */
   readonly onNewIdentity?: () => Promise<void>;
   /** Replaces the iroh endpoint, for a node on an in-process network. The endpoint must not accept any protocol yet. */
   readonly bindEndpoint?: (id: string) => LinkEndpoint;
@@ -79,14 +79,15 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   const resolved = resolveOptions(options, env);
   checkLeafOptions(resolved);
   const { isLeaf, archive } = resolved;
-  // A node that keeps nothing may have inherited a keeper's variables without the right to read its key file.
+  // Only a keeper opens the bucket. Another node may have inherited a keeper's variables without the right to read its
+  // key file.
   const bucket = archive && resolved.keep.size > 0 ? openBucket(archive, resolved.dataDir) : undefined;
   let identify: (self?: { readonly id: string; readonly name: string }) => void = () => {};
   const identified = new Promise<Parameters<typeof identify>[0]>((resolve) => {
     identify = resolve;
   });
   const spool = new TelemetrySpool();
-  // In a statement of its own: webpack 5.114 drops a call whose result goes straight into this one.
+  // Keep this call in its own statement. webpack 5.114 drops it if it is inlined into the call below.
   const sinks = sinksOverMesh(resolved, spool);
   const telemetry = createTelemetry({
     serviceName: resolved.type,
@@ -111,7 +112,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   try {
     const keyPath = resolved.secretKeyFile ?? join(resolved.dataDir, "identity.json");
     const minted = resolved.secretKeyFile === undefined && !isReadable(keyPath);
-    // On a full disk, the lock may take the place of this file.
+    // Read the sockets file before taking the lock, which may reuse that file on a full disk.
     const sockets = lastSockets(resolved.dataDir);
     const identity: Identity = await boot.step(
       minted ? SPAN.bootIdentityMinted : SPAN.bootIdentityLoaded,
@@ -137,7 +138,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
         hooks.bindEndpoint?.(identity.id) ??
         (await bindIrohEndpoint({
           secretKey: identity.secretKey,
-          // Peers that know the address may dial from now on. If they were refused, they would take this node for a foreign one.
+          // Accept these protocols from the start. Peers may already dial, and after a refusal they would take this
+          // node for another implementation.
           alpns: [ALPN_MESHWORK, ALPN_LEAF],
           leafKeepAliveMs: isLeaf ? resolved.keepAliveMs : undefined,
           relays: usesRelays(resolved.bind, resolved.network),

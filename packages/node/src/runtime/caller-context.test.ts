@@ -1,6 +1,6 @@
 /**
- * Programs keep their user, tenant or span in an AsyncLocalStorage. Here, Alice is the first to do everything. What the node then calls for
- * others must not run in her name.
+ * Programs keep their user, tenant or span in an AsyncLocalStorage. In these tests, Alice is the first caller of each
+ * API. Later callbacks for other users must not inherit her context.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { text } from "node:stream/consumers";
