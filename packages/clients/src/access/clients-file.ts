@@ -211,7 +211,7 @@ export class KnownClients {
     this.#onBroken = onBroken;
   }
 
-  /** Whether the client has not expired. Warns once if it will soon. */
+  /** Whether the client has not expired. Warns once if the client will expire soon. */
   isValid(client: Client): boolean {
     const { name, token, expiresAtMs } = client;
     if (expiresAtMs === undefined) return true;

@@ -50,7 +50,7 @@ function filterOf(right: string, clientId: string): string | undefined {
 
 /** Whether each topic that matches `wanted` also matches `allowed`. */
 function covers(allowed: string | undefined, wanted: string): boolean {
-  // The right to everything includes the server's own topics.
+  // The right `#` also covers system topics such as `$SYS/clients`.
   if (allowed === undefined || allowed === "#") return allowed === "#";
   // Fast path for the usual right, such as `home/#`. A client can bring ten thousand subscriptions at once.
   if (allowed.endsWith("/#") && !allowed.includes("+") && wanted.startsWith(allowed.slice(0, -1))) return true;

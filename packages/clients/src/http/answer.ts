@@ -47,7 +47,7 @@ export function unreadOf(response: ServerResponse, share: Share): () => void {
     unread.set(bytes);
     if (bytes > 0) share.makeRoom();
   };
-  // Node passes a write on to the system only at the end of the tick.
+  // Count at the end of the tick, because only then does Node pass a write on to the operating system.
   return () => {
     if (unread !== undefined || response.writableLength > SHORT_ANSWER_BYTES) process.nextTick(count);
   };

@@ -142,7 +142,7 @@ async function inUtf8(body: Buffer, share: Share, memory: Hold, type = ""): Prom
   const parts: Buffer[] = [];
   for (let at = 0; at < body.length; at += CONVERTED_BYTES) {
     const bytes = body.subarray(at, at + CONVERTED_BYTES);
-    // Some versions of Node decode Windows-1252 correctly only as a stream.
+    // Use `stream`, because some versions of Node decode Windows-1252 correctly only in that mode.
     const part = Buffer.from(decoding(charset, () => decoder.decode(bytes, { stream: true })));
     if (!memory.tryResize(memory.amount + part.length)) throw noRoom(share);
     parts.push(part);

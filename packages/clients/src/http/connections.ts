@@ -211,8 +211,8 @@ export class Connections {
   }
 
   /**
-   * Joins the chunks that one read from the socket brings, and charges their time. A client can send each byte as a
-   * chunk, and Node would keep two objects for each.
+   * Joins the body chunks from one socket read, and charges the CPU time for parsing them. A client can send each byte
+   * as a chunk, and Node would keep two objects for each.
    */
   joinChunks(connection: Connection, request: IncomingMessage, response: ServerResponse): void {
     // Mark the body as being read. Otherwise Node would parse and discard an unread body without calling `push`.
@@ -257,7 +257,7 @@ export class Connections {
     if (time !== undefined) this.#pauseAll(address, time);
   }
 
-  /** Charges the time of what has arrived, and stops reading the user's sockets while the user has to wait. */
+  /** Charges the CPU time spent on incoming data, and pauses the user's sockets while the user has to wait. */
   pace(connection: Connection): void {
     if (!this.#joinPause(connection)) void this.#step(connection);
   }

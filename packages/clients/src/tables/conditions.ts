@@ -9,7 +9,7 @@ export function checkIfMatch({ "if-match": given }: IncomingHttpHeaders, key: st
   if (given === undefined) return;
   const tags: readonly string[] = given.match(TAG) ?? [];
   if (tag !== undefined && (tags.includes("*") || tags.includes(tag))) return;
-  // A proxy that compresses makes tags weak.
+  // Explain a weak ETag, which a client gets when a proxy compresses the response.
   throw changed(tags.includes(`W/${tag}`) ? `${key} has not, but If-Match takes no weak tag; leave out W/` : key, tag);
 }
 

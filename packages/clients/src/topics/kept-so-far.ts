@@ -8,7 +8,8 @@ import { keepsTopic, MeshError, type Share } from "@meshwork/protocol";
 /** Throws MESH_E_TIMEOUT if no keeper answers. */
 export async function keptSoFar(node: MeshNode, mesh: string, topic: string, share: Share): Promise<Position> {
   const keepers = node.directory.entries({ mesh }).filter(({ record }) => keepsTopic(record.keeps, topic));
-  // Keepers see all clients of this node as one peer, so one client must not fill that peer's queue.
+  // Queue for each client. Keepers see all clients of this node as one peer, and one client must not fill that peer's
+  // queue.
   const slot = await share.queue("topicFigures", 1);
   share.checkOpen();
   const { answers } = await askForStatus(node, keepers, topic).finally(() => slot.release());

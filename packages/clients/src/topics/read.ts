@@ -118,7 +118,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         ? await admitted(text ?? "", gate, share, exchange.untilDone().count("overhead"), badAfter)
         : await begin(exchange, reader);
     if (reader !== undefined) exchange.untilDone().hold("overhead", memoryOf(position));
-    // Decoding a long position can take a whole slice, and the read copies that position next.
+    // Yield first: decoding a long position can take a whole time slice, and the read copies that position next.
     if (text) await share.turn();
     const info = {
       kind: live ? ("live" as const) : ("export" as const),
@@ -132,7 +132,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const whom = {
       offset: {},
       client: name === undefined || name === client.name ? client.name : `${client.name}/${name}`,
-      // What was sent does not count before the program has confirmed it.
+      // Sent events count as the reader's lag until the program has confirmed them.
       untaken: reader && (() => Math.max(0, stream.events - (readers.countOf(reader) - confirmedBefore!))),
     };
     const options = { mesh, live, looks: !live, key, timeoutMs };

@@ -106,7 +106,7 @@ export class Reader {
     if (isOutdated) return;
     if (known !== undefined && isLater(epoch, known)) await this.#reset();
     files.epoch = epoch;
-    // The file comes first, or a crash would make the reader take its own record for that of another node.
+    // Write the file first. After a crash, the reader would otherwise mistake its own record for another node's.
     if (isEarlier) await this.confirm(new Position());
     this.#record = store;
     const isSame = done !== undefined && this.hasPosition && areSame(done, this.cursor.position);
@@ -154,7 +154,7 @@ export class Reader {
     if (this.#isInMesh && this.#record === undefined && !this.#isOfThisNode)
       throw new MeshError("MESH_E_TIMEOUT", "no keeper answers, so the mesh cannot forget the reader now");
     await this.#reset();
-    // A reader that stays with this node keeps its file, which marks it as such.
+    // A reader that is local to this node keeps an empty cursor file, because the file is what marks it as local.
     if (this.#isOfThisNode) await this.confirm(new Position());
     else if (hasPosition || this.#isInMesh) await this.#record?.remove();
   }

@@ -27,7 +27,7 @@ export type Marks = "none" | "between" | "only";
 
 export interface Sending {
   readonly marks: Marks;
-  /** Whether the first read begins at a point that moves, such as the last events. It cannot be repeated then. */
+  /** Whether the first read has a moving starting point, such as the last events. Such a read cannot be repeated. */
   readonly isRelative: boolean;
   readonly check?: EventCheck | undefined;
   readonly openShare: () => Share;

@@ -119,7 +119,7 @@ export class ArchiveRead implements OwedEvents {
       throw new MeshError("MESH_E_OVERTAKEN", `the archive of ${context.key} has deleted them because of its days`);
     if (view.losses.length === 0) return;
     const lost = [context.log.deleted.without(view.uploaded), ...view.losses.map(({ events }) => events)];
-    // If the disk has nothing to upload again, it lacks the events of a damaged last object.
+    // The events of a damaged last object are lost if the disk has nothing left to upload.
     const lacksEnd = view.losses.at(-1)!.next === undefined && view.uploaded.contains(context.log.seen);
     if (lacksEnd || this.#lacksUnknown || lost.some(isUnnoticed)) throw catalog.lossError;
   }

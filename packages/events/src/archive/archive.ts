@@ -189,7 +189,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         host.report({ kind: "damaged-archive", topic: key, error });
       }
     }
-    // No read may end between the return of an object and the arrival of its events in the log.
+    // Hold back readers until the events of the returned object are in the log, or a read could end without them.
     if (isRepaired) this.#fallBehind();
     this.#storeState();
     // Check each new view for events to upload, because a twin (another object with the same number) may have replaced

@@ -21,7 +21,10 @@ export class BeginningSearch {
   readonly #sinceMs: number;
   readonly #matches: ((key: string | undefined) => boolean) | undefined;
   readonly #found: Position;
-  /** The events with other keys since the last match. They join the next match, so that the position gets no gaps. */
+  /**
+   * The events with other keys since the last match. They are added together with the next match, so that the position
+   * has no gaps.
+   */
   #passed: Position;
   #wanted: number;
   /** The lowest object number that the search has reached. */
@@ -87,7 +90,7 @@ export class BeginningSearch {
     const { downloads } = this.#catalog;
     const [start, end] = [await downloads.head(first, this.#stream), await downloads.head(last, this.#stream)];
     await this.#stream.share.turn();
-    // Later objects can repeat the events of an object that was lost and is back.
+    // Subtract the events already found, because later objects can repeat those of an object that was temporarily lost.
     return start && end && this.#deleted.sharedWith(end.after).without(start.before).without(this.#found);
   }
 

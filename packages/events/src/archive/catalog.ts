@@ -55,7 +55,7 @@ export class Catalog {
   readonly downloads: Downloads;
   /** The keeper's own downloads count against the node itself. */
   readonly own: Requester;
-  /** Undefined until the bucket has answered. */
+  /** The latest snapshot of the bucket. Undefined until the bucket has answered. */
   view: View | undefined;
   /** Counts the views in which a damaged or missing object was back. */
   repairs = 0;
@@ -112,12 +112,12 @@ export class Catalog {
     for (let view: View | undefined; view === undefined; this.view = view ?? this.view) {
       const { highest } = chain;
       await this.#list(this.#listsAll ? 0 : chain.settled);
-      // Only a second listing can settle the objects that the first one has found.
+      // List again, because an object counts as settled only after a second listing.
       if (chain.highest > highest) await this.#list(chain.settled || Math.max(0, chain.highest - RECENT_OBJECTS));
       const names = new Set(damaged.size === 0 ? [] : chain.objects.map(({ name }) => name));
       for (const name of damaged) if (!names.has(name)) damaged.delete(name);
       for (const name of this.#repetitions.keys()) if (!damaged.has(name)) this.#repetitions.delete(name);
-      // An object that cannot be read may just have expired, which the next listing shows.
+      // An unreadable object may merely have expired, so the loop lists the bucket again in that case.
       view = await this.#survey();
     }
     const { objects } = this.view!;
@@ -169,13 +169,17 @@ export class Catalog {
     }
     if (downloads.damaged.size !== damagedBefore) return undefined;
     this.#holes = holes;
-    // The next object names a damaged parent only if that parent has to decide between earlier twins.
+    // The next object names a damaged parent only if that link is needed to choose between earlier objects with the
+    // same number.
     const last = (chain.settled >= chain.highest - 1 ? objects : chain.objects).at(-1);
     const next = { number: chain.highest + 1, parent: last?.number === chain.highest ? last.hash : NO_PARENT };
     return { objects, uploaded, readable, expired, settled: settled.sharedWith(uploaded), losses, keeper, next };
   }
 
-  /** Resolves with the newest time of the hole's damaged objects, unless the disk and later objects have their events. */
+  /**
+   * Resolves with the newest event time in the hole's damaged objects. Objects whose events are on the disk or in later
+   * objects are ignored.
+   */
   async #newestUnrepeated(
     hole: Hole,
     intact: readonly ArchiveObject[],
@@ -206,7 +210,7 @@ export class Catalog {
   /** Whether the hole was the end of the chain, and the objects after it repeat its events. */
   #isHealed({ first, last, next }: Hole, events: Position, uploaded: Position): boolean {
     if (next === undefined || events.count > 0) return false;
-    // No keeper deletes the events of the very last object.
+    // If only the very last object was lost, no keeper had deleted its events yet.
     return first === last || uploaded.contains(this.#context.log.deleted);
   }
 

@@ -49,7 +49,7 @@ export class Chain {
       ({ number }, at, all) => at + 1 < all.length && (all[at + 1]!.parent === NO_PARENT || afterTwins.has(number)),
     );
     this.strays = this.#losers.concat(bypassed).sort((one, other) => one.number - other.number);
-    // Only objects before a settled one expire.
+    // The object after the expired ones is settled, because only objects before a settled object expire.
     this.settled = Math.max(this.settled, this.settledIn(listed), this.expired && this.expired + 1);
     this.highest = Math.max(this.highest, this.expired, this.objects.at(-1)?.number ?? 0);
   }
@@ -59,8 +59,9 @@ export class Chain {
   }
 
   /**
-   * Returns the last number that has only one object, although a higher number was seen before the listing. Whoever
-   * sees a later twin of that object also sees the higher number, so nobody builds on the twin.
+   * Returns the highest settled number: it has only one object, and a higher number was already seen before this
+   * listing. Any keeper that later sees a second object with that number also sees the higher number, so no keeper
+   * builds on the second object.
    */
   settledIn(listed: readonly ListedObject[]): number {
     const numbers = objectsIn(listed).map(({ number }) => number);

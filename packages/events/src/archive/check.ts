@@ -117,7 +117,7 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
         report("gap", number, "names events that neither it nor the previous object has");
       const earlier = before.copy();
       earlier.merge(restored);
-      // Later objects can repeat the batches of an object that was lost and is back.
+      // Skip duplicates, because later objects can repeat the batches of an object that was temporarily lost.
       const fresh = signed.filter((batch) => addIfNew(restored, batch));
       const isRepeat = fresh.length === 0 && signed.length > 0 && !followsGap;
       const parts = isRepeat ? [] : [encodeFileHead(earlier), ...fresh.map(({ bytes }) => bytes)];

@@ -15,7 +15,10 @@ import { isOutdated, isRulesMarker, rulesMarkerOf } from "./rules-marker.js";
 const FIRST_RETRY_MS = 1_000;
 
 export class Expiry {
-  /** Set while deletions fail. Uploads and reads may still work, so their success must not clear this failure. */
+  /**
+   * The error while deletions keep failing. It is tracked separately, so that a successful upload or read does not
+   * clear it.
+   */
   failure: { readonly error: string; readonly sinceMs: number } | undefined;
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;

@@ -149,8 +149,8 @@ export class Uploader {
 
   #positionBeforeNext({ objects, uploaded, next }: View): Position {
     const before = this.#copyOf(uploaded);
-    // If several objects are lost at the end, the disk may have deleted their events. The position has to include those
-    // events, or nobody would miss the objects, and no search would find the objects when they are back.
+    // If several objects are lost at the end, the disk may have deleted their events. Include those events in the
+    // position, so that the loss is noticed, and so that searches find the objects if they return.
     const lostObjects = next.number - 1 - (objects.at(-1)?.number ?? 0);
     if (lostObjects > 1) before.merge(this.#context.log.deleted);
     return before;

@@ -108,7 +108,10 @@ export class Progress {
     return all;
   }
 
-  /** Returns an event that says: the results in `covered` settle the source's events in `settled`. */
+  /**
+   * Returns an event which records that the source events in `settled` are processed, and that their results are in
+   * `covered`.
+   */
   settlingEvent(covered: Position, settled = this.settled): Uint8Array {
     const topic = this.#from.key;
     const changedAtMs = nextChangeTime(this.#topics.host.clock.wallMs(), this.#settledAtMs) ?? MAX_TIME_MS;

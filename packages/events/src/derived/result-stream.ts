@@ -23,7 +23,7 @@ export interface ResultStreamOptions {
 export class ResultStream {
   /** The events of this node that the keeper has on its disk. */
   kept = new Position();
-  /** Set when the stream has ended. */
+  /** The error with which the stream has ended. Undefined while the stream is open. */
   failure: { readonly error: unknown } | undefined;
   /** Resolves when the keeper has granted the claim, or when the stream has failed. */
   readonly opened: Promise<void>;

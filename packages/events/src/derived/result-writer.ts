@@ -80,7 +80,8 @@ export class ResultWriter {
     const cancel = this.#host.clock.after(SILENT_MS, () => this.#fail(TOO_SLOW));
     await Promise.all(streams.map(({ opened }) => opened)).finally(cancel);
     await this.#claim?.ready().catch((error) => this.#fail(error));
-    // After a crash, keepers may have results that this disk lacks. Their numbers must not be used again.
+    // Continue after the keepers' highest event number, because after a crash they may have results that this disk
+    // lacks.
     const kept = new Position();
     for (const stream of streams) kept.merge(stream.kept);
     this.#options.replica.log.goOnAfter(kept);

@@ -18,8 +18,9 @@ export function bodyOfResult(source: ReadEvent, value: unknown): Uint8Array {
 }
 
 /**
- * Two writers can change a key at the same time. The source table then decides by the writers' ids. The derived table
- * has only one writer and takes the later result, so a losing change that arrives late needs an earlier time.
+ * Breaks ties between changes of a key that have the same time. The source table decides by the writers' ids, but the
+ * derived table would take whichever result was appended last. So the result of a losing change that arrives late is
+ * dated 1 ms earlier.
  *
  * Owner: a Derivation. Bound: the last `MAX_KEYS` keys that have changed.
  */

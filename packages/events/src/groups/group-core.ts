@@ -65,7 +65,7 @@ export type GroupEvent<J extends CoreJob> =
   | { readonly kind: "stored"; readonly id: string };
 
 export type GroupDecision<J extends CoreJob> =
-  /** If the job is watched, the leader has to store `attempts` before it sends the job. */
+  /** Send the job to the member. With `isWatched`, the leader has to store `attempts` first. */
   | {
       readonly kind: "run";
       readonly member: string;
@@ -121,7 +121,7 @@ export interface Inheritance {
   /** The names of the previous leader's members. */
   readonly awaited?: Iterable<string>;
   readonly attempts?: readonly JobAttempts[];
-  /** The core watches this many of the first jobs that it hands out. */
+  /** The number of first jobs whose attempts are stored before they run. */
   readonly probation?: number;
 }
 
@@ -174,7 +174,7 @@ export class GroupCore<J extends CoreJob> {
     return this.#entries.has(id);
   }
 
-  /** Whether a member has a free slot, and no job may run in it. */
+  /** Whether a member has a free slot, but no job is ready to run. */
   get isStarved(): boolean {
     return this.#free.size > 0 && this.#awaited.size === 0;
   }

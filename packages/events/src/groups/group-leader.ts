@@ -33,7 +33,9 @@ import type { GroupSource, GroupState, LeaderJob } from "./source.js";
 export interface GroupLeaderOptions {
   readonly clock: HostClock;
   readonly source: GroupSource;
-  /** The group's jobs count against the user who has begun it. The leader closes this share when it ends. */
+  /**
+   * The share of the user who started the group, which pays for its jobs. The leader closes this share when it ends.
+   */
   readonly share: Share;
   /** Whether jobs with the same key may run at the same time. */
   readonly isUnordered?: boolean | undefined;
@@ -61,7 +63,7 @@ const INHERITED_MS = 30_000;
 const SAVE_MS = 10;
 const SAVE_MS_PER_BYTE = 1 / 256;
 const TICK_MS = 500;
-/** A leader that stood still for this long may have been replaced meanwhile. */
+/** A leader whose process was stalled for this long ends, because it may have been replaced meanwhile. */
 const STALLED_MS = 2_500;
 
 type Decision<Kind> = Extract<GroupDecision<LeaderJob>, { kind: Kind }>;
@@ -317,7 +319,8 @@ export class GroupLeader {
 
   #succeeded(job: LeaderJob): void {
     const duplicates = this.#duplicates.get(job.id);
-    // If another leader has settled the job, it may have failed there. Its other dead letters then still have to run.
+    // If another leader has finished the job, the job may have failed there. Its other dead letters then still have to
+    // run.
     const isSettled = (job.isAgain || duplicates !== undefined) && this.#isSettled(job);
     if (isSettled) this.#duplicates.delete(job.id);
     else if (job.isAgain) setNewest(this.#rerun, job.id, true, MAX_RERUN);

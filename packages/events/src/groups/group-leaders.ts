@@ -16,7 +16,7 @@ import { TopicSource } from "./topic-source.js";
 /** The id of a job that a member names takes about this much memory. */
 const ID_BYTES = 150;
 const IDLE_MS = 60_000;
-/** If a user leaves more groups than this within `IDLE_MS`, the oldest of them end at once. */
+/** The most idle groups of one user whose leaders keep running. Beyond this number, the oldest leaders end at once. */
 const MAX_IDLE = 8;
 /** A keeper leads no group for this long after its start, so that keepers that start together first find each other. */
 const SETTLE_MS = 1_000;

@@ -136,7 +136,7 @@ export class TopicSource implements GroupSource {
   async *readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncGenerator<LeaderJob> {
     const { topics, key, group, share } = this.#options;
     const requests = new GroupRecords(await topics.at(failedTopicOf(key, group)).gateOfRecords());
-    // Unlike a read of jobs, this read waits for room, because each group searches all records.
+    // Unlike a read of jobs, this read waits for free memory, because each group scans the records of all groups.
     const query = { key: recordKey("again", group), live: true, includeExpired: true, signal, share };
     for await (const event of topics.readings.events(groupsTopicOf(key), query)) {
       requests.add(event);
@@ -172,7 +172,7 @@ export class TopicSource implements GroupSource {
     return keepers === undefined || topics.passes.isAmong(key, from.id, keepers);
   }
 
-  /** An event that was too large for the topic of failed events is read from its own topic, if it is still there. */
+  /** Fetches the body of a dead letter that was too large to hold it, if the original event is still in its topic. */
   async #withContent(job: LeaderJob, signal: AbortSignal): Promise<LeaderJob | undefined> {
     const { topics, key: topic } = this.#options;
     const [writer = "", incarnation = "", n] = job.id.split("/");

@@ -91,7 +91,7 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     const [sum, key] = [await records.sum(kind), recordKey(kind, change.group)];
     const { begunMs, rewinds = 0, again = new Position() } = sum.get(key) ?? {};
     const deletedMs = sum.deletedAtMs(key);
-    // A failed event that runs again anyway must not run once more with a later `--retry`.
+    // Discard the dead letters of events that the rewind runs again, so that a later `--retry` does not run them twice.
     if (kind === "group")
       await records.forEachFailed((event) => {
         if (lacks(done, event.headers[FAILED_HEADER.id])) event.addTo(again);

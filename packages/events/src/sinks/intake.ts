@@ -20,7 +20,7 @@ export const BATCH_EVENTS = 20_000;
 export const BATCH_BYTES = 4 * 1024 * 1024;
 
 export class Intake {
-  /** Set when the read has ended. It has no error if the node closes. */
+  /** How the read has ended, or undefined while it runs. There is no `error` if the node has closed. */
   ended: { readonly error?: unknown } | undefined;
   readonly #topic: Topic;
   readonly #clock: Clock;

@@ -182,7 +182,7 @@ export class Sink {
     const [from, events] = [this.#expected!, intake.nextBatch()];
     const to = { position: events.at(-1)!.position, events: from.events + events.length };
     const isRetry = to.position === this.#inDoubt;
-    // The report comes first, because the answer to a committed batch can be lost.
+    // Report missed events before storing, because the answer to a committed batch can be lost.
     const missed = events.reduce((sum, event) => sum + event.missed, 0);
     if (missed > 0 && !isRetry) report({ kind: "missed", missed });
     this.#inDoubt = to.position;

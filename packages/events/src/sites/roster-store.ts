@@ -27,7 +27,10 @@ export class RosterStore {
     return this.#readOn({ from: "disk" });
   }
 
-  /** Also reads what only other keepers have. Resolves with false if one of them has not answered in time. */
+  /**
+   * Reads new records from this disk and from the other keepers. Resolves with false if a keeper has not answered in
+   * time.
+   */
   async readMesh(): Promise<boolean> {
     await this.readDisk();
     try {

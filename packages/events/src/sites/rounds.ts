@@ -36,7 +36,7 @@ function topicsWrittenBy(topics: Topics, id: string): string[] {
   return written.map(({ key }) => nameOf(key));
 }
 
-/** What a site says after it has closed its logs. */
+/** The message that a stopping site sends after it has closed its logs. */
 export interface LastWords {
   /** The site's own time. */
   readonly nowMs: number;
@@ -134,7 +134,7 @@ export class Rounds {
       // recorded answers.
       if (stored === undefined && share.isClosed) return;
       if (stored === undefined) continue;
-      // A site can make up any topic, so a further topic counts only if its keeper has events of the site.
+      // A site can name any topic, so an unexpected topic is accepted only if a keeper has events of the site in it.
       if (further.includes(topic) && stored.onlyWriter(site).writerCount > 0) take(topic);
       await watermarks.settle(topic, stored);
     }

@@ -233,7 +233,9 @@ export class Witness {
     return this.#store.roster.sites.get(site)?.retiredMs ?? -1;
   }
 
-  /** Whether a topic could become complete too early, if the unstored contact were lost. */
+  /**
+   * Whether the site's contact must be stored at once, because losing it could make a topic look complete too early.
+   */
   #isUrgent(site: string): boolean {
     const [stored, retiredMs] = [this.#storedOf(site), this.#retiredMsOf(site)];
     if (stored === undefined || stored.state === "invited") return true;

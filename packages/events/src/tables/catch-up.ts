@@ -78,7 +78,7 @@ export class CatchUp {
     let known = listKeepers();
     const stopWatching = topics.host.members.onChange(() => {
       const keepers = listKeepers();
-      // A leaf asks only its first keeper. The other keepers matter only after a failure, which they may have caused.
+      // A leaf asks only its first keeper, so changes of the other keepers matter only after a failed attempt.
       const isFirstOnly = isLeaf && this.#retryMs === FIRST_RETRY_MS;
       const isSame = isFirstOnly ? keepers[0] === known[0] : keepers.join() === known.join();
       known = keepers;

@@ -39,7 +39,7 @@ interface Progress {
 }
 
 export interface StoredTable {
-  /** Undefined if the table has read nothing yet, or if a line is damaged. */
+  /** How far the table has read its topic. Undefined if the table has read nothing yet, or if a line is damaged. */
   readonly position: string | undefined;
   /** Whether the table has ever caught up. This stays true if a line is damaged. */
   readonly wasComplete: boolean;

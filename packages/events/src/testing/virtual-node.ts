@@ -40,7 +40,7 @@ export interface VirtualNodeOptions extends EventsOptions, Pick<VirtualNetworkOp
   readonly wallMs: () => number;
   /** Returns the rules that the machine has stored. */
   readonly rules: () => Rules | undefined;
-  /** Undefined in an open mesh. */
+  /** Checks the passes of other nodes. Undefined in an open mesh. */
   readonly admission: Admission | undefined;
   readonly passOf: (id: string) => Uint8Array | undefined;
   readonly routeTo: VirtualNetworkOptions["routeTo"];

@@ -55,7 +55,8 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
   const receiveInTurn = async (batches: readonly Batch[], weight: number, store: Parameters<Receiver>[1]) => {
     const room = share.queue("diskQueue", weight);
     const granted = isThenable(room) ? await room : room;
-    // Events still wait for checks and for the disk after their stream has ended, so the account holds them from here on.
+    // Charge the account from here on, because the events can still wait for checks and for the disk after their stream
+    // has ended.
     const hold = share.account.count("diskQueue", weight);
     granted.release();
     try {

@@ -257,7 +257,7 @@ export class TopicPeerHandlers {
     await reserve.check(key);
     await topic.claim(share);
     const hold = await share.account.queue("diskQueue", given.length);
-    // The log holds a copy of the event.
+    // Count the event's memory again, because the log holds a copy.
     const copy = share.account.count("memory", given.length);
     const append = async () => appendTo(programs.viewOf(topic), this.#labelled(key, given, from));
     try {

@@ -81,7 +81,7 @@ export class Topics {
   readonly family: FamilyBytes;
   readonly programs: ProgramEvents;
   readonly intake: CompanionIntake;
-  /** Undefined unless this node keeps a topic with `archive`. */
+  /** Backs up the records of groups to the bucket. Undefined unless this node keeps a topic with `archive`. */
   readonly groupCopies: GroupCopies | undefined;
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;

@@ -51,7 +51,7 @@ export class Dispatcher {
   readonly catchUps: CatchUps;
   /** The live feed of the topic's events. `follow` creates it. */
   feed!: Feed;
-  /** Counts the events with QoS 1 and 2, because only they move the positions of sessions in a way that matters. */
+  /** Counts the events with QoS 1 and 2. Only these events make it necessary to store the sessions' positions. */
   storedMessages = 0;
   readonly #options: DispatcherOptions;
   readonly #end = new AbortController();
@@ -127,8 +127,8 @@ export class Dispatcher {
   // The following methods dispatch new messages.
 
   /**
-   * Counts the subscriptions that a message will be offered to. A long search for them counts as further deliveries.
-   * Returns 0 if the hub has no more than `few` subscriptions in all.
+   * Estimates the work of dispatching a message, as a number of deliveries. Returns 0 if the hub has no more than `few`
+   * subscriptions in all.
    */
   deliveriesFor(topic: string, few: number): number {
     const [connected, away] = [this.subscriptions, this.mailboxes.subscriptions];

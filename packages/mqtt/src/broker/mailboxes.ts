@@ -37,7 +37,7 @@ interface Mailbox {
   readonly since: Position;
   /** Whether the mailbox also holds all that the client lacked when it left. */
   readonly hasLeftovers: boolean;
-  /** Set when the mailbox is full. It has seen no events after this position. */
+  /** The position at which the mailbox became full, and stopped collecting. Undefined while it has room. */
   until: Position | undefined;
   readonly letters: Letter[];
   bytes: number;

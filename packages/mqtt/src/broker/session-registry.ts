@@ -138,7 +138,7 @@ export class SessionRegistry {
       if (!maySubscribe(filter)) throw new Error("the user has lost the right to it");
       this.#attach(session, subscription, false)?.catch(giveUp);
     } catch (error) {
-      // The mailbox may hold messages that only this subscription has wanted.
+      // Drop the mailbox, because it may hold messages that matched only this subscription.
       this.#options.dispatcher.mailboxes.remove(session.clientId);
       giveUp(error);
     }
@@ -187,7 +187,7 @@ export class SessionRegistry {
     const known = session.subscriptions.get(wanted.filter);
     const since = known === undefined && session.behind !== undefined ? dispatcher.feed.position : known?.since;
     const ofShared = parseShared(wanted.filter) && { sinceMs: known?.sinceMs ?? Date.now() };
-    // A new QoS must neither lose nor repeat the messages that still wait in the log (MQTT-3.8.4-4).
+    // Messages that still wait in the log keep the old QoS, so that they are neither lost nor repeated (MQTT-3.8.4-4).
     const hasOtherQos = known !== undefined && known.qos !== wanted.qos;
     const qos = known?.earlier !== undefined && known.earlier.qos > known.qos ? known.earlier.qos : known?.qos;
     const change = hasOtherQos ? { qos: qos!, until: dispatcher.feed.position } : known?.earlier;

@@ -109,7 +109,8 @@ export class SharedSubscriptions {
     };
     const joining: Joining = {
       ...{ group: groupOf(subscription.filter), parallel: WORK_LIMITS.parallel, retries: RETRIES, isUnordered: true },
-      // A keeper that has never heard of the group must not begin it later than the SUBACK has promised.
+      // A keeper that does not know the group must begin it at the time of the original subscription, so that no
+      // message is missed.
       ...{ fromNow: true, fromMs: isNew ? undefined : subscription.sinceMs },
       user: account.user,
       onJob: (job, answer) => this.#run(group, job, answer),

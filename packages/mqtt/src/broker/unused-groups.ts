@@ -14,8 +14,8 @@ import { isSharedGroup, sharedFilters } from "./shared-groups.js";
  */
 const UNUSED_MS = 100_000;
 /**
- * A group that is idle for this long is always deleted. All its sessions have expired, even at hubs that never came
- * back.
+ * A group that is idle for this long is deleted even if a stored session still names it. With the default
+ * `session-days`, that session has expired, and its hub has never come back.
  */
 const LONGEST_MS = 31 * 86_400_000;
 const ANSWER_MS = 5_000;

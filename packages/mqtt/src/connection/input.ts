@@ -99,7 +99,7 @@ export class Input {
   /** The memory of all that has arrived and is not handled. */
   get bytes(): number {
     const { splitter, stream } = this.#options;
-    // A packet that waits lies in memory twice: as it has arrived, and decoded.
+    // A waiting packet is in memory twice: as received bytes, and in decoded form.
     return (
       this.#bytes +
       (this.#next === undefined ? 1 : 2) * this.#currentBytes +

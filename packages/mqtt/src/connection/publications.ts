@@ -203,7 +203,7 @@ export class Publications {
       if (qos > 0) this.#copyWaits?.end();
       if (entry !== undefined) broker.received.ended(session, packetId, entry, error === undefined ? n : undefined);
       entry?.onEnd?.(reason);
-      // Clients expect their own copy of a message before its PUBACK.
+      // Delay the PUBACK: a client that subscribes to its own topic expects to receive the message first.
       if (qos === 1 && error === undefined) broker.dispatcher.feed.afterOwn(n, () => confirm!(reason));
       else confirm?.(reason);
     };
@@ -254,7 +254,7 @@ export class Publications {
     // An unknown id is answered with success too. The client has missed the first PUBCOMP, and some clients would treat
     // any other reason code as a failed message.
     const complete = () => write({ type: "pubcomp", packetId, reason: Reason.success });
-    // Clients expect their own copy of a message before its PUBCOMP.
+    // Delay the PUBCOMP: a client that subscribes to its own topic expects to receive the message first.
     const afterOffer = () => (known?.n ? broker.dispatcher.feed.afterOwn(known.n, complete) : complete());
     if (session.isLasting && known !== undefined) broker.sessions.saved(session).then(afterOffer, fail);
     else afterOffer();

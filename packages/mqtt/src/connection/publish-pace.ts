@@ -10,7 +10,7 @@ import type { Broker } from "../broker/broker.js";
 
 /** The bytes are counted in steps of this size, so that a small message costs no further work. */
 const STEP_BYTES = 8 * 1024;
-/** A message with up to this many subscriptions counts only by its bytes. */
+/** A message with up to this many subscribers is charged only for its bytes, and not for its deliveries. */
 const FEW_DELIVERIES = 8;
 /** Copying this many bytes takes as long as one delivery. A message of up to 16 KiB is copied for each subscriber. */
 const DELIVERY_BYTES = 1024;
@@ -58,7 +58,7 @@ export class PublishPace {
     this.#leftBehind?.set(this.memoryBytes);
   }
 
-  /** A message that waits for the disk lies in memory twice: as it has arrived, and as an event. */
+  /** The memory of the unstored messages. Each exists twice: as the received packet, and as an event. */
   get memoryBytes(): number {
     return 2 * this.unstoredBytes;
   }

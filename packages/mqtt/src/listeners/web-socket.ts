@@ -100,7 +100,7 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
     bufferedBytes: () => {
       const unsent = webSocket.bufferedAmount && PONG_BYTES * controlFrames;
       const unfinished = Math.max(0, socket.bytesRead - completeBytes);
-      // The library does not tell how many fragments it holds, so the shortest ones are assumed.
+      // The library does not report how many fragments it holds, so assume the worst case of minimal fragments.
       const pieces = reads + Math.min(maxFragments, Math.floor(unfinished / FRAME_HEAD_BYTES));
       return unfinished + PIECE_BYTES * pieces + unsent + stream.readableLength;
     },

@@ -1,7 +1,7 @@
 /** Topic names, topic filters, and which of them match (section 4.7 of MQTT 5). */
 import { keyMatcher } from "@meshwork/protocol";
 
-/** The standard lets a server refuse control characters and non-characters in names. */
+/** Matches control characters and non-characters, which the standard lets a server refuse in names. */
 const UNWANTED = /[\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
 const UNWANTED_IN_TOPICS = /[+#\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
 /** Matches a misplaced wildcard. A wildcard must fill a whole level, and `#` must be the last level. */

@@ -137,7 +137,7 @@ export interface Disconnect {
 }
 
 export type Packet = Connect | Connack | Publish | Ack | Subscribe | Unsubscribe | Suback | Ping | Disconnect;
-/** What clients send. */
+/** The packets that a client may send. */
 export type ClientPacket = Connect | Publish | Ack | Subscribe | Unsubscribe | Ping | Disconnect;
 
 /** Reason codes of MQTT 5 (section 2.4). */

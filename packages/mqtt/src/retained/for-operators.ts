@@ -23,7 +23,7 @@ export interface RetainedQuery {
 interface Newest {
   readonly id: string;
   readonly changedAtMs: number;
-  /** Undefined if the message was deleted or has expired. */
+  /** The beginning and the size of the payload. Undefined if the message was deleted or has expired. */
   readonly content: { readonly text: string; readonly bytes: number } | undefined;
 }
 

@@ -133,10 +133,10 @@ export class RetainedMessages {
   }
 
   /**
-   * Returns the time of a new change, which wins against all known changes of the topic. Call `ended` afterwards.
+   * Returns the time for a new change, which wins against all known changes of the topic. Call `ended` afterwards.
    *
-   * A will passes `heardAtMs`, the last sign of life of its connection. It wins against this hub's changes, but not
-   * against a later change at another hub, to which the device may have moved.
+   * For a will, pass `heardAtMs`, the time at which its client was last heard. A will wins against this hub's changes,
+   * but not against a later change at another hub, to which the device may have moved.
    */
   begin(topic: string, heardAtMs?: number): number {
     const { self, clock } = this.#options;

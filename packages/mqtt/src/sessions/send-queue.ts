@@ -39,7 +39,10 @@ export interface RetainedRun {
 }
 
 interface Entry {
-  /** For a run, this is its next delivery once that is known. A cancelled entry has neither a delivery nor a run. */
+  /**
+   * The message to send. A search for retained messages (`run`) puts its next result here. A cancelled entry has
+   * neither field.
+   */
   delivery: Delivery | undefined;
   run: RetainedRun | undefined;
   /** While this is true, nothing behind the entry is sent. */
@@ -117,7 +120,10 @@ export class SendQueue {
     return this.#isTight() ? Math.min(TIGHT_BYTES, this.#limits.queuedBytes) : this.#limits.queuedBytes;
   }
 
-  /** Whether the queue takes an event of the log. With `share` 0.5, it tells whether half of that room is free. */
+  /**
+   * Whether the queue has room for an event from the log. With `share` 0.5, it tells whether the queue is less than
+   * half full.
+   */
   hasRoomForEvents(share = 1): boolean {
     const { count, bytes } = this.#ready;
     return count < share * MAX_EVENTS && bytes < share * this.#maxBytes;
@@ -128,7 +134,7 @@ export class SendQueue {
     return this.#ready.count + this.#held.count < this.#limits.queuedMessages && this.bytes < this.#maxBytes;
   }
 
-  /** With `after`, the item is held until the session has read these events. */
+  /** Queues a delivery. With `after`, the delivery is held back until the session has read these events. */
   add(delivery: Delivery, after?: Position): void {
     this.#push({ delivery, run: undefined, bytes: bytesOf(delivery), after });
   }

@@ -40,7 +40,7 @@ function ownerOf(key: string): User | undefined {
 
 /** A session's record, or one of its parts, that is not on the disk yet. */
 interface Saving {
-  /** Undefined if the key is deleted. */
+  /** The bytes to store, or undefined to delete the key. */
   readonly body: Uint8Array | undefined;
   readonly expiresAtMs: number | undefined;
   /**

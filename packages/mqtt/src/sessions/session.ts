@@ -44,7 +44,9 @@ export interface SessionClient extends Sender {
 export interface ReceivedMessage {
   /** The number of this node's event, as soon as it is stored. */
   n: number | undefined;
-  /** Set if the hub has found the message in its log, and does not know whether it has its copies. */
+  /**
+   * Whether the hub has found the message in its log after a crash. Other hubs may not have a copy of such a message.
+   */
   readonly isRecalled?: boolean;
   /** Answers the client when the write ends. It is set if the client has resent the message meanwhile. */
   onEnd?: (reason: number) => void;

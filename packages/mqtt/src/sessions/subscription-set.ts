@@ -14,13 +14,13 @@ import { PacketError, Reason } from "../packets/packet.js";
 import type { StoredSubscription } from "./session-record.js";
 
 const PAGE_SIZE = 32;
-/** A filter may be as long as a topic name. */
+/** The size limit of a filter, the same as that of a topic name. */
 const MAX_FILTER_BYTES = 1_024;
 /** A level takes about as much memory as this many bytes of a filter. */
 const LEVEL_BYTES = 100;
-/** On average, a filter may have 10 levels and 200 bytes. */
+/** The allowed average size of a client's filters: 10 levels and 200 bytes. */
 const AVERAGE_BYTES = 10 * LEVEL_BYTES + 200;
-/** Under any limit, a client may have one filter of the greatest size. */
+/** The minimum total size of a client's filters, so that one filter of the maximum size always fits. */
 const LEAST_BYTES = MAX_FILTER_BYTES * (LEVEL_BYTES + 2);
 
 export interface Subscribed extends Omit<StoredSubscription, "after" | "earlier"> {

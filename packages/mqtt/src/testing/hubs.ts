@@ -1,4 +1,4 @@
-/** For tests: hubs that end with their test. */
+/** Starts hubs for a test, and closes them all when the test ends. */
 import { rmSync } from "node:fs";
 import { TestHub } from "./test-hub.js";
 

@@ -1,4 +1,7 @@
-/** For tests: a hub with its MQTT clients in one process, without ports. Its disk can be full, and its clock can be wrong. */
+/**
+ * A hub and its MQTT clients for tests, in one process and without ports. A test can make the hub's disk full, or its
+ * clock wrong.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** For tests: a session without a hub. */
+/** Creates a session without a hub, for tests. */
 
 import { Position } from "@meshwork/log";
 import { Shares } from "@meshwork/protocol";

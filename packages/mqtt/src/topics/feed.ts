@@ -79,7 +79,7 @@ export class Feed {
     try {
       onEvent(event);
     } catch (error) {
-      // One bad event must not keep clients from the next events.
+      // Only report the error, so that one bad event does not block the following events.
       onError(error);
     }
     if (event.from.id === self && !isDeleted()) this.#passed(event.n);

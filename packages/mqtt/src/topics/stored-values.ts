@@ -30,7 +30,7 @@ const SWEEP_REST = 50;
 const FEW_VALUES = 1_000;
 
 export interface Value {
-  /** Undefined if the key was deleted. */
+  /** The value's bytes. Undefined if the key was deleted. */
   readonly body: Uint8Array | undefined;
   readonly headers: Readonly<Record<string, string>>;
   readonly expiresAtMs: number | undefined;
@@ -126,7 +126,7 @@ export class StoredValues {
     return this.#latest.bytes;
   }
 
-  /** Resolves when it has all values of this disk, and then follows the topic. */
+  /** Loads all values from this disk, and then follows the topic in the background. */
   async start(): Promise<void> {
     const { topic, clock, waitMs = RETURN_MS, onChange, onError } = this.#options;
     let after = await this.#catchUp({ from: "disk" });

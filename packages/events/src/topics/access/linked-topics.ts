@@ -124,7 +124,7 @@ export class LinkedTopics {
     if (Array.isArray(theirs) || theirs === "none") return offered;
     if (isKept) return key;
     if (theirs instanceof MeshError) {
-      // Only a node that admits guests names the missing offer, so this refusal does not come from a starting node.
+      // A starting node refuses without naming a missing offer, so a refusal that names one can be trusted sooner.
       const isSure = own instanceof MeshError && theirs.detail.includes(OFFER);
       return { error: theirs, limitMs: isSure ? OFFER_KNOWN_MS : REFUSED_MS };
     }

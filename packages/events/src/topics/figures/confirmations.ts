@@ -41,11 +41,11 @@ export class Confirmations {
     this.#positions = this.#stored;
   }
 
-  /** Takes new answers from the replicator, and returns the record. */
+  /** Fetches the keepers' latest answers from the replicator, and returns the positions that they have confirmed. */
   update(): readonly Position[] {
     const replicator = this.#replicator;
     const answers = replicator.keepers.flatMap(({ id }) => replicator.toldBy(id) ?? []);
-    // Each answer is a new object. Comparing the objects here costs the path of an append nothing.
+    // Each answer is a new object, so comparing identities here detects changes without adding work to appends.
     if (answers.every((answer) => this.#positions.includes(answer))) return this.#positions;
     this.#positions = answers;
     this.#hasChanged = true;

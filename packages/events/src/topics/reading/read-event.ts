@@ -77,8 +77,8 @@ export function newEvents(
   }
   const lastRun = isLazy ? runs.at(-1) : undefined;
   if (lastRun !== undefined) events.push(...eventsBetween(lastRun, lastRun.last, lastRun.last));
-  // A program may store its results only at an event without `more`. An event that can expire before its turn may
-  // never be delivered, so the event before it gets no `more` either.
+  // Clear `more` on the last event, because some programs store their results only then. If that event can expire
+  // before it is delivered, clear `more` on the event before it too.
   for (let at = events.length - 1; at >= 0; at--) {
     events[at]!.more = false;
     if (includeExpired || events[at]!.labels?.expiresAtMs === undefined) break;
@@ -160,7 +160,7 @@ export class ReadEvent implements TopicEvent {
     this.#labels = labels;
   }
 
-  /** Undefined for a plain event, which has no key, headers or expiry. */
+  /** The event's decoded labels. Undefined for a plain event, which has no key, headers or expiry. */
   get labels(): LabelledEvent | undefined {
     return this.#labels;
   }

@@ -103,7 +103,7 @@ export class Readings {
       onNext: (event) => {
         const { labels } = event;
         if (labels === undefined) return true;
-        // The program may have spent a long time on the previous event.
+        // Check the expiry again, because the program may have spent a long time on the previous event.
         if (!includeExpired && isExpired(labels, host.clock)) return false;
         if (event.headers.traceparent !== undefined) spans.push(host.tracing.begin(event));
         return true;

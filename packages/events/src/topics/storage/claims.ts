@@ -34,7 +34,7 @@ export class Claim {
     return written;
   }
 
-  /** Resolves when this disk has all results that it will ever take from earlier claims. */
+  /** Resolves when all writes of earlier claims have ended, so that no former owner can add results any more. */
   ready(): Promise<void> {
     return this.write(async () => {});
   }

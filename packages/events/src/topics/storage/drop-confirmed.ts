@@ -14,7 +14,7 @@ export async function dropConfirmed(replicator: Replicator): Promise<void> {
     await log.trim(0, has.held);
     if (log.bytes < MIN_BYTES) return;
     if (!has.held.rebasedOn(log.seen.incarnations).contains(log.held)) throw new Error(`${keeper} lacks events`);
-    // A log deletes only whole files, and never its newest file.
+    // Begin a new file, because a log deletes only whole files, and never its newest file.
     await log.beginFile();
     await log.trim(0, has.held);
   };

@@ -77,7 +77,7 @@ export class Replica {
   /** Tracks the topic's growth, writers and readers. Undefined if this node does not keep the topic. */
   readonly activity: TopicActivity | undefined;
   readonly ruleDays: RuleDays;
-  /** Undefined unless this node keeps the topic with `archive`. */
+  /** The topic's archive. Undefined unless this node keeps the topic with `archive`. */
   readonly archive: Archive | undefined;
   readonly space: TopicSpace;
   readonly #context: ReplicaContext;

@@ -99,7 +99,10 @@ export class Retention {
     return this.#options.log.bytes > this.#maxBytes;
   }
 
-  /** A log that has reached its limit `bytes` only replaces old files with new files. It may grow by this much meanwhile. */
+  /**
+   * The bytes that a log at its limit may still write on a full disk, because it only replaces old files with new
+   * files.
+   */
   get bytesAtLimit(): number {
     const { log, fileBytes } = this.#options;
     const left = this.#maxBytes - log.bytes;
