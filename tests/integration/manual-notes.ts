@@ -175,8 +175,13 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     before: CLUSTER,
     skipped: [["the suite `interop`", "MESH_SEED_NODES=<rust id>@<ip:port> mesh node …", "npm run test:interop"]],
   },
+  "docs/how-to/backup.md": {
+    before: [
+      "mesh node --mesh shop --type office --data-dir office --keep sales",
+      "mesh append sales --data tea --node office",
+    ],
+  },
   "docs/how-to/keep-events.md": {
-    before: ["mesh node --mesh shop --type archive --keep sales"],
     given: `setTimeout(() => process.exit(readFileSync("total.json", "utf8").startsWith('{"total":3,') ? 0 : 1), 5_000);`,
   },
   "docs/how-to/profile.md": { before: CLUSTER },
