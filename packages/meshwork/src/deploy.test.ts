@@ -8,7 +8,7 @@ const read = (path: string) => readFileSync(join(import.meta.dirname, "../../.."
 const secondsIn = (path: string, pattern: RegExp) =>
   [...read(path).matchAll(pattern)].map(([, seconds]) => Number(seconds));
 
-/** A console still has to close its server and its own telemetry when its node has closed. */
+/** The extra time that a console needs after its node has closed, to close its server and its own telemetry. */
 const CONSOLE_MS = 1_000;
 /** https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-termination */
 const KUBERNETES_DEFAULT_S = 30;

@@ -42,7 +42,8 @@ async function add(slot: string, env: Readonly<Record<string, string>>): Promise
     behave(node, { traffic: false, also: shopOf(node, env) });
     await takeCommands(node);
     await parent?.ready(node, slot);
-    // In a process of its own, the node would end with its error. Here the others run on, and the supervisor starts only this one again.
+    // Report a failed node instead of exiting. The other nodes of this process keep running, and the supervisor
+    // restarts only the failed node.
     void node.closed.then(() => node.failure && fail(slot, node.failure));
   } catch (error) {
     await fail(slot, error);

@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { attempt } from "../terminal/optional.js";
 
-/** macOS allows 103 bytes, Linux 107. */
+/** The longest socket path that works everywhere. macOS allows 103 bytes, and Linux 107. */
 const MAX_SOCKET_BYTES = 103;
 const SOCKET = "control.sock";
 
@@ -24,7 +24,10 @@ export function socketOf(dataDir: string): string {
 
 export const isTooLong = (path: string) => process.platform !== "win32" && Buffer.byteLength(path) > MAX_SOCKET_BYTES;
 
-/** Names the data directory, so that the link in a copy of it leads nowhere. */
+/**
+ * Returns the prefix of the private directory. It contains a hash of the data directory's path, so that the link in a
+ * copied data directory is ignored.
+ */
 const prefixOf = (path: string) => `meshwork-${hashOf(realpathSync(dirname(path))).slice(0, 8)}-`;
 
 /** Creates a private directory for the socket of a path that is too long. */
@@ -33,14 +36,14 @@ export function shortPathFor(path: string): string {
   return join(mkdtempSync(join(parent, prefixOf(path))), SOCKET);
 }
 
-/** What to connect to. Undefined if the path is too long and no node has left a link there. */
+/** Returns the address to connect to. Undefined if the path is too long and no node has left a link there. */
 export function addressOf(path: string): string | undefined {
   if (!isTooLong(path)) return path;
   const target = attempt(() => readlinkSync(path));
   return target && basename(dirname(target)).startsWith(prefixOf(path)) ? target : undefined;
 }
 
-/** Removes what a node has left at the path. */
+/** Removes the socket at the path, or the link together with its target. */
 export function removeSocket(path: string): void {
   const address = addressOf(path);
   rmSync(path, { force: true });

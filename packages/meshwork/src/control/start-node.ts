@@ -1,4 +1,7 @@
-/** `startNode` of the library, and the way in which all processes of this package start nodes: with a socket for commands. */
+/**
+ * The library's `startNode`, which adds a socket for commands to a node. All processes of this package start their
+ * nodes with such a socket.
+ */
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -22,7 +25,7 @@ interface Commands {
   runCommand(args: readonly string[], io: Io, bundleUrl: string, beside: Beside): Promise<number>;
 }
 
-/** Of the bundle or of one of its chunks. In a CommonJS bundle, only `__dirname` exists. */
+/** The directory of the bundle, or of one of its chunks. In a CommonJS bundle, only `__dirname` exists. */
 const HERE = import.meta.dirname ?? __dirname;
 
 /**
@@ -39,10 +42,10 @@ export function startNode(options: NodeOptions = {}): Promise<MeshNode> {
   return startNodeWith(options, process.env);
 }
 
-/** Like `startNode`, with other variables than those of the process. */
+/** Like `startNode`, but reads its variables from `env` instead of the process's environment. */
 export async function startNodeWith(options: NodeOptions, env: Io["env"]): Promise<MeshNode> {
   const mqtt = await prepareMqtt(options, env);
-  // A start that fails at a port would leave an identity that nobody uses.
+  // Check the ports before an identity is created, so that a failed start leaves no unused identity behind.
   const hooks = { env, onNewIdentity: () => checkPorts(options, env) };
   const node = await startMeshNode(mqtt === undefined ? options : { ...options, keep: mqtt.keep }, hooks);
   await takeCommands(node, options.control ?? allowsCommands(env));
@@ -60,7 +63,7 @@ export function clientOptions(options: NodeOptions, variables: Io["env"]): Clien
   return { http, httpHosts, httpCertificate, httpKey, serve };
 }
 
-/** Programs beside the node can use it, if the settings say so. Otherwise none of that is loaded. */
+/** Serves the HTTP API for client programs if the settings ask for it. Otherwise its code is not loaded. */
 async function servePrograms(node: MeshNode, options: ClientOptions): Promise<void> {
   if (options.http === undefined && options.serve === undefined) return;
   try {
@@ -75,8 +78,8 @@ async function servePrograms(node: MeshNode, options: ClientOptions): Promise<vo
 const allowsCommands = (env: Io["env"]): boolean => readSwitch(env.MESH_CONTROL ?? "1") ?? true;
 
 /**
- * Commands of this user can use the node from now on, unless the option or MESH_CONTROL forbids it. A directory that cannot hold a socket is reported,
- * and the node runs without.
+ * Lets this user's commands use the node, unless the option or MESH_CONTROL forbids it. If the directory cannot hold a
+ * socket, the node warns and runs without the socket.
  */
 export async function takeCommands(node: MeshNode, isAllowed = allowsCommands(process.env)): Promise<void> {
   if (!isAllowed) return;
@@ -89,10 +92,11 @@ export async function takeCommands(node: MeshNode, isAllowed = allowsCommands(pr
 }
 
 /**
- * The commands are a file of their own in `dist`, so that bundlers do not add them to the user's program.
+ * Returns a function that loads the commands. They are a separate file in `dist`, so that bundlers do not add them to
+ * the user's program.
  *
- * An upgrade replaces the package under running nodes. They then run the new commands, because the files of the old ones have gone. Throws MESH_E_REPLACED
- * if that is impossible.
+ * An upgrade can replace the package while a node runs. The node then loads the new commands, because the old files are
+ * gone. The function throws MESH_E_REPLACED if that fails.
  */
 function commandsLoader(): () => Promise<RunCommand> {
   const path = ["commands.js", "../commands.js"].map((name) => join(HERE, name)).find((file) => existsSync(file));
@@ -103,7 +107,7 @@ function commandsLoader(): () => Promise<RunCommand> {
     const isReplaced = stamp !== started;
     const url = pathToFileURL(path).href;
     try {
-      // Node keeps what it has imported under the same address.
+      // Node.js caches modules by URL, so a replaced file needs a new URL.
       const from = isReplaced ? `${url}?${stamp}` : url;
       const { runCommand }: Commands = await import(/* webpackIgnore: true */ /* @vite-ignore */ from);
       return (args, io, beside) => runCommand(args, io, url, { ...beside, isReplaced });
@@ -114,7 +118,7 @@ function commandsLoader(): () => Promise<RunCommand> {
   };
 }
 
-/** Changes with each installation. */
+/** Returns a fingerprint of the file, which changes with each installation. */
 function stampOf(path: string): string {
   const found = statSync(path, { throwIfNoEntry: false });
   return found === undefined ? "" : `${found.ino}-${found.size}-${found.mtimeMs}`;

@@ -8,7 +8,10 @@ export interface Behaviour {
   readonly operations: readonly Operation[];
 }
 
-/** Well below the caller's 5 s, so that the reply can still report an error of the inner request. */
+/**
+ * The timeout of a request that a handler makes. It is well below the caller's 5 s, so that the reply can still report
+ * the inner request's error.
+ */
 export const INNER_TIMEOUT_MS = 2_000;
 
 /**

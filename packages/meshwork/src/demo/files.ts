@@ -14,7 +14,10 @@ const CHUNK_BYTES = 64 * 1024;
 const CHUNKS = 32;
 const PAUSE_MS = 250;
 
-/** Reads the demo's reports without keeping them. Files that people send are for `inbox`. Without it, they are refused. */
+/**
+ * Reads the demo's reports and discards them. Files that users send go to `inbox`, and are refused if there is no
+ * inbox.
+ */
 export function takeFiles(node: MeshNode, inbox: StreamHandler = refuseFile): () => void {
   return node.handleStream(FILE_OPERATION, async (stream, incoming) => {
     // Only `mesh cp` says how large a file is.

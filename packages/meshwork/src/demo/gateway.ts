@@ -8,7 +8,10 @@ import { PRICES_TOPIC } from "./broker.js";
 import { takeOrders } from "./orders.js";
 import type { Operation } from "./traffic.js";
 
-/** A `produce` passes through a broker and a registry. */
+/**
+ * The timeout of the gateway's requests. It allows for two hops, because a `produce` passes through a broker and a
+ * registry.
+ */
 const TIMEOUT_MS = 4_000;
 
 export function gateway(node: MeshNode): Behaviour {

@@ -22,7 +22,7 @@ export interface DemoOptions {
   readonly intervalMs?: number;
   /** Takes the files that people send with `mesh cp`. Default: they are refused. */
   readonly inbox?: StreamHandler;
-  /** Further operations, which start and stop with the traffic and take turns of their own. Default: none. */
+  /** Further operations, which start and stop with the traffic but run on their own schedule. Default: none. */
   readonly also?: Behaviour | undefined;
 }
 

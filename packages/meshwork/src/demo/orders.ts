@@ -17,7 +17,7 @@ export function demoOptions(type: string | undefined): Pick<NodeOptions, "keep">
 /** Whether nodes of this type have events on their disk. */
 export const storesEvents = (type: string): boolean => type === "gateway" || type === "broker";
 
-/** Succeeds without a network too. */
+/** Returns an operation that appends one order. It also succeeds without a network. */
 export function takeOrders(node: MeshNode): Operation {
   let count = 0;
   return async () => {
@@ -56,7 +56,7 @@ export class OrderReader {
       orders += 1;
       total += priceOf(event);
       if (event.more) continue;
-      // Together, so that each order counts once even if the reading is interrupted.
+      // Update the totals and the position together, so that each order counts once even if the read is interrupted.
       this.#revenue = { orders, total };
       this.#after = event.position;
     }
@@ -64,7 +64,7 @@ export class OrderReader {
   };
 }
 
-/** Anybody can append to the topic. What is no order counts as free. */
+/** Returns an order's price. Anybody can append to the topic, so an event that is not an order counts as 0. */
 function priceOf(event: TopicEvent): number {
   const price = attempt(() => event.json<{ readonly price?: unknown }>().price);
   return typeof price === "number" ? price : 0;

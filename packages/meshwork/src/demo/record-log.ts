@@ -8,7 +8,7 @@ export interface RecordLogLimits {
   readonly maxBytes: number;
 }
 
-/** Enough for an hour of demo traffic, and at most a third of the memory of an idle broker. */
+/** These limits hold an hour of demo traffic, and use at most a third of the memory of an idle broker. */
 export const RECORD_LOG_LIMITS: RecordLogLimits = { maxRecords: 10_000, maxBytes: 16 * 1024 * 1024 };
 
 export class RecordLog {

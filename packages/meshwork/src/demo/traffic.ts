@@ -12,7 +12,10 @@ import { AsyncResource } from "node:async_hooks";
 /** Runs one operation until it is done or `signal` aborts. Resolves with false if there is no node to send a request to. */
 export type Operation = (signal: AbortSignal) => Promise<boolean>;
 
-/** Gives pauses of 2 to 4 s. 18 nodes then send about three requests a second, which is visible at once and too little to matter. */
+/**
+ * The mean pause between operations, which gives pauses of 2 to 4 s. 18 nodes then send about three requests a second,
+ * which is enough to see and causes no real load.
+ */
 export const TRAFFIC_INTERVAL_MS = 3_000;
 
 export class Traffic {
@@ -26,7 +29,7 @@ export class Traffic {
   #done = 0;
   #failed = 0;
 
-  /** `intervalMs`: mean pause between two operations. Each pause is random, from 2/3 to 4/3 of this. */
+  /** `intervalMs` is the mean pause between two operations. Each pause is random, from 2/3 to 4/3 of the mean. */
   constructor(operations: readonly Operation[], intervalMs: number, random = Math.random) {
     this.#operations = operations;
     this.#intervalMs = intervalMs;

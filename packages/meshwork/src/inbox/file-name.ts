@@ -1,6 +1,12 @@
-/** The name under which a received file is stored. Other nodes choose it, so it must not lead elsewhere or look like something else. */
+/**
+ * Sanitises the name of a received file. Another node chooses the name, so it must not escape the directory or disguise
+ * the file.
+ */
 
-/** Most file systems allow 255. The rest is for a number that makes the name unique. */
+/**
+ * The maximum length of a name. Most file systems allow 255 bytes, and the rest is reserved for a number that makes the
+ * name unique.
+ */
 const MAX_BYTES = 240;
 /** Control characters, characters that reverse the reading direction, and those that Windows does not allow. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}<>:"|?*]/gu;
@@ -18,7 +24,7 @@ export function safeFileName(text: string): string {
   return shortened(name === "" ? "file" : name);
 }
 
-/** `name (2).txt` for the second file of this name. */
+/** Adds a number to a name that is taken, such as `name (2).txt` for the second file. */
 export function numbered(name: string, number: number): string {
   if (number === 1) return name;
   const { stem, extension } = partsOf(name);

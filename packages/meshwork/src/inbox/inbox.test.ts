@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dataDir, { recursive: true }));
 
-/** A new one is what a restarted node has. */
+/** Creating a new inbox simulates a restart of the node. */
 const newInbox = () => inbox({ mesh: "m", dataDir }, { directory, maxBytes: MAX_BYTES, onFile: () => {} });
 
 async function send(receive: ReturnType<typeof newInbox>, from: string, bytes = MAX_BYTES): Promise<string> {

@@ -14,7 +14,7 @@ import { MeshError } from "@meshwork/protocol";
 import { numbered, safeFileName } from "./file-name.js";
 import { StoredFiles } from "./stored-files.js";
 
-/** The operation of nodes that take files. The stream's body is `{ name, bytes }`, and its answer is a text. */
+/** The operation with which nodes receive files. The stream's body is `{ name, bytes }`, and its answer is a string. */
 export const FILE_OPERATION = "file";
 export const DEFAULT_MAX_BYTES = 10e9;
 const MAX_SAME_NAME = 10_000;
@@ -62,7 +62,10 @@ export function inbox(
   };
 }
 
-/** Parts of files whose node was killed. Another one may use the same directory now. */
+/**
+ * Removes the partial files that a killed node has left. Recent ones stay, because another node may be using the same
+ * directory.
+ */
 async function removeAbandoned(directory: string): Promise<void> {
   for (const name of await readdir(directory)) {
     if (!PARTIAL.test(name)) continue;
@@ -102,7 +105,7 @@ async function publish(partial: string, directory: string, name: string): Promis
   throw refused(`${MAX_SAME_NAME} files are called ${name}`);
 }
 
-/** Some file systems have no hard links. */
+/** Creates a hard link, or a copy on file systems that have no hard links. */
 async function linkOrCopy(from: string, to: string): Promise<void> {
   try {
     await link(from, to);

@@ -1,14 +1,16 @@
 /**
- * The files that an inbox has stored and that are still there. Together they may have ten times the size of the largest one, and those of one sender half of
- * that. So no member fills the disk, or takes the whole inbox from the others.
+ * Tracks the files that an inbox has stored and that are still there. Their total size is limited to ten times the
+ * maximum file size, and one sender may use half of that. No member can therefore fill the disk or occupy the whole
+ * inbox.
  *
- * Owner: the inbox. A file leaves the list when somebody moves or deletes it. The list survives restarts in the node's data directory.
+ * Owner: the inbox. A file leaves the list when somebody moves or deletes it. The list survives restarts in the node's
+ * data directory.
  */
 import { appendFile, readFile, stat, writeFile } from "node:fs/promises";
 import { MeshError } from "@meshwork/protocol";
 
 export const INBOX_FILES = { perPeer: 5, total: 10 };
-/** What an empty file takes on the disk. */
+/** Each file counts as at least this size, because even an empty file takes space on the disk. */
 const MIN_BYTES = 4_096;
 
 interface StoredFile {
@@ -22,7 +24,7 @@ export class StoredFiles {
   readonly #arriving = new Set<StoredFile>();
   #stored: Promise<Map<string, StoredFile>> | undefined;
 
-  /** `maxBytes`: the size of the largest file. */
+  /** `maxBytes` is the maximum size of one file. */
   constructor(list: string, maxBytes: number) {
     this.#list = list;
     this.#maxBytes = maxBytes;
@@ -33,7 +35,7 @@ export class StoredFiles {
     return bytesOf([...this.#arriving]);
   }
 
-  /** Rejects with MESH_E_REFUSED if there is no room. */
+  /** Reserves room for an arriving file. Rejects with MESH_E_REFUSED if there is no room. */
   async begin(from: string, bytes: number) {
     this.#stored ??= this.#read();
     const stored = await this.#stored;
@@ -43,13 +45,13 @@ export class StoredFiles {
     if (refusal !== undefined) throw new MeshError("MESH_E_REFUSED", refusal);
     this.#arriving.add(file);
     return {
-      /** The file is complete. */
+      /** Records that the file has arrived completely. */
       stored: async (path: string) => {
         stored.set(path, file);
-        // Without the list, the next process does not count this file.
+        // Ignore a failed write. Its only effect is that this file is not counted after a restart.
         await appendFile(this.#list, lineOf(path, file), { mode: 0o600 }).catch(() => {});
       },
-      /** To be called in any case. */
+      /** Releases the reservation. Call it whether or not the file was stored. */
       end: () => void this.#arriving.delete(file),
     };
   }
@@ -72,7 +74,7 @@ export class StoredFiles {
 
   async #read(): Promise<Map<string, StoredFile>> {
     const text = await readFile(this.#list, "utf8").catch(() => "");
-    // A crash can cut off the last line.
+    // Drop an unterminated last line, which a crash may have cut off.
     const lines = text.split("\n").slice(0, -1);
     return new Map(
       lines.map((line) => {

@@ -1,7 +1,10 @@
 /** Puts an identity and a pass into a data directory, so that the node later starts without a ticket or the authority's file. */
 import { type NodeOptions, startNode } from "@meshwork/node";
 
-/** Starts the node for a moment, and returns its id. The environment does not count, because the node's settings will come from its file. */
+/**
+ * Starts the node briefly, and returns its id. The environment is ignored, because the node's settings will come from
+ * its file.
+ */
 export async function admitNode(options: NodeOptions): Promise<string> {
   const node = await startNode({ ...options, drainMs: 0 }, { env: {} });
   await node.close("`mesh init` has admitted it");

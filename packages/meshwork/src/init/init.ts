@@ -50,15 +50,18 @@ export interface InitResult {
   readonly isReplacement: boolean;
   readonly isLeaf: boolean;
   readonly files: readonly WrittenFile[];
-  /** Empty without `--service`. */
+  /** The names of the systemd units. The list is empty without `--service`. */
   readonly units: readonly string[];
-  /** Undefined for a node that has joined with a ticket. `tokenFile` is undefined without `--service`. */
+  /**
+   * The console's settings, or undefined for a node that has joined with a ticket. `tokenFile` is undefined without
+   * `--service`.
+   */
   readonly console:
     | { readonly bind: string; readonly port: number; readonly tokenFile: string | undefined }
     | undefined;
 }
 
-/** `given` has the flags as the values of their variables. */
+/** `given` holds the values of the flags, keyed by the names of their environment variables. */
 export async function init(io: Io, name: string | undefined, flags: InitFlags, given: Values): Promise<InitResult> {
   const ticket = ticketOfFlags(io, name, flags);
   const names = ticket === undefined ? namesOfOffice(name, flags) : namesOfTicket(ticket, flags);

@@ -47,7 +47,10 @@ export async function initMember(site: Site, text: string, values: Values): Prom
   return writeSettings(site, { ...values, MESH_KEEP: isKeeper(site, ticket.root) ? "*" : undefined });
 }
 
-/** The issuer has sent the mesh's rules with the pass. */
+/**
+ * Returns whether the mesh's rules make this node's type a keeper of all topics. The issuer has sent the rules with the
+ * pass.
+ */
 function isKeeper(site: Site, root: string): boolean {
   const admission = new Admission({ mesh: site.mesh, root, verify: new Verifier().verify });
   for (const document of readStoredRules(pathsOf(site).dataDir).get(site.mesh) ?? []) admission.offer(document);
@@ -68,7 +71,7 @@ function hintFor({ code, message }: MeshError, site: Site): string | undefined {
     return `the ticket was not used; stop the node${how}, then run the same command again`;
   }
   if (code !== "MESH_E_TICKET" || !message.includes(REMOVED_NODE)) return undefined;
-  // For a service, systemd has replaced the directory by a link.
+  // Resolve the path, because systemd replaces a service's directory by a symbolic link.
   const directory = realpathSync(pathsOf(site).dataDir);
   return `the ticket was not used; rename ${directory}, then run the same command again. Keep the renamed directory, because events that have not reached a keeper are only there (docs/how-to/close-a-mesh.md#a-node-that-needs-a-new-ticket)`;
 }

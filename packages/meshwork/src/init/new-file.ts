@@ -1,4 +1,4 @@
-/** Creates the files of `mesh init`. A file that exists is never replaced, and a crash leaves no half of a file. */
+/** Creates the files of `mesh init`. An existing file is never replaced, and a crash leaves no partial file. */
 import { closeSync, constants, copyFileSync, fsyncSync, linkSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { makeDirectory, readTextFile } from "@meshwork/node";
@@ -6,7 +6,7 @@ import { ReportedError } from "../terminal/failure.js";
 import { attempt } from "../terminal/optional.js";
 import { removeTemporaryFiles } from "./temporary-files.js";
 
-/** What has happened to a file. `differs`: it exists with other content, which stays. */
+/** What has happened to a file. `differs` means that the file already exists with other content, which is kept. */
 export type FileOutcome = "created" | "unchanged" | "differs";
 
 export interface WrittenFile {
@@ -35,7 +35,10 @@ export function createFile(path: string, content: string, mode: number): Written
   });
 }
 
-/** Unlike a rename, a link fails if the name exists. Some file systems, such as FAT, have no links. */
+/**
+ * Gives the file its final name with a hard link, which unlike a rename fails if the name exists. It copies the file on
+ * file systems without links, such as FAT.
+ */
 function publish(temporary: string, path: string): void {
   try {
     linkSync(temporary, path);

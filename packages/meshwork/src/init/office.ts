@@ -1,6 +1,6 @@
 /**
- * `mesh init MESH`: sets up the first node of a closed mesh. Each step first looks whether an earlier run has done it,
- * so a run that has died can be repeated.
+ * `mesh init MESH` sets up the first node of a closed mesh. Each step first checks whether an earlier run has done it,
+ * so an interrupted run can be repeated.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ import { removeTemporaryFiles } from "./temporary-files.js";
 export interface OfficeOrder {
   readonly bind: string;
   readonly consolePort: number;
-  /** Further lines for the file. */
+  /** Further variables for the settings file. */
   readonly values: Values;
 }
 
@@ -47,7 +47,8 @@ export async function initOffice(site: Site, { bind, consolePort, values }: Offi
   ];
   removeTemporaryFiles(new RulesFile(authority).path);
   const id = admittedId(dataDir, mesh) ?? (await admitNode({ mesh, type, dataDir, authority: path }));
-  // A service cannot read this directory, and an issuer does not need the authority's key.
+  // A service runs without the authority's file. It cannot read this directory, and an issuer does not need the
+  // authority's key.
   const MESH_AUTHORITY = serviceRoot === undefined ? undefined : "off";
   files.push(...writeSettings(site, { ...values, MESH_BIND_ADDR: bind, MESH_KEEP: "*", MESH_AUTHORITY }));
   if (serviceRoot === undefined) return { files, isReplacement };
@@ -82,8 +83,9 @@ function earlierAuthority(path: string, site: Site): Authority | undefined {
 }
 
 /**
- * A run creates a closed authority, then signs the rules, and then makes the office an issuer. If the office's data directory is lost, its
- * settings or the rules still show that an earlier run has set up the mesh.
+ * Returns whether an earlier `mesh init` has created this authority. A run creates a closed authority, then signs the
+ * rules, and then makes the office an issuer. If the office's data directory is lost, its settings or the rules still
+ * show that an earlier run has set up the mesh.
  */
 function isOfEarlierRun(authority: Authority, site: Site): boolean {
   const { issuers, admission } = authority.charter;
@@ -98,7 +100,7 @@ function isOfEarlierRun(authority: Authority, site: Site): boolean {
   return admission === "closed" && rules.every(({ keepers }) => keepers?.includes(site.type) ?? true);
 }
 
-/** Rules that exist stay, because their operator may have changed them. */
+/** Signs the initial rules. Existing rules are kept, because the operator may have changed them. */
 function signRules(authority: Authority, type: string): WrittenFile {
   const file = new RulesFile(authority);
   if (file.signed !== undefined) return { path: file.path, outcome: "unchanged" };
@@ -106,7 +108,7 @@ function signRules(authority: Authority, type: string): WrittenFile {
   return { path: file.path, outcome: "created" };
 }
 
-/** Undefined if the directory has no pass yet. */
+/** Returns the node's id, or undefined if the directory has no pass yet. */
 const admittedId = (dataDir: string, mesh: string): string | undefined =>
   readMembership(dataDir)?.meshes.get(mesh)?.pass === undefined ? undefined : storedNodeId(dataDir);
 
@@ -115,7 +117,7 @@ async function admitConsole(authority: Authority, office: Seed, dataDir: string)
   const { mesh, root } = authority;
   const type = CONSOLE_TYPE;
   if (readMembership(dataDir)?.meshes.get(mesh)?.root === root) return;
-  // A pass names its node, so a first start creates the identity.
+  // A pass contains its node's id, so start the node once to create its identity.
   const id = storedNodeId(dataDir) ?? (await admitNode({ mesh, type, dataDir }));
   const grant = { kind: "pass", pass: authority.issuePass(id, "member", [type]) } as const;
   await admitNode({ dataDir, ticket: formatTicket({ mesh, root, role: "member", type, seeds: [office], grant }) });
@@ -129,5 +131,7 @@ function localAddressOf(bind: string): string {
   return { "0.0.0.0": `127.0.0.1:${parsed.port}`, "::": `[::1]:${parsed.port}` }[parsed.ip] ?? first;
 }
 
-/** The console's node listens on the office's addresses, so that it reaches the same sites. */
+/**
+ * Replaces each port with 0. The console's node listens on the office's addresses, so that it reaches the same sites.
+ */
 export const withFreePorts = (bind: string): string => bind.replace(/:\d+(?=,|$)/g, ":0");

@@ -49,7 +49,7 @@ export function installUnit(root: string, template: Template, mesh: string, path
   return [unit, createFile(join(directory, `${unitOf(template, mesh)}.d`, "path.conf"), content, 0o644)];
 }
 
-/** Returns when the node is ready. Units that already run are left as they are. */
+/** Enables and starts the units, and returns when the node is ready. Units that already run are left as they are. */
 export function startUnits(units: readonly string[], env: Place["env"]): void {
   for (const args of [["daemon-reload"], ["enable", "--now", ...units]]) {
     const { status, stderr, error } = spawnSync("systemctl", args, { env, encoding: "utf8" });

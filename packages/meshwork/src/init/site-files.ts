@@ -20,7 +20,10 @@ export interface Site {
   readonly serviceRoot: string | undefined;
 }
 
-/** For a service, these paths are those that the units name. */
+/**
+ * Returns the paths of the settings file and of the data directory. For a service, they match the paths in the systemd
+ * units.
+ */
 export function pathsOf({ mesh, type, cwd, serviceRoot }: Site) {
   if (serviceRoot === undefined)
     return { config: join(cwd, CONFIG_FILE), dataDir: join(cwd, DEFAULT_DATA_DIR, `${mesh}.${type}`) };
@@ -43,7 +46,10 @@ export function readSettings(site: Site): Values | undefined {
   return withSettings({}, mergeSettings({ flags: {}, env: {}, cwd: site.cwd, file }));
 }
 
-/** Throws MESH_E_USAGE if the settings or the data directory are those of another node. An earlier run's file passes, also if it was edited. */
+/**
+ * Throws MESH_E_USAGE if the settings or the data directory belong to another node. A file from an earlier run is
+ * accepted, even if it was edited.
+ */
 export function checkSettingsFiles(site: Site): void {
   const { config, dataDir } = pathsOf(site);
   const here = join(site.cwd, CONFIG_FILE);
@@ -70,18 +76,22 @@ export function checkSettingsFiles(site: Site): void {
     throw refuse(here, "configures a node that is not this service");
 }
 
-/** The directories above a service's data must be open to the service's user. */
+/** Creates the data directory. For a service, its parent directories must be accessible to the service's user. */
 export function makeDataDirectory({ serviceRoot }: Site, dataDir: string): void {
   orCannotWrite(dataDir, () => {
     if (serviceRoot !== undefined) makeDirectory(dirname(dataDir), 0o755);
-    // systemd turns a service's directory into a link, which stays when its target is lost.
+    // systemd turns a service's directory into a symbolic link. The link remains if the data is lost, so recreate its
+    // target.
     const target = attempt(() => resolve(dirname(dataDir), readlinkSync(dataDir)));
     makeDirectory(target ?? dataDir, 0o700);
     removeTemporaryFiles(join(dataDir, "identity.json"));
   });
 }
 
-/** For a service, `./mesh.env` becomes a link to the file, so that commands in this directory find the node. */
+/**
+ * Writes the settings file. For a service, `./mesh.env` becomes a link to that file, so that commands in this directory
+ * find the node.
+ */
 export function writeSettings(site: Site, values: Values): WrittenFile[] {
   const { config, dataDir } = pathsOf(site);
   const isService = site.serviceRoot !== undefined;

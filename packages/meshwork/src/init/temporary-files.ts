@@ -4,7 +4,10 @@ import { basename, dirname, join } from "node:path";
 import { isRunning } from "@meshwork/telemetry/process";
 import { entriesOf } from "../control/node-directories.js";
 
-/** A process writes `PATH.PID.tmp` before it gives the file its name. The file of another process that still runs stays. */
+/**
+ * Removes the files `PATH.PID.tmp`, which a process writes before it gives a file its final name. The file of another
+ * running process is kept.
+ */
 export function removeTemporaryFiles(path: string): void {
   for (const { name } of entriesOf(dirname(path))) {
     const [, target, digits] = /^(.*)\.(\d+)\.tmp$/.exec(name) ?? [];

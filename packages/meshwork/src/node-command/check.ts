@@ -18,7 +18,7 @@ import { prepareSinks } from "./sinks.js";
 
 interface Row {
   readonly variable: string;
-  /** Null for a secret. */
+  /** The value, or null if it is a secret. */
   readonly value: string | null;
   readonly source: string;
   readonly origin: string;
@@ -84,7 +84,7 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
 /** Throws if systemd reads the file and would misread a line. If the file's reader is unknown, it warns and returns false. */
 function checkForSystemd({ file, io }: Plan): boolean {
   if (file === undefined || readerOf(file) === "mesh node") return true;
-  // A pipe can be read only once.
+  // Check only regular files, because a pipe cannot be read a second time.
   const mistakes = statSync(file.path).isFile() ? systemdMistakes(file) : [];
   if (mistakes.length > 0 && readerOf(file) === "systemd") throw mistakes[0];
   for (const { message, hint } of mistakes) io.err(`warning: ${message}; if a unit reads this file, ${hint}\n`);

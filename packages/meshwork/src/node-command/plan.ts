@@ -16,21 +16,26 @@ import { checkPass, checkSameNode } from "./same-node.js";
 import { ticketsOf } from "./tickets.js";
 
 export interface Plan {
-  /** Its environment contains the settings. Its current directory is that of the file, if there is a file. */
+  /**
+   * The `Io` for the node. Its environment contains the merged settings. Its current directory is the directory of the
+   * settings file, if there is one.
+   */
   readonly io: Io;
   readonly file: ConfigFile | undefined;
   readonly settings: readonly Setting[];
   readonly choice: Choice;
   /** What the node remembers once it has started. */
   readonly start: LastStart;
-  /** What the command has decided by itself. */
+  /** Messages about the decisions that the command has made on the user's behalf. */
   readonly notes: readonly string[];
 }
 
 /** A node takes at most this many seeds. */
 const MAX_SEEDS = 64;
 
-/** Prints warnings. With `isCheck`, it writes nothing, and a node that runs counts as stopped. */
+/**
+ * Builds the plan, and prints any warnings. With `isCheck`, it writes nothing, and treats a running node as stopped.
+ */
 export async function planStart(given: Io, flags: Values, isCheck: boolean): Promise<Plan> {
   const warn = (text: string) => given.err(`warning: ${text}\n`);
   const file = readConfigFile(given.cwd, flags.MESH_CONFIG ?? readCommandVariable(given.env, "MESH_CONFIG"), warn);
@@ -53,7 +58,10 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
     warn(`the last start with flags also had ${missing.join(" and ")}, but a node does not remember secrets`);
   return { ...plan, file, start, notes: file === undefined ? plan.notes : [`using ${file.name}`, ...plan.notes] };
 
-  /** The remembered flags are in the data directory, so the node had to be chosen without them first. */
+  /**
+   * Chooses the node again, now with the remembered flags. They are stored in the data directory, so the first choice
+   * had to be made without them.
+   */
   async function again(before: Chosen, directory: string, remembered: Values): Promise<Chosen> {
     const used = mergeSettings({ ...sources, remembered }).filter(({ source }) => source === "remembered");
     if (used.length === 0) return before;
@@ -67,7 +75,10 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
 
 type Chosen = Omit<Plan, "file" | "start">;
 
-/** New flags replace the remembered flags. A node of an open mesh keeps its mesh and type, because no other file has them. */
+/**
+ * Returns the remembered mesh and type of a node of an open mesh. New flags replace all other remembered flags, but
+ * these two are kept, because no other file has them.
+ */
 function namesOfOpenNode({ mesh, type, dataDir }: Choice, last: LastStart | undefined): Values {
   if (dataDir === undefined || (mesh ?? type) !== undefined || readLocalNode(dataDir) !== undefined) return {};
   return defined({ MESH_ID: last?.flags.MESH_ID, MESH_NODE_TYPE: last?.flags.MESH_NODE_TYPE });
@@ -86,7 +97,9 @@ async function choose(given: Io, sources: Sources, isCheck: boolean, dataDir?: s
   }
 }
 
-/** A node whose file is damaged still starts. */
+/**
+ * Reads what the node remembers of its last start. A damaged file only causes a warning, so that the node still starts.
+ */
 function lastStartIn(dataDir: string, warn: (text: string) => void): LastStart | undefined {
   try {
     return readLastStart(dataDir);
@@ -96,7 +109,10 @@ function lastStartIn(dataDir: string, warn: (text: string) => void): LastStart |
   }
 }
 
-/** Members on this machine can have other ports after each start, so a remembered seed may be out of date. */
+/**
+ * Adds the members that run on this machine to the seeds. Their ports can change with each restart, so a remembered
+ * seed may be out of date.
+ */
 async function withLocalSeeds({ io, choice }: Chosen, dataDir: string): Promise<Choice> {
   const mesh = attempt(() => readLocalNode(dataDir))?.membership.mesh;
   const local = mesh === undefined ? [] : await findSeeds(io, mesh, undefined);

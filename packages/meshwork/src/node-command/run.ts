@@ -26,7 +26,7 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   const startSinks = await prepareSinks(io);
   for (const { variable, value } of plan.settings) if (OF_PROCESS.includes(variable)) process.env[variable] = value;
   startLog({}, io.env, io.err);
-  // The previous process also has the port for probes.
+  // Wait until the previous process has exited, because it also holds the port for health probes.
   if (choice.dataDir !== undefined) await awaitHandover(choice.dataDir, { untilExit: true });
   const watchers = await watchOver(io);
   const node = await startNodeWith(settings.options, io.env).catch((error: unknown) => {
@@ -34,7 +34,7 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   });
   remember(node, plan);
   const hasSeeds = (choice.seeds ?? io.env.MESH_SEED_NODES ?? "").length > 0 || choice.ticket !== undefined;
-  // A leaf never has a neighbour, and takes appends without a home.
+  // A leaf is ready at once, because it never has a neighbour and accepts appends even without a home.
   watchers.booted(node, hasSeeds && !saysLeaf(io.env));
   onShutdown(async (reason) => {
     watchers.stopping();
@@ -48,7 +48,7 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   if (node.failure !== undefined) throw node.failure;
 }
 
-/** A node also starts on a full disk. */
+/** Saves the flags of this start. A failure only causes a warning, so that a node can start on a full disk. */
 function remember(node: MeshNode, { io, start }: Plan): void {
   try {
     saveLastStart(node.dataDir, start);
@@ -78,7 +78,10 @@ function printReady(context: CommandContext, node: MeshNode, io: Io, isJson: boo
   io.err("press Ctrl+C to leave the mesh\n");
 }
 
-/** The ticket is unused, so a later start can do without a new one. */
+/**
+ * Adds a hint to the error if the ticket's issuer was unreachable. The ticket is then still unused, so the user can
+ * retry with it.
+ */
 function explainTicket(error: unknown, tickets: readonly string[] = []): unknown {
   if (!(error instanceof MeshError) || error.code !== "MESH_E_UNREACHABLE" || tickets.length === 0) return error;
   const hint = "start the node again when the issuer runs and this machine can reach its UDP port";

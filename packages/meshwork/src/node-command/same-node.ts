@@ -9,8 +9,8 @@ import type { Io } from "../terminal/io.js";
 import { attempt } from "../terminal/optional.js";
 
 /**
- * A file that names a data directory describes one node. A node of another mesh or type would take over that node's key, ports and events.
- * Throws MESH_E_USAGE.
+ * Throws MESH_E_USAGE if the settings would start a different node than the file describes. A file that names a data
+ * directory describes one node. A node of another mesh or type would take over that node's key, ports and events.
  */
 export function checkSameNode(file: ConfigFile | undefined, settings: readonly Setting[]): void {
   const inFile = (variable: string) => file?.lines.find(({ name }) => name === variable)?.value || undefined;
@@ -39,7 +39,10 @@ export function checkSameNode(file: ConfigFile | undefined, settings: readonly S
   }
 }
 
-/** A node of a closed mesh that has lost its data directory would otherwise start alone, in an open mesh of the same name. Throws MESH_E_DATA_DIR. */
+/**
+ * Throws MESH_E_DATA_DIR if MESH_REQUIRE_PASS is set and the node has no pass. A node of a closed mesh that has lost
+ * its data directory would otherwise start alone, in an open mesh of the same name.
+ */
 export function checkPass({ env }: Io, { mesh, dataDir, ticket }: Choice): void {
   const isRequired = commandSwitch(env, "MESH_REQUIRE_PASS") ?? false;
   // `startNode` reports a missing mesh or type.

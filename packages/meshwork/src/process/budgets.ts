@@ -18,7 +18,10 @@ export const DEMO_BUDGETS: Readonly<Record<string, Budget>> = {
   compute: { cpuBudgetCores: 1, ramBudgetBytes: GIB / 2 },
 };
 
-/** A container's limits reduce the budget. Empty for other types than the demo's: their nodes use their own default. */
+/**
+ * Returns the budget of a demo type, capped by the container's limits. For any other type the result is empty, and the
+ * node uses its own default.
+ */
 export function budgetOf(type: string, limits: GroupLimits = readGroupLimits()): Partial<Budget> {
   const budget = Object.hasOwn(DEMO_BUDGETS, type) ? DEMO_BUDGETS[type] : undefined;
   if (budget === undefined) return {};
@@ -29,7 +32,7 @@ export function budgetOf(type: string, limits: GroupLimits = readGroupLimits()):
   };
 }
 
-/** What nodes get without a budget of their own, for the console's page. */
+/** Returns the default budgets, which the console's page shows. */
 export function defaultBudgets() {
   const { cpuCores, memoryBytes } = availableResources();
   const byType = Object.entries(DEMO_BUDGETS).map(
@@ -41,7 +44,10 @@ export function defaultBudgets() {
   };
 }
 
-/** Completes a request of the console, which the supervisor has not checked yet. Budgets in the request win. */
+/**
+ * Adds the default budget to a spawn request from the console, which the supervisor has not validated yet. Budgets in
+ * the request take precedence.
+ */
 export function withBudget<Request extends { readonly type: string }>(request: Request): Request & Partial<Budget> {
   return { ...budgetOf(`${request?.type}`), ...request };
 }

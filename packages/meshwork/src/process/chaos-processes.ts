@@ -43,7 +43,10 @@ export type ChaosOperations = {
 
 type ChaosLink = Link<SupervisorOperations & ChaosOperations>;
 
-/** Before the lab can delay all links of a node, it creates a network device on each host. Starts are faster, also on a busy machine. */
+/**
+ * The timeout of a call to the launcher. The slowest call delays all links of a node, for which the lab first creates a
+ * network device on each host. Starting a node is faster, even on a busy machine.
+ */
 const TIMEOUT_MS = 60_000;
 
 function launcherChaos(link: ChaosLink): LauncherChaos {
@@ -54,7 +57,7 @@ function launcherChaos(link: ChaosLink): LauncherChaos {
   return new Proxy({}, { get: (_, call) => method(String(call)) }) as LauncherChaos;
 }
 
-/** The launcher, as the owner of the cluster's processes. */
+/** Returns a proxy for the launcher, which owns the cluster's processes. */
 export async function ownerOf(link: ChaosLink): Promise<Processes & ChaosEnvironment> {
   const launcher = launcherChaos(link);
   const { crash, restart, freeze, thaw, setCollector, spawn, dismiss, destroy, settle, release, hosts } = launcher;
@@ -80,7 +83,7 @@ export async function ownerOf(link: ChaosLink): Promise<Processes & ChaosEnviron
   };
 }
 
-/** For the console's process. Only that of `mesh up --chaos` calls this. */
+/** Creates the chaos controller. Only the console's process of `mesh up --chaos` calls this function. */
 export async function openChaosController(link: ChaosLink, telemetry: Telemetry): Promise<ChaosController> {
   await serveProcessAgent(process.ppid);
   const owner = await ownerOf(link);

@@ -21,7 +21,7 @@ export interface LogFlags {
 type Environment = Readonly<Record<string, string | undefined>>;
 type Line = Omit<LogEntry, "node"> & { readonly node?: string; readonly code?: string };
 
-/** Undefined if no log is wanted. Throws MESH_E_BAD_OPTION. */
+/** Returns the log's level and format, or undefined if no log is wanted. Throws MESH_E_BAD_OPTION. */
 function logSettings(flags: LogFlags, env: Environment) {
   const level = flags.logLevel ?? readCommandVariable(env, "MESH_LOG_LEVEL");
   const format = flags.logFormat ?? readCommandVariable(env, "MESH_LOG_FORMAT");

@@ -1,4 +1,4 @@
-/** The meshes and types of nodes of a cluster that is started on this machine, unless its options name others. */
+/** The default meshes and node types of a cluster that is started on this machine. */
 import { isNodeType, MeshError } from "@meshwork/protocol";
 import { usage } from "../terminal/failure.js";
 
@@ -7,7 +7,7 @@ export const CONSOLE_TYPE = "console";
 export const DEFAULT_MESHES: readonly string[] = ["mesh1", "mesh2"];
 export const DEFAULT_TYPES = "gateway=2,broker=3,compute=2,registry=2";
 
-/** Fewer members do not form an overlay. */
+/** The minimum size of a synthetic mesh. Fewer members do not form an overlay. */
 export const MIN_SYNTHETIC_PER_MESH = 16;
 
 /** Parses `gateway=2,broker=3`. Each type may occur only once. */

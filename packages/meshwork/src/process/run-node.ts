@@ -12,7 +12,7 @@ import { inbox } from "../inbox/inbox.js";
 import { startLog } from "./log.js";
 import { exitOnNodeFailure, onShutdown, printError } from "./shutdown.js";
 
-/** The demo's nodes keep files that people send with `mesh cp`. */
+/** The size limit for a file that a user sends to a demo node with `mesh cp`. */
 const DEMO_FILE_BYTES = 100e6;
 
 export async function runNode(attach: (node: MeshNode) => Promise<void> = async () => {}): Promise<void> {

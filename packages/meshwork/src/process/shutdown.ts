@@ -12,7 +12,10 @@ import { printToStderr } from "../terminal/clean-output.js";
 import { describeFailure } from "../terminal/failure.js";
 import { ownLines, plainStack } from "../terminal/plain-text.js";
 
-/** `launcher`: it started this process, which ends with it. */
+/**
+ * Installs the shutdown handlers. If `launcher` is given, it has started this process, and this process ends when the
+ * launcher ends.
+ */
 export function onShutdown(close: (reason: string) => Promise<void>, launcher?: ReturnType<typeof connectParent>) {
   let requested = false;
   let signals = 0;

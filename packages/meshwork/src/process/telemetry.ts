@@ -1,7 +1,10 @@
 import { isTelemetryDisabled, VERSION } from "@meshwork/node";
 import { createTelemetry, type Telemetry, type TelemetryOptions } from "@meshwork/telemetry";
 
-/** Spans of the launcher and of the console's HTTP server. Both are no nodes, and send them to the console. */
+/**
+ * Telemetry for the launcher and for the console's HTTP server, which are not nodes. Both send their spans to the
+ * console.
+ */
 export function processTelemetry(
   env: Readonly<Record<string, string | undefined>>,
   url: string | undefined,

@@ -1,4 +1,4 @@
-/** Connects the process of `mesh node` to those that watch over it: probes over HTTP, and systemd. */
+/** Reports the state of `mesh node` to HTTP health probes and to systemd. */
 import type { MeshNode } from "@meshwork/node";
 import type { Io } from "../terminal/io.js";
 import { readCommandVariable } from "../terminal/variables.js";
@@ -30,7 +30,7 @@ export async function watchOver(io: Io) {
 export class Readiness {
   #obstacle: () => string | undefined = () => "the node is booting";
 
-  /** Why the node is not ready. Undefined if it is. */
+  /** Returns why the node is not ready, or undefined if it is ready. */
   readonly obstacle = (): string | undefined => this.#obstacle();
 
   booted(node: MeshNode, hasSeeds: boolean): void {
@@ -39,7 +39,8 @@ export class Readiness {
       hadNeighbor ||= [node.mesh, ...node.observes].some((mesh) => node.neighbors(mesh).length > 0);
       if (hadNeighbor) unsubscribe();
     };
-    // A neighbour brings members with it, so this notices one that comes and goes between two probes.
+    // A new neighbour changes the directory. Checking on each change therefore notices even a neighbour that comes and
+    // goes between two probes.
     const unsubscribe = node.directory.onChange(look);
     look();
     this.#obstacle = () => {

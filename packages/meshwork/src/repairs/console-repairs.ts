@@ -11,7 +11,7 @@ const mqtt = () => import("@meshwork/mqtt");
 const clients = () => import("@meshwork/clients");
 
 export function repairsOf(node: MeshNode): Repairs {
-  // Only a node that serves clients counts them.
+  // Returns whether the node serves clients. Only such a node has these counters.
   const serves = () => ["httpClients", "mqttClients"].some((name) => name in node.stats().sizes);
   return {
     forEachFailed: (ref, onEvent) => forEachFailed(node, targetOf(node, ref), onEvent),

@@ -9,7 +9,7 @@ export interface GroupRef {
   readonly group: string;
 }
 
-/** A change has to reach a keeper. That takes one copy, or none if this node is a keeper. */
+/** Returns how many copies a change must wait for to reach a keeper: one, or none if this node is a keeper. */
 export function copiesFor(node: MeshNode, mesh: string, topic: string): number {
   return keepsTopic(node.directory.entries({ mesh }).find(({ id }) => id === node.id)?.record.keeps, topic) ? 0 : 1;
 }
@@ -21,7 +21,10 @@ export const targetOf = (node: MeshNode, { mesh, topic, group }: GroupRef) => ({
   copies: copiesFor(node, mesh, topic),
 });
 
-/** Resolves with the number of failed events that were retried or discarded. Under a rule, a keeper makes the change. */
+/**
+ * Changes a group, and resolves with the number of failed events that were retried or discarded. If a rule covers the
+ * topic, a keeper is asked to make the change.
+ */
 export function changeGroup(node: MeshNode, ref: GroupRef, change: Parameters<typeof changeConsumer>[3]) {
   const { mesh, topic } = ref;
   // A command can run in a node of an earlier version, which knows no rules.

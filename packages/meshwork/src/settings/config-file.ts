@@ -13,7 +13,7 @@ export interface ConfigFile {
   /** The path for messages, which is relative if the file is below the current directory. */
   readonly name: string;
   readonly path: string;
-  /** Relative paths in the file count from this directory. */
+  /** Relative paths in the file are resolved against this directory. */
   readonly directory: string;
   /** Each variable appears once. */
   readonly lines: readonly EnvLine[];
@@ -40,7 +40,8 @@ function fileHere(cwd: string, warn: (text: string) => void): string | undefined
     if (existsSync(`${path}.txt`)) warn(`${CONFIG_FILE}.txt is not read; rename it to ${CONFIG_FILE}`);
     return undefined;
   }
-  // In a directory such as /tmp, another user could otherwise choose this node's mesh, ports and files.
+  // Refuse another user's file. In a directory such as /tmp, that user could otherwise choose this node's mesh, ports
+  // and files.
   if (!isOfOtherUser(path, path)) return path;
   throw new ReportedError(
     "MESH_E_BAD_OPTION",
@@ -58,7 +59,10 @@ function textOf(path: string, name: string): string {
   }
 }
 
-/** Undefined for the variable of another program, such as NODE_OPTIONS in a file that systemd also reads. */
+/**
+ * Validates a line's variable name. Returns undefined for a variable of another program, such as NODE_OPTIONS in a file
+ * that systemd also reads.
+ */
 function knownLine(given: EnvLine, file: string, warn: (text: string) => void): EnvLine | undefined {
   const name = given.name.toUpperCase();
   if (name === "MESH_CONFIG")
@@ -73,7 +77,10 @@ function knownLine(given: EnvLine, file: string, warn: (text: string) => void): 
   return undefined;
 }
 
-/** A second line for a variable could be meant to extend the first line or to replace it. */
+/**
+ * Drops repeated lines, and throws if a variable has two different values. The second value could be meant either to
+ * extend or to replace the first.
+ */
 function withoutRepeats(lines: readonly EnvLine[], file: string): EnvLine[] {
   return lines.filter(({ name, value, line }) => {
     const first = lines.find((other) => other.name === name) as EnvLine;

@@ -25,7 +25,7 @@ export interface LastStart {
 
 /** These flags choose the node or concern the output of one run. A start that has only these counts as a start without flags. */
 const OF_ONE_RUN: readonly string[] = ["MESH_CONFIG", "MESH_DATA_DIR", "MESH_LOG_LEVEL", "MESH_LOG_FORMAT"];
-/** A node needs its ticket only once. */
+/** These flags are not remembered, because a node needs its ticket only once. */
 const USED_ONCE: readonly string[] = ["MESH_TICKET", "MESH_TICKET_FILE"];
 const PORTS: readonly Variable[] = ["MESH_BIND_ADDR", "MESH_HTTP", "MESH_MQTT", "MESH_RELAY_LISTEN", "MESH_HEALTH"];
 const SERVED: readonly string[] = ["MESH_KEEP", "MESH_LEAF", "MESH_ARCHIVE", ...PORTS];
@@ -44,7 +44,10 @@ export function readLastStart(dataDir: string): LastStart | undefined {
 
 export const saysLeaf = (values: Values | undefined): boolean => readSwitch(values?.MESH_LEAF ?? "0") === true;
 
-/** Whether the node last ran as a leaf. A program's node has no last start, but only a leaf stores its homes. */
+/**
+ * Whether the node last ran as a leaf. A node that a program has started has no `last-start.json`, so this then checks
+ * for `homes.json`, which only a leaf writes.
+ */
 export function wasLeaf(dataDir: string): boolean {
   const last = attempt(() => readLastStart(dataDir));
   return last === undefined ? existsSync(join(dataDir, "homes.json")) : saysLeaf(last.served);
@@ -64,7 +67,7 @@ export function startOf(settings: readonly Setting[], taken: LastStart | undefin
     settings.filter(({ variable, value }) => SERVED.includes(variable) && value !== "" && !isSecret(variable, value)),
   );
   if (taken !== undefined) {
-    // A flag that has moved into the file is forgotten. It would otherwise return when its line is deleted.
+    // Forget a flag that the file now sets. The flag would otherwise come back when its line is deleted from the file.
     const inFile = valuesOf(settings.filter(({ source }) => source === "file"));
     const flags = Object.fromEntries(Object.entries(taken.flags).filter(([variable]) => !(variable in inFile)));
     return { flags, withheld: taken.withheld, served };
@@ -73,7 +76,7 @@ export function startOf(settings: readonly Setting[], taken: LastStart | undefin
     ({ variable, source }) =>
       (source === "flag" || source === "remembered") && !OF_ONE_RUN.includes(variable) && !USED_ONCE.includes(variable),
   );
-  // The console's URL cannot be used without its token.
+  // If the console's token is withheld, withhold its URL too, because the URL is useless without the token.
   const hasToken = given.some(({ variable }) => variable === "MESH_CONSOLE_TOKEN");
   const secrets = given.filter(
     ({ variable, value }) => isSecret(variable, value) || (hasToken && variable === "MESH_CONSOLE_URL"),
@@ -120,7 +123,7 @@ export function dropWarnings({ served: before }: LastStart, { served: now }: Las
 }
 
 function retentionWarnings(before: string | undefined, now: string | undefined): string[] {
-  // The check of the node's options reports a value that is not valid.
+  // Ignore an invalid value here, because the check of the node's options reports it.
   const [earlier, current] = [before, now].map((text) => attempt(() => keptTopics(listItems(text))));
   if (earlier === undefined || current === undefined) return [];
   const isLower = (limit = Number.POSITIVE_INFINITY, old = Number.POSITIVE_INFINITY) => limit < old;
@@ -148,7 +151,7 @@ function retentionWarnings(before: string | undefined, now: string | undefined):
   return warnings;
 }
 
-/** An item of MESH_KEEP can have a limit, as in `sales=30d`. */
+/** Returns the topic of an item of MESH_KEEP, without a limit such as the one in `sales=30d`. */
 const topicOf = (item: string): string => item.replace(/\s*=.*/s, "").toLowerCase();
 
 /** `*` covers the topics of the node's mesh, and `@acme/*` those of a linked mesh. */

@@ -12,7 +12,7 @@ import { flagOf, type Values } from "./flag-table.js";
 
 export interface Setting {
   readonly variable: string;
-  /** Paths are absolute. */
+  /** The value, with all paths made absolute. */
   readonly value: string;
   readonly source: "flag" | "environment" | "file" | "remembered";
   /** The source in words, such as `--keep` or `mesh.env, line 3`. */
@@ -63,7 +63,10 @@ const UNITS: Readonly<Record<string, { readonly unit: string }>> = { ...NODE_VAR
 /** Some variables take a public key or `off` in place of a path. */
 const NO_PATH = /^(?:[0-9a-f]{64}|off)$/i;
 
-/** A scheme has at least two letters, which tells it from a drive of Windows. */
+/**
+ * Returns whether the value is a URL. A scheme needs at least two letters, so that a Windows drive letter does not
+ * match.
+ */
 export const isUrl = (value: string): boolean => /^(?:file:|[a-z][a-z\d+]+:\/)/i.test(value);
 
 /** The address of an archive is a URL or the path of a directory. */

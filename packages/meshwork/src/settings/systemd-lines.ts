@@ -10,14 +10,20 @@ import { hasRelativePath } from "./settings.js";
 
 const IN_QUOTES = /^(?:"(?:[^"\\]|\\.)*"|'[^']*')/;
 
-/** The units read the files in /etc/meshwork. A file with the default name is for `mesh node`, and any other file may be for either. */
+/**
+ * Guesses which program reads the file. The systemd units read the files in /etc/meshwork. A file with the default name
+ * is for `mesh node`, and any other file may be for either.
+ */
 export function readerOf({ path }: ConfigFile): "systemd" | "mesh node" | "unknown" {
   const paths = [path, attempt(() => realpathSync(path)) ?? path];
   if (paths.some((one) => dirname(one).endsWith("/etc/meshwork"))) return "systemd";
   return basename(path) === CONFIG_FILE ? "mesh node" : "unknown";
 }
 
-/** No message repeats a value, because a value can be a ticket. */
+/**
+ * Returns an error for each line that systemd would misread. No message repeats a value, because a value can be a
+ * ticket.
+ */
 export function systemdMistakes({ path, name, lines }: ConfigFile): ReportedError[] {
   const bytes = readFileSync(path);
   const text = bytes.toString("utf8");

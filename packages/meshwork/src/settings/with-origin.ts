@@ -1,9 +1,11 @@
-/** Adds to an error about a setting where its value came from. The error itself names only the flag or the variable. */
+/**
+ * Extends an error about a setting with the origin of its value. The error itself names only the flag or the variable.
+ */
 import { describeFailure, ReportedError } from "../terminal/failure.js";
 import { flagsOf, type Values } from "./flag-table.js";
 import type { Setting } from "./settings.js";
 
-/** The messages of these errors do not name their variable. */
+/** The variable behind each error whose message does not name it. */
 const VARIABLE_OF_CODE: Values = {
   MESH_E_BAD_MESH: "MESH_ID",
   MESH_E_BAD_TYPE: "MESH_NODE_TYPE",

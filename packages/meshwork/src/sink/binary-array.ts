@@ -5,7 +5,7 @@ const HEADER_BYTES = 20;
 
 /** Undefined stands for NULL. */
 export function binaryArray(type: keyof typeof TYPE_IDS, values: readonly (string | Uint8Array | undefined)[]): Buffer {
-  // `unnest` fills a shorter array up with NULLs, so an unused column costs nothing.
+  // Leave out trailing NULLs. `unnest` pads a shorter array with NULLs, so an unused column costs nothing.
   const count = values.findLastIndex((value) => value !== undefined) + 1;
   let size = HEADER_BYTES + 4 * count;
   for (const value of values) size += typeof value === "string" ? Buffer.byteLength(value) : (value?.length ?? 0);

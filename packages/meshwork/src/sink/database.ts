@@ -18,7 +18,7 @@ export interface Database {
   /** Names the database in messages. */
   readonly label: string;
   readonly sslMode: (typeof SSL_MODES)[number];
-  /** Reads the files again. Throws MESH_E_BAD_OPTION. */
+  /** Returns the password and the TLS options, reading their files on each call. Throws MESH_E_BAD_OPTION. */
   secrets(): { readonly password: string | undefined; readonly tls: ConnectionOptions };
 }
 
@@ -37,7 +37,8 @@ export function parseDatabase(text: string, source: string, cwd: string, passwor
   const wanted = parameters.get("sslmode") ?? (root === null ? "prefer" : "verify-full");
   const sslMode = SSL_MODES.find((mode) => mode === wanted);
   if (sslMode === undefined) throw badSetting(`sslmode in ${source} must be one of ${SSL_MODES.join(", ")}`);
-  // Anybody can get a certificate for some name from a public authority.
+  // `verify-ca` does not check the host name. With the system's authorities it would prove nothing, because anybody can
+  // get a certificate from a public authority.
   if (sslMode === "verify-ca" && (root ?? "system") === "system")
     throw badSetting(`sslmode=verify-ca in ${source} needs the file of an authority in sslrootcert`);
   const pem = (name: string) => (parameters.has(name) ? readPem(name, cwd, parameters.get(name)!) : undefined);
@@ -61,7 +62,8 @@ function partsOf(text: string, source: string) {
   const form = `${source} must have the form postgres://USER@HOST:PORT/DATABASE, with special characters written as in %2F`;
   const url = attempt(() => new URL(text));
   if (url === undefined || !/^postgres(ql)?:$/.test(url.protocol)) throw badSetting(form);
-  // A password with a plain `/`, `?` or `#` would otherwise be taken for a name, and be printed.
+  // Refuse a password with an unescaped `/`, `?` or `#`. Part of it would otherwise be parsed as a name, and be
+  // printed.
   if (url.hash !== "" || `${url.pathname}${url.search}`.includes("@")) throw badSetting(form);
   if ([...url.searchParams.keys()].some((name) => !PARAMETERS.includes(name)))
     throw badSetting(`${source} may have only the parameters ${PARAMETERS.join(", ")}`);

@@ -1,4 +1,7 @@
-/** Runs the sink of `mesh sink`. Somebody watches it start, so a wrong setting ends the command. */
+/**
+ * Runs the sink of `mesh sink`. A user watches the command start, so a wrong setting ends the command instead of being
+ * retried.
+ */
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
@@ -10,7 +13,7 @@ import { codeOf, SetupError } from "./session.js";
 import type { SinkSettings } from "./settings.js";
 
 const PROGRESS_MS = { terminal: 200, log: 5_000 };
-/** A rule forbids the node to read the topic, or has deleted the topic. */
+/** These errors mean that a rule forbids the node to read the topic, or has deleted the topic. */
 const REFUSALS = ["MESH_E_NOT_ADMITTED", "MESH_E_REFUSED"];
 
 const isFatal = (error: unknown, hasStarted: boolean): boolean =>

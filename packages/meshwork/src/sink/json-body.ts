@@ -2,9 +2,15 @@
 import { isUtf8 } from "node:buffer";
 import { isJson } from "@meshwork/events";
 
-/** PostgreSQL's own limit depends on its stack, so another server might be unable to restore a deeper value. */
+/**
+ * The deepest nesting that is stored as JSON. PostgreSQL's own limit depends on its stack size, so another server might
+ * be unable to restore a deeper value.
+ */
 const MAX_DEPTH = 1_000;
-/** PostgreSQL prints 1e99999 with all its digits. A list of such numbers could be stored, but never be read or dumped. */
+/**
+ * Matches numbers with huge exponents. PostgreSQL prints 1e99999 with all its digits, so a list of such numbers could
+ * be stored, but never read or dumped.
+ */
 const LONG_EXPONENT = /\d[eE][+-]?\d{4}/;
 
 export function suitsJsonb(body: Uint8Array): boolean {

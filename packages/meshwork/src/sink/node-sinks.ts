@@ -10,7 +10,7 @@ import { allSettled } from "@meshwork/protocol";
 import { postgresTarget } from "./postgres-target.js";
 import type { SinkSettings } from "./settings.js";
 
-/** The name of a reader has at most 128 bytes. */
+/** The label is cut to this length, because it becomes part of a reader's name, which has at most 128 bytes. */
 const MAX_LABEL_CHARS = 110;
 
 interface Running {
@@ -26,7 +26,7 @@ interface RunOptions extends Pick<SinkOptions, "report" | "isFatal"> {
 
 const sinksByNode = new WeakMap<MeshNode, Map<string, Running>>();
 
-/** Resolves when the signal aborts or the node closes. */
+/** Runs a sink until the signal aborts or the node closes. */
 export async function runSink(node: MeshNode, settings: SinkSettings, options: RunOptions): Promise<void> {
   const { mesh, signal, ...hooks } = options;
   if (signal?.aborted) return;
@@ -49,7 +49,9 @@ export async function runSink(node: MeshNode, settings: SinkSettings, options: R
   }
 }
 
-/** Keepers follow only one reader of each name and node. */
+/**
+ * Returns a reader name that no other sink of this node uses, because keepers track only one reader per name and node.
+ */
 function freeName(sinks: ReadonlyMap<string, Running>, label: string): string {
   const first = `sink ${label.replace(/[^ -~]/g, "?").slice(-MAX_LABEL_CHARS)}`;
   let name = first;

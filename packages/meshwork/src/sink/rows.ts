@@ -29,7 +29,10 @@ const ROW_FAULTS = ["22", "23", "54", "0A", "42601"];
 
 export const isRowFault = (error: unknown): boolean => ROW_FAULTS.some((fault) => codeOf(error).startsWith(fault));
 
-/** PostgreSQL takes these values of every event `e`. Its times reach further than 2^53 ms. */
+/**
+ * The columns that PostgreSQL accepts for any event `e`. Even the times always fit, because its timestamps reach beyond
+ * 2^53 ms.
+ */
 const PLAIN_COLUMNS = "id, writer, n, time, expires, is_deletion, missed";
 const PLAIN_VALUES = `e.id, split_part(e.id, '/', 1), e.n, to_timestamp(e.time / 1000), to_timestamp(e.expires / 1000),
   coalesce(e.is_deletion, false), coalesce(e.missed, 0)`;
@@ -94,9 +97,10 @@ export async function insertEach(query: Query, table: string, events: readonly R
     body: base64(event.isDeletion ? undefined : event.body),
   }));
   await query("SELECT set_config('meshwork.events', $1, true) IS NULL", [JSON.stringify(rows)]);
-  // A deferred constraint would fail at the commit, where the loop cannot catch its error.
+  // Check constraints at once, because a deferred constraint would fail at the commit, where the loop cannot catch its
+  // error.
   await query("SET CONSTRAINTS ALL IMMEDIATE");
-  // A plan that was made while the table was small would scan the table for each row.
+  // Forbid sequential scans, because a plan that was made while the table was small would scan the table for each row.
   await query(`SET LOCAL enable_seqscan = off; SET LOCAL jit = off; DO ${pg.escapeLiteral(loopFor(table))}`);
 }
 

@@ -15,7 +15,7 @@ export interface Session {
   transaction<T>(timeoutMs: number, work: (query: Query) => Promise<T>): Promise<T>;
 }
 
-/** `pg` has no code for these two errors. */
+/** These two errors are recognised by their messages, because `pg` gives them no code. */
 const UNKNOWN_LOGIN = "Unknown authenticationOk message type";
 const NO_TLS = "The server does not support SSL connections";
 /** PgBouncer gives all its errors the code 08P01, so only the message tells a refused login from an outage. */
@@ -36,14 +36,15 @@ export async function openSession(database: Database, signal: AbortSignal): Prom
       throw error;
     },
   );
-  // After an error between two queries, `pg` says only that the client is not queryable.
+  // Remember an error that occurs between two queries, because `pg` afterwards says only that the client is not
+  // queryable.
   let lost: Error | undefined;
   client.on("error", (error) => (lost ??= error));
   const query: Query = (text, values) => (lost === undefined ? client.query(text, values) : Promise.reject(lost));
   return {
     async transaction(timeoutMs, work) {
-      // Without its own deadlines, the server would keep one waiting process for each attempt at a locked table, and
-      // the locks of a sink that has vanished would block its spare.
+      // Set timeouts on the server too. Without them, each attempt at a locked table would leave a waiting server
+      // process, and the locks of a vanished sink would block its standby.
       await query(`BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${timeoutMs};
         SET LOCAL idle_in_transaction_session_timeout = ${timeoutMs}`);
       try {
@@ -76,7 +77,7 @@ async function connect(database: Database, hasTls: boolean, signal: AbortSignal)
   catchParserErrors(socket);
   client.connection.once("sslconnect", () => catchParserErrors(client.connection.stream));
   const close = () => {
-    // `end` says goodbye, but would wait for ever on a half-open connection.
+    // Destroy the socket too. `end` sends the Terminate message, but would wait forever on a half-open connection.
     client.end().catch(() => {});
     socket.destroy();
   };
@@ -90,7 +91,10 @@ async function connect(database: Database, hasTls: boolean, signal: AbortSignal)
   }
 }
 
-/** `pg` throws in its listener for `data` if it cannot parse a message. Uncaught, that error would end the node. */
+/**
+ * Turns parser errors into stream errors. `pg` throws in its `data` listener if it cannot parse a message, and that
+ * uncaught error would end the node.
+ */
 function catchParserErrors(stream: Duplex): void {
   const emit = stream.emit.bind(stream);
   stream.emit = (event: string | symbol, ...values: unknown[]): boolean => {

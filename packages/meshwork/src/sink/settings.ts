@@ -6,12 +6,12 @@ import { badSetting, type Database, parseDatabase } from "./database.js";
 
 /** This table holds the position of each table of its schema. */
 export const POSITIONS_TABLE = "mesh_sinks";
-/** PostgreSQL would silently shorten a longer name. */
+/** The longest allowed name. PostgreSQL would silently truncate a longer name. */
 const MAX_NAME_BYTES = 63;
 const MAX_SINKS = 32;
 
 export interface TableName {
-  /** Without a schema, the search path of the database's user decides. */
+  /** If the schema is undefined, the search path of the database user selects it. */
   readonly schema: string | undefined;
   readonly name: string;
 }
@@ -26,7 +26,7 @@ export interface SinkSettings {
 
 /** `source` names the setting in messages. Throws MESH_E_BAD_OPTION. */
 export function sinkSettings(source: string, database: Database, topic: string, table?: string): SinkSettings {
-  // The message leaves the value out, because a URL may stand in the wrong place.
+  // The message leaves the value out, because the user may have put a URL with a password in place of the topic.
   if (topic.includes("*") || parseKeptName(topic) === undefined)
     throw badSetting(`${source} needs the name of a topic, such as sales`);
   const text = table ?? topic.replace(/[^a-zA-Z0-9]/g, "_");

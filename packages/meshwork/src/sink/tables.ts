@@ -55,7 +55,7 @@ export class Tables {
     this.#topic = topic;
   }
 
-  /** Returns undefined if the tables need `prepare`. It writes nothing. */
+  /** Reads the stored position without writing anything. Returns undefined if the tables need `prepare`. */
   async checkpoint(query: Query): Promise<Checkpoint | undefined> {
     const row = (await exists(query, this.#positions)) ? await this.#row(query) : undefined;
     return row?.is_current ? this.#checked(row) : undefined;
@@ -100,7 +100,10 @@ export class Tables {
     );
   }
 
-  /** IF NOT EXISTS alone would demand the right to create tables, even if they exist. */
+  /**
+   * Creates the missing tables. It checks first, because CREATE TABLE IF NOT EXISTS needs the right to create tables
+   * even if they exist.
+   */
   async #create(query: Query): Promise<void> {
     if (!(await exists(query, this.#positions)))
       await query(`CREATE TABLE IF NOT EXISTS ${this.#positions} (table_name text PRIMARY KEY, topic text NOT NULL,
@@ -144,9 +147,13 @@ export class Tables {
       throw new SetupError(`${name} is unlogged, so a crash would empty it`, `run ALTER TABLE ${name} SET LOGGED`);
   }
 
-  /** When the sink begins again, only a unique index tells it which events the table already has. */
+  /**
+   * Refuses to start over in a table that has rows but no unique index on `id`. Only such an index tells the sink which
+   * events the table already has.
+   */
   async #checkRefill(query: Query): Promise<void> {
-    // Any other column in the key could be null, or have a new value when the event is inserted again.
+    // The index may contain only these four columns. Any other column could be null, or have a new value when the event
+    // is inserted again.
     const uniqueIds = `pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
       WHERE indrelid = to_regclass($1) AND indisunique AND indisvalid AND indpred IS NULL AND attname = 'id'
       AND indkey[0:indnkeyatts - 1] <@ ARRAY(SELECT attnum FROM pg_attribute

@@ -32,7 +32,7 @@ type LauncherLine =
   | { readonly event: "node" | "converged" }
   | { readonly event: "timeout"; readonly missing: readonly string[] };
 
-/** Fills the console's stores within minutes, so that any later growth is a leak. */
+/** Shrinks the console's stores so that they fill within minutes. Any later growth is then a leak. */
 const CONSOLE_KEEP = "0.05";
 const METRICS_TIMEOUT_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 15_000;
@@ -50,11 +50,11 @@ export async function launchCluster(options: {
   const { bundleUrl, lab = false, log = () => {}, signal } = options;
   const dataDir = mkdtempSync(join(tmpdir(), "meshwork-soak-data-"));
   const flags = ["--chaos", "--json", "--no-traffic", "--port", "0", "--data-dir", dataDir, ...(lab ? ["--lab"] : [])];
-  // These variables stand for options of `mesh up`.
+  // Drop the variables that would override options of `mesh up`.
   const env = Object.fromEntries(
     Object.entries(options.env).filter(([name]) => !/^MESH_(CONSOLE|SYNTHETIC)_/.test(name)),
   );
-  // Detached, so that Ctrl+C reaches only the soak, which then stops the launcher.
+  // The launcher is detached, so that Ctrl+C reaches only the soak, which then stops the launcher.
   const launcher = spawn(process.execPath, [programPath(bundleUrl, "cli"), "up", ...flags], {
     stdio: ["ignore", "pipe", "pipe", "ipc"],
     env: { ...env, MESH_CONSOLE_KEEP: CONSOLE_KEEP },
@@ -67,7 +67,7 @@ export async function launchCluster(options: {
   });
   const close = async () => {
     launcher.kill("SIGTERM");
-    // The watchdog then ends the other processes.
+    // Kill the launcher if it does not stop in time. The watchdog then ends the other processes.
     const timer = setTimeout(() => launcher.kill("SIGKILL"), CLOSE_TIMEOUT_MS);
     await ended;
     clearTimeout(timer);
@@ -108,7 +108,10 @@ async function attach(launcher: ChildProcess, { consolePid, url, token }: Starte
   return { nodes, abilities: abilitiesOf(owner), directory, launcherPid, consolePid, consoleSizes };
 }
 
-/** If the first slow link created each host's device, their descriptors would look like a leak later. */
+/**
+ * Creates each host's delay device in advance. If the first slow link created them, their file descriptors would look
+ * like a leak.
+ */
 async function createDelayDevices(nodes: Cluster, { lab }: ChaosEnvironment): Promise<void> {
   const [first] = nodes.nodes;
   if (lab?.abilities.delay.ok !== true || first?.host === undefined) return;

@@ -45,7 +45,7 @@ export interface SoakFlags extends Output {
   readonly quiet?: number;
   readonly out?: string;
   readonly continue?: string;
-  /** With `continue`: how long the soak still runs, instead of the rest of its plan. */
+  /** How much longer a continued soak runs. It replaces the remaining time of the soak's plan. */
   readonly further?: number;
 }
 

@@ -151,7 +151,10 @@ export class SyntheticMember {
     return { cpuUsedCores: share * cpuBudgetCores, ramUsedBytes: Math.round((0.2 + 0.5 * share) * ramBudgetBytes) };
   }
 
-  /** The process is the console's, with its real memory use. The member's CPU and memory use are made up, and its frames are counted. */
+  /**
+   * Returns the member's statistics. Its CPU and memory use are made up, but its frames are really counted. The process
+   * statistics are those of the console's process.
+   */
   #figures(transport: Transport): NodeStats {
     const { mesh, type, neighbors, directorySize } = this.#options;
     const { sent, received } = transport.counters;

@@ -24,7 +24,10 @@ import { Cluster } from "@meshwork/simulator";
 import { createMemoryTransport, type MemoryNetwork, type Transport } from "@meshwork/transport";
 import { SyntheticMember } from "./member.js";
 
-/** One more than an active view holds, so that the carriers and the console fill each other's views. */
+/**
+ * The number of carriers. It is one more than an active view holds, so that the carriers and the console fill each
+ * other's views.
+ */
 const CARRIERS = 6;
 const MIN_REFRESH_MS = 30_000;
 const REFRESH_MS_PER_MEMBER = 4_000;
@@ -34,7 +37,7 @@ const INTRODUCED_AT_ONCE = 50;
 const BOOT_SPACING_MS = 2;
 /** Virtual time until the overlay is stable. */
 const SETTLE_MS = 20_000;
-/** Shares of all changes. The other changes affect the load. */
+/** The fractions of all changes that are crashes, leaves and restarts. The remaining changes affect the load. */
 const CRASHES = 0.08;
 const LEAVES = 0.04;
 const RESTARTS = 0.08;
@@ -62,7 +65,10 @@ export class SyntheticMesh {
   readonly #carriers: MeshNode[] = [];
   readonly #cluster: Cluster;
   readonly #members: readonly SyntheticMember[];
-  /** Members that are away. `found` says whether the others know. An entry is removed when its member returns. */
+  /**
+   * The members that are away. `found` says whether the departure has been published. An entry is removed when its
+   * member returns.
+   */
   readonly #gone = new Map<number, { found: boolean }>();
   #nextCarrier = 0;
   #introduced = 0;

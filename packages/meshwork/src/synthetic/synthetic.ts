@@ -19,7 +19,10 @@ import { SyntheticMesh } from "./synthetic-mesh.js";
 
 const TICK_MS = 50;
 const LATENCY_MS = 1;
-/** After a longer stall of the process, the members skip the rest of that time. */
+/**
+ * The most simulated time that one tick advances. If the process stalls for longer, the members skip the rest of that
+ * time.
+ */
 const MAX_STEP_MS = 1_000;
 const POPULATE_TIMEOUT_MS = 60_000;
 const SEED = 1;
@@ -31,7 +34,7 @@ export interface SyntheticOptions {
   /** The types of the members, with their proportions. */
   readonly types: ReadonlyMap<string, number>;
   readonly dataDir: string;
-  /** Share of the members that changes in each second of their time. Default: 0.05. */
+  /** The fraction of the members that changes in each simulated second. Default: 0.05. */
   readonly changedShare?: number;
   /** How many times faster than real time the members' time passes. Default: 1. */
   readonly speed?: number;

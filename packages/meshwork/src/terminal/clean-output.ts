@@ -11,7 +11,10 @@ interface Output {
   readonly confirm?: (question: string) => Promise<boolean>;
 }
 
-/** With `isJson`, control characters become escapes of JSON, so that no value changes. */
+/**
+ * Returns an `Io` that sanitises all output. With `isJson`, control characters become JSON escapes, so that no value
+ * changes.
+ */
 export function cleanIo<Io extends Output>(io: Io, isJson: boolean): Io {
   const { confirm } = io;
   return {
@@ -40,7 +43,7 @@ export function printToStderr(text: string): void {
   process.stderr.write(printable(text));
 }
 
-/** Node.js prints warnings by itself, and their texts can come from other nodes. */
+/** Sanitises the warnings that Node.js prints by itself, because their messages can come from other nodes. */
 export function cleanWarnings(): void {
   if (!process.listeners("warning").includes(cleanWarning)) process.prependListener("warning", cleanWarning);
 }

@@ -16,9 +16,15 @@ export type StartConsole = typeof startConsole;
 /** The node in whose process a command runs (../control). */
 export interface Beside {
   readonly node: MeshNode;
-  /** The package was replaced since the node started, so the command is of another version. */
+  /**
+   * True if the package was replaced after the node started, so that the command may have a different version than the
+   * node.
+   */
   readonly isReplaced?: boolean;
-  /** Starts the console's API about this node. The command calls `release` when it has ended. `load`: its code, as the command's version has it. */
+  /**
+   * Starts the console's API for this node. `load` imports the console's code from the command's version of the
+   * package. The command calls `release` when it has ended.
+   */
   console(
     load: () => Promise<StartConsole>,
   ): Promise<{ readonly address: ConsoleAddress; readonly release: () => void }>;
@@ -29,7 +35,7 @@ export type RunCommand = (args: readonly string[], io: Io, beside: Beside) => Pr
 
 export interface CommandContext {
   readonly io: Io;
-  /** Undefined if the command runs in a process of its own. */
+  /** The node in which the command runs. Undefined if the command runs in its own process. */
   readonly node: MeshNode | undefined;
   /** The console that answers, if the options do not name one. */
   console: ConsoleAddress | undefined;
@@ -53,14 +59,17 @@ const NODE_FLAG = "--node <dir>";
 
 const ALIAS_FLAG = "--data-dir <dir>";
 
-/** Adds `--node`. A command without a `--data-dir` of its own takes that name for it, too. */
+/** Adds `--node`, and `--data-dir` as its alias if the command does not already have that option. */
 export function withNodeOptions(command: Command): Command {
   command.option(NODE_FLAG, "data directory of the node that answers (default: one that runs here)");
   if (command.options.some(({ long }) => long === "--data-dir")) return command;
   return command.addOption(new Option(ALIAS_FLAG, "the same as --node").conflicts("node"));
 }
 
-/** The option `--node` of `mesh events` has another meaning. */
+/**
+ * Returns the data directory that `--node` or its alias names. It ignores the `--node` of `mesh events`, which has
+ * another meaning.
+ */
 export function chosenNode(command: Command): string | undefined {
   const { node, dataDir } = command.opts<{ node?: string; dataDir?: string }>();
   const has = (wanted: string) => command.options.some(({ flags }) => flags === wanted);

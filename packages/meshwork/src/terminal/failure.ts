@@ -64,7 +64,7 @@ export function usage(detail: string): MeshError {
   return new MeshError("MESH_E_USAGE", detail);
 }
 
-/** What fails in `work` is the user's mistake. `source` names the option, file or variable. */
+/** Runs `work`, and reports any failure as a usage error. `source` names the option, file or variable. */
 export function orUsageError<T>(source: string, work: () => T): T {
   try {
     return work();
@@ -73,7 +73,9 @@ export function orUsageError<T>(source: string, work: () => T): T {
   }
 }
 
-/** The command was understood, but the user has to decide something first. `hint` says how. */
+/**
+ * Returns the error for a valid command that needs a decision from the user first. `hint` says what the user can do.
+ */
 export function undecided(message: string, hint: string): ReportedError {
   return new ReportedError("MESH_E_USAGE", message, hint);
 }

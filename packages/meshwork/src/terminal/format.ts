@@ -40,7 +40,7 @@ export function text(value: string | Unknown): string {
   return value === null || value === undefined || value === "" ? UNKNOWN : value;
 }
 
-/** `direct`, or the relay that passes on the packets: `relay gateway.example.org:3340`. */
+/** Returns `direct`, or names the relay that forwards the packets, as in `relay gateway.example.org:3340`. */
 export function pathKind(path: PathView | Unknown): string {
   if (path === null || path === undefined) return UNKNOWN;
   return path.kind === "direct" ? "direct" : `relay ${relayName(path.address)}`;

@@ -1,7 +1,8 @@
 /**
- * Removes secrets from the arguments that this process shows. Every user of a machine can read those of all processes, as long as these run.
+ * Removes secrets from this process's visible command line, which every user of the machine can read while the process
+ * runs.
  *
- * The rest stays as it was, so that tools still find the process by its command or its name.
+ * The other arguments stay as they were, so that tools still find the process by its command or its name.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { attempt } from "./optional.js";
@@ -11,19 +12,19 @@ const DATABASE_WITH_PASSWORD = /^\s*postgres(ql)?:\/\/.*(:.*@|password=)/is;
 const HIDDEN = "…";
 
 export function hideSecrets(): void {
-  // There, the title is that of the window.
+  // On Windows, `process.title` sets only the title of the window.
   if (process.platform === "win32") return;
   const shown = ownArguments();
   const hidden = withoutSecrets(shown);
   if (hidden.join(" ") === shown.join(" ")) return;
-  // Undefined on systems other than Linux.
+  // Save the process name, which is available only on Linux.
   const name = attempt(() => readFileSync("/proc/self/comm", "utf8").trimEnd());
   process.title = hidden.join(" ");
-  // The title has replaced the name, too.
+  // Restore the process name, which setting the title has overwritten.
   if (name !== undefined) writeFileSync("/proc/self/comm", name);
 }
 
-/** A `-` stands for standard input. */
+/** Returns the arguments with all secrets masked. A `-` is kept, because it only stands for standard input. */
 export function withoutSecrets(args: readonly string[]): string[] {
   return args.map((arg, at) => {
     if (DATABASE_WITH_PASSWORD.test(arg)) return HIDDEN;

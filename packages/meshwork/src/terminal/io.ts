@@ -10,7 +10,7 @@ import { asksForJson, EXIT, printFailure } from "./failure.js";
 import { partsOf } from "./input-parts.js";
 import { attempt } from "./optional.js";
 
-/** Where a command runs. */
+/** The environment variables and the working directory of a command. */
 export interface Place {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
@@ -21,9 +21,15 @@ export interface Io extends Place {
   out(text: string): void;
   /** Like `out`, for progress, errors and hints. */
   err(text: string): void;
-  /** Resolves when the reader of standard output has caught up. For commands that print more than fits into memory. */
+  /**
+   * Resolves when the reader of standard output has caught up. Commands need it if they print more than fits into
+   * memory.
+   */
   flushed(): Promise<void>;
-  /** Takes a file to which standard output goes from all other users, because a secret follows. Undefined if the output goes to another process. */
+  /**
+   * If standard output is a file, makes it unreadable for other users. Call it before printing a secret. Undefined if
+   * the output goes to another process.
+   */
   keepPrivate?(): void;
   /** Reads standard input to its end. */
   readInput(): Promise<Uint8Array>;
@@ -64,7 +70,7 @@ export function processIo(args: readonly string[] = []): Io {
   const out = writerOf(process.stdout, (error) => {
     if (broken.signal.aborted) return;
     broken.abort();
-    // A reader may end early (`mesh members | head -1`), and a terminal may be closed. Both are no failures.
+    // A reader may end early (`mesh members | head -1`), and a terminal may be closed. Neither is a failure.
     if (error.code === "EPIPE" || error.code === "EIO") return;
     const isJson = asksForJson(args);
     printFailure(cleanIo(io, isJson), new MeshError("MESH_E_OUTPUT", error.message, { cause: error }), isJson);
@@ -96,7 +102,8 @@ export function processIo(args: readonly string[] = []): Io {
     columns: process.stdout.isTTY ? process.stdout.columns : undefined,
     goesToFile: isFile(1) || isJournal(1),
     colour: wantsColour(process.env, process.stdout.isTTY === true),
-    // `process.stdin` would make standard input non-blocking, so that a later synchronous read fails while nothing has arrived.
+    // Use `isatty`, because accessing `process.stdin` makes standard input non-blocking. A later synchronous read would
+    // then fail if no input has arrived yet.
     ...(isatty(0) && isatty(2) ? { confirm } : {}),
     untilInterrupted: () => {
       const interrupted = new AbortController();
@@ -107,7 +114,10 @@ export function processIo(args: readonly string[] = []): Io {
   return io;
 }
 
-/** systemd names the journal's stream in a variable, which processes with another output inherit too. */
+/**
+ * Returns whether `fd` is systemd's journal. It compares the stream with JOURNAL_STREAM, because processes with a
+ * different output inherit that variable too.
+ */
 function isJournal(fd: number): boolean {
   const stream = attempt(() => fstatSync(fd));
   return stream !== undefined && process.env.JOURNAL_STREAM === `${stream.dev}:${stream.ino}`;
@@ -125,7 +135,10 @@ function confirm(question: string): Promise<boolean> {
   });
 }
 
-/** Resolves when the stream's reader has caught up, when the stream closes, or with the signal. Leaves no listeners behind. */
+/**
+ * Resolves when the stream's reader has caught up, the stream closes, or the signal aborts. It leaves no listeners
+ * behind.
+ */
 export function drained(stream: Writable, signal: AbortSignal): Promise<void> {
   if (signal.aborted || stream.destroyed) return Promise.resolve();
   return new Promise((resolve) => {
@@ -140,10 +153,10 @@ export function drained(stream: Writable, signal: AbortSignal): Promise<void> {
 }
 
 /**
- * Writes text to standard output or standard error.
+ * Returns a function that writes to standard output or standard error.
  *
- * Node.js ignores it if a disk takes only a part of a text, and writes nothing more after the first error. Files are therefore written here
- * directly, and a log continues when the disk has room again.
+ * The streams of Node.js ignore a partial write to a full disk, and write nothing more after the first error. Files are
+ * therefore written directly, so that a log continues when the disk has room again.
  */
 function writerOf(
   stream: NodeJS.WriteStream & { readonly fd: number },

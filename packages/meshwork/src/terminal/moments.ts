@@ -72,7 +72,10 @@ export class Moments {
     return Date.parse(`${this.#format.format(atMs).replace(" ", "T")}Z`);
   }
 
-  /** When the clocks go back, a time of day comes twice. The later one counts, so that it includes the earlier one. */
+  /**
+   * Converts a local time to an instant. When the clocks go back, a local time occurs twice. The later instant is
+   * chosen, so that a range up to that time includes both.
+   */
   #instantOf(localMs: number): number {
     const candidates = [localMs - DAY_MS, localMs + DAY_MS].map((near) => localMs - (this.#localOf(near) - near));
     const exact = candidates.filter((atMs) => this.#localOf(atMs) === localMs);
@@ -80,11 +83,14 @@ export class Moments {
   }
 }
 
-/** Swedish dates have the form of ISO 8601. */
+/** The Swedish locale is used because it formats dates like ISO 8601. */
 const formatIn = (timeZone: string | undefined) =>
   new Intl.DateTimeFormat("sv-SE", { dateStyle: "short", timeStyle: "medium", timeZone });
 
-/** `Date.parse` takes 31 February for 3 March. */
+/**
+ * Returns the date's midnight in UTC, or undefined if the date does not exist. `Date.parse` alone would read 31
+ * February as 3 March.
+ */
 function midnightOf(date: string): number | undefined {
   const ms = Date.parse(date);
   return !Number.isNaN(ms) && new Date(ms).toISOString().startsWith(date) ? ms : undefined;
@@ -101,7 +107,7 @@ export function roughly(ms: number): string {
   return `${Math.floor(ms / unitMs)} ${unit}`;
 }
 
-/** Like `roughly`, but it loses nothing: `90 min`, `1 h`. */
+/** Like `roughly`, but without rounding, as in `90 min` or `1 h`. */
 export function exactly(ms: number): string {
   const units = [
     [DAY_MS, "d"],

@@ -1,12 +1,12 @@
 /** Values that may be missing. */
 
-/** For options that may be absent, but not undefined. */
+/** Removes the properties whose value is undefined, for options that may be absent but must not be undefined. */
 export const defined = <T extends object>(options: T) =>
   Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as {
     [K in keyof T]?: Exclude<T[K], undefined>;
   };
 
-/** Undefined if `read` throws, for example because a file is missing or damaged. */
+/** Returns the result of `read`, or undefined if it throws, for example because a file is missing or damaged. */
 export function attempt<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -7,7 +7,10 @@
  */
 import { randomInt } from "node:crypto";
 
-/** These could change the terminal, the layout or the order of the text. The characters that join emojis and letters stay. */
+/**
+ * Matches the characters that could control the terminal, or change the layout or direction of the text. The characters
+ * that join emojis and letters are allowed.
+ */
 const CONTROL = /\r\n|[\p{Cc}\u061C\u200E\u200F\u2028-\u202E\u2066-\u2069]/gu;
 /** `JSON.stringify` leaves these control characters as they are. */
 const CONTROL_IN_JSON = /[\u007F-\u009F\u061C\u200E\u200F\u2028-\u202E\u2066-\u2069]/gu;
@@ -27,13 +30,16 @@ const ERASE = `\r${CSI}2K`;
 /** Erases the line of the cursor. */
 export const ERASE_LINE = `${MARK}K`;
 
-/** Marks the line breaks and tabs of a text as the product's own. Foreign values in it must have passed `plainText`. */
+/**
+ * Marks the line breaks and tabs of a string as the product's own. Untrusted values in the string must have passed
+ * through `plainText`.
+ */
 export const ownLines = (text: string): string => text.replace(LAYOUT, `${MARK}m$1`);
 
-/** Marks the colour codes of a text as the product's own, and also the code that erases a line. */
+/** Marks the colour codes of a string as the product's own, and also the code that erases a line. */
 export const ownCodes = (text: string): string => text.replace(COLOUR, `${MARK}$1m`).replaceAll(ERASE, ERASE_LINE);
 
-/** Changes the marked parts of a text with one function, and the parts between them with another. */
+/** Applies one function to the marked parts of a string, and another function to the parts between them. */
 function mapParts(text: string, ofMarked: (part: string) => string, ofOthers: (part: string) => string): string {
   if (!text.includes(MARK)) return ofOthers(text);
   return text
@@ -54,7 +60,10 @@ function codeOf(marked: string): string {
 /** Returns the text on one line and without control characters. What the product has marked stays. */
 export const plainText = (text: string): string => mapParts(text, same, replaced);
 
-/** Like `plainText`, for a column that others follow. Two spaces would look like the end of the column. */
+/**
+ * Like `plainText`, for any column but the last. It also replaces runs of spaces, which would look like the end of the
+ * column.
+ */
 export const plainColumn = (text: string): string =>
   plainText(text).replace(/\p{Zs}{2,}/gu, (gap, at: number, all: string) =>
     at === 0 || at + gap.length === all.length ? gap : "␣".repeat(gap.length),

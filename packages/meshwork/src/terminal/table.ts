@@ -2,7 +2,9 @@
 import { stripVTControlCharacters } from "node:util";
 import { ownLines, plainColumn, plainText } from "./plain-text.js";
 
-/** A wider cell sticks out of its column. Otherwise one huge cell would make every line as long as itself. */
+/**
+ * The maximum width of a column. A wider cell overflows its column, so that one huge cell does not widen every line.
+ */
 const MAX_ALIGNED_WIDTH = 200;
 
 export interface Column<Row> {

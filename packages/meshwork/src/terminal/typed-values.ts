@@ -11,7 +11,7 @@ const READERS: readonly (readonly [placeholder: RegExp, read: (text: string) => 
   [/^(?:path|dir|file|report)$/, userPath],
 ];
 
-/** Applies to the command and to all below it. */
+/** Makes the command and all its subcommands normalise the names and paths that the user types. */
 export function readAsTyped(command: Command): void {
   for (const part of [...command.options, ...command.registeredArguments]) {
     const placeholder = part instanceof Argument ? part.name() : (/[<[]([^>\]]+)/.exec(part.flags)?.[1] ?? "");
@@ -21,7 +21,7 @@ export function readAsTyped(command: Command): void {
   for (const each of command.commands) readAsTyped(each);
 }
 
-/** The part's own parser gets what `read` returns. */
+/** Runs `read` on the value first, and passes the result to the existing parser of the option or argument. */
 function takeFirst(part: Option | Argument, read: (text: string) => string): void {
   const parse = part.parseArg;
   const isList = part.variadic && parse === undefined;

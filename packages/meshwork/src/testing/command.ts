@@ -41,7 +41,7 @@ export async function mesh(args: readonly string[], overrides: Partial<Io> = {},
 export interface FakeConsole {
   readonly url: string;
   readonly token: string;
-  /** `--url … --token …` */
+  /** The flags `--url … --token …` that select this console. */
   readonly flags: readonly string[];
   readonly requests: { readonly method: string; readonly path: string; readonly body: unknown }[];
   close(): Promise<void>;

@@ -16,7 +16,7 @@ export class FakeMesh {
   readonly #listeners = new Set<(change: DirectoryChange) => void>();
   readonly #subscribers = new Map<string, Set<(message: TopicMessage) => unknown>>();
 
-  /** `calls`: other meshes that the node can call. */
+  /** Adds a node. `calls` lists the other meshes that the node can call. */
   add(mesh: string, type: string, calls: readonly string[] = []): MeshNode {
     const id = (this.#nodes.length + 1).toString(16).padStart(64, "a");
     const name = `${mesh}.${type}.${id.slice(0, 6)}`;

@@ -34,7 +34,7 @@ export function createLauncherChaos(
     log(`chaos: the console ended, so its faults are undone: ${name} ${what}`);
   };
 
-  /** The events of the node stay on disk, and the next node of its type gets them. */
+  /** Stops a node that chaos has added. Its events stay on disk, and the next node of its type takes them over. */
   const dismiss = async (slot: string): Promise<void> => {
     await supervisor.stop(slot, "chaos");
     supervisor.release(slot);
@@ -42,7 +42,7 @@ export function createLauncherChaos(
 
   const undo = async (slot: string, action: UndoAction): Promise<void> => {
     const { state } = supervisor.get(slot) ?? {};
-    // A user may already have undone it.
+    // Check the state, because a user may already have undone the fault.
     if (action === "thaw" && state === "frozen") supervisor.thaw(slot);
     else if (action === "restart" && state === "exited") await supervisor.restart(slot);
     else if (action === "dismiss" && state !== undefined) await dismiss(slot);
@@ -181,7 +181,7 @@ export function chaosHandlers(launcher: LauncherChaos) {
       const { call, args } = (params ?? {}) as Partial<ChaosOperations["chaos"]["params"]>;
       if (call === undefined || !Object.hasOwn(launcher, call) || !Array.isArray(args))
         throw badOption(`${JSON.stringify(call)} is no operation of chaos`);
-      // The process channel needs a value.
+      // Return null instead of undefined, because the process channel needs a value.
       return (
         (await (launcher[call as keyof LauncherChaos] as (...args: unknown[]) => Promise<unknown>)(...args)) ?? null
       );

@@ -16,11 +16,13 @@ import type { TicketOrder } from "../console-server/node-tickets.js";
 import type { UpOptions } from "./options.js";
 
 export class ClosedMeshes {
-  /** For the console's process. */
+  /** The environment variables for the console's process. */
   readonly consoleVariables: Readonly<Record<string, string>>;
   #console: ConsoleProcess | undefined;
 
-  /** Creates what is missing. Throws MESH_E_AUTHORITY or MESH_E_SECRET_KEY. */
+  /**
+   * Creates the authorities, links and console key that do not exist yet. Throws MESH_E_AUTHORITY or MESH_E_SECRET_KEY.
+   */
   constructor({ dataDir, meshes }: Pick<UpOptions, "dataDir" | "meshes">) {
     const paths = meshes.map((mesh) => join(dataDir, `${mesh}${AUTHORITY_SUFFIX}`));
     linkAll(meshes.map((mesh, at) => closedMesh(paths[at] as string, mesh)));
@@ -34,7 +36,10 @@ export class ClosedMeshes {
     this.#console = console;
   }
 
-  /** For the supervisor. Rejects with MESH_E_CONSOLE_GONE while the console restarts. */
+  /**
+   * Returns the tickets for a node that the supervisor starts. Rejects with MESH_E_CONSOLE_GONE while the console
+   * restarts.
+   */
   readonly ticketsFor = async ({ mesh, type }: NodeSpec): Promise<string[]> => {
     if (this.#console === undefined) throw new Error("the console has not started");
     const order: TicketOrder = { mesh, type, observer: false };

@@ -5,7 +5,7 @@
 import type { Convergence } from "@meshwork/console/api-types";
 
 export const CONVERGE_TIMEOUT_MS = 60_000;
-/** Each poll asks every node once, which takes about 10 ms of CPU time with 19 nodes. */
+/** The interval between polls. Each poll asks every node once, which takes about 10 ms of CPU time with 19 nodes. */
 const CONVERGE_POLL_MS = 150;
 
 export async function awaitConvergence(options: {
@@ -14,7 +14,7 @@ export async function awaitConvergence(options: {
   readonly now: () => number;
   readonly sleep: (ms: number) => Promise<void>;
   readonly onWaiting?: (live: number, missing: number) => void;
-  /** The cluster is being stopped, so that nobody waits any more. */
+  /** Returns true if the cluster is being stopped, which ends the wait. */
   readonly isStopping?: () => boolean;
 }) {
   const { expected, ask, now, sleep, onWaiting, isStopping = () => false } = options;

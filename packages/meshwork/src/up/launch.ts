@@ -35,7 +35,7 @@ import type { UpOptions } from "./options.js";
 import { type Launch, type LaunchInput, startConsole } from "./start-console.js";
 import { watchForStop } from "./stop-request.js";
 
-/** Longer than the console's deadlines for asking the nodes. */
+/** The timeout of a call to the console. It is longer than the console's own deadlines for asking the nodes. */
 const ASK_TIMEOUT_MS = 15_000;
 const TELEMETRY_SHUTDOWN_MS = 250;
 const SYNTHETIC_POLL_MS = 200;
@@ -50,9 +50,10 @@ export async function launch(input: LaunchInput): Promise<number> {
   let supervisor: Supervisor | undefined;
   const pidOf = (slot: string) => supervisor?.get(slot)?.pid;
   const chaos = options.chaos ? await openStand(options, env, pidOf, (line) => reporter.log(line)) : undefined;
-  // Chosen after the chaos stand has bound the port of its collector, which could otherwise get the same one.
+  // Choose the console's port only after the chaos collector has bound its port, so that the two cannot get the same
+  // one.
   const port = await freePort(options.address.host, options.port);
-  // Bookmarks, scripts and Prometheus keep working after a restart.
+  // Reuse the saved tokens, so that bookmarks, scripts and Prometheus keep working after a restart.
   const tokens = tokensFor({}, readAccess(options.dataDir));
   saveAccess(options.dataDir, { port, ...tokens });
   const access = { url: `http://${inUrl(options.address.localHost)}:${port}`, ...tokens };
@@ -70,7 +71,8 @@ export async function launch(input: LaunchInput): Promise<number> {
     const owner = supervise(input, intake, telemetry, chaos?.stand, closed);
     supervisor = owner;
     const chaosHandlers = chaos && handlersOf(createLauncherChaos(owner, chaos.stand, (line) => reporter.log(line)));
-    // A soak has started this process with a channel. It gets the same access to faults as the console, and must undo its own.
+    // If a soak has started this process, there is an IPC channel. The soak gets the same access to faults as the
+    // console, and must undo its own faults.
     soak = chaosHandlers && connectSupervisor(undefined, { ...chaosHandlers, list: async () => owner.list() });
     const starting = start({
       ...input,
@@ -106,7 +108,10 @@ export async function launch(input: LaunchInput): Promise<number> {
   }
 }
 
-/** With `--chaos`, the stand decides on which host each process runs. In a lab, the console has another address for the nodes. */
+/**
+ * Creates the supervisor. With `--chaos`, `stand` decides on which host each process runs. In a lab, the nodes reach
+ * the console at the address of its virtual host.
+ */
 function supervise(
   { options, bundleUrl, reporter, env }: LaunchInput,
   intake: TelemetryIntake,
@@ -117,7 +122,8 @@ function supervise(
   const consoleHost = stand?.consoleHost();
   const bind = consoleHost === undefined ? options.bind : "0.0.0.0:0";
   const { port } = new URL(intake.url);
-  // A failed job would disturb a chaos run, and a hub without passwords would let any local program write to the mesh.
+  // The shop runs only in the plain demo. Its failed jobs would disturb a chaos run, and its hub has no passwords, so
+  // any local program could write to the mesh.
   const hasShop = options.traffic && !options.chaos && !options.closed && !options.readOnly;
   return new Supervisor({
     nodeEntry: programPath(bundleUrl, options.chaos ? "chaos-node" : "node-process"),
@@ -129,9 +135,10 @@ function supervise(
     telemetry,
     env: { ...env, MESH_DEMO_SHOP: hasShop ? "1" : undefined },
     log: (line) => reporter.log(line),
-    // Events of a closed mesh stay there, and an open one would not accept its passes.
+    // Closed meshes use separate directories. Their events must stay in the closed mesh, and an open mesh would not
+    // accept their passes.
     directoryName: ({ mesh, type }) => `${mesh}.${type}${options.closed ? ".closed" : ""}`,
-    // The console keeps what the page shows of the last day.
+    // The console's directory is kept too, because it holds the last day's history for the page.
     directoryLasts: ({ type }) => storesEvents(type) || type === CONSOLE_TYPE,
     ...(options.inline ? { inlineEntry: programPath(bundleUrl, "inline-process") } : {}),
     ...defined({ bind, ticketsFor: closed?.ticketsFor }),
@@ -196,14 +203,20 @@ async function showSynthetic(
   return undefined;
 }
 
-/** Alternates between the meshes, so that each of them gets its first node early. Within a mesh, the order is that of `--types`. */
+/**
+ * Lists the nodes to start. The list alternates between the meshes, so that each mesh gets its first node early. Within
+ * a mesh, the order is that of `--types`.
+ */
 function jobsOf({ meshes, types }: UpOptions) {
   return [...types].flatMap(([type, count]) =>
     Array.from({ length: count }, () => meshes.map((mesh) => ({ mesh, type, ...budgetOf(type) }))).flat(),
   );
 }
 
-/** Only suggests what works with these types and options. Prefers the last mesh, because the console belongs to the first one. */
+/**
+ * Returns commands to suggest that work with these types and options. The example node is preferably from the last
+ * mesh, because the console belongs to the first mesh.
+ */
 export function commandsToTry(
   nodes: readonly Pick<ReadyNode, "name" | "mesh" | "type">[],
   { meshes, readOnly, traffic, closed }: Pick<UpOptions, "meshes" | "readOnly" | "traffic" | "closed">,

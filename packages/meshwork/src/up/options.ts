@@ -10,7 +10,7 @@ export type UpOptions = ReturnType<typeof resolveUpOptions>;
 
 /** Room for nodes that are added while the cluster runs. */
 const SPARE_NODES = 46;
-/** Each node is a process, so a larger number is probably a typing error. */
+/** The maximum number of nodes. Each node is a process, so a larger number is probably a typing error. */
 const MAX_NODES = 1_000;
 
 export interface UpFlags extends ServerFlags {
@@ -48,7 +48,7 @@ export function resolveUpOptions(flags: UpFlags, cwd: string) {
     address: consoleAddress(flags.host, flags.allowRemote),
     dataDir,
     consoleFile: join(dataDir, "console.json"),
-    /** `ip:0`, or undefined for loopback. */
+    /** The address on which nodes listen, as `ip:0`. Undefined means loopback. */
     bind: flags.bind === undefined ? undefined : parseBind(flags.bind),
     maxNodes: flags.maxNodes ?? total + SPARE_NODES,
     inline: flags.inline ?? false,
@@ -95,7 +95,7 @@ function checkSynthetic({ synthetic = 0, exitWhenConverged, inline, chaos, bind 
     );
 }
 
-/** Accepts only an address, because every node needs its own port. */
+/** Parses `--bind`. It accepts no fixed port, because every node needs its own port. */
 function parseBind(text: string): string {
   const ip = withLoopback(text.trim())
     .replace(/:0$/, "")

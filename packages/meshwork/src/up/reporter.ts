@@ -33,7 +33,7 @@ export function jsonReporter(io: Io): Reporter {
   return {
     starting: () => {},
     started: ({ pid, consolePid, url, token }) => {
-      // Programs need the token.
+      // The JSON contains the token, which programs need, so make an output file private first.
       io.keepPrivate?.();
       emit("started", { pid, consolePid, url, token });
     },

@@ -36,15 +36,15 @@ export interface LaunchInput {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** What takes part in the start of a cluster. */
+/** The shared state for starting a cluster. */
 export interface Launch extends LaunchInput {
   readonly supervisor: Supervisor;
   readonly startedAtMs: number;
   /** The future address of the console, and the tokens that it will accept. */
   readonly access: Tokens & { readonly url: string };
-  /** Only with `--closed`. */
+  /** The authorities and tickets of the meshes. Undefined without `--closed`. */
   readonly closed: ClosedMeshes | undefined;
-  /** Only with `--chaos`. */
+  /** The hosts and services for chaos runs. Undefined without `--chaos`. */
   readonly stand: ChaosResources | undefined;
   readonly chaosHandlers: ReturnType<typeof chaosHandlers> | undefined;
   /** Whether the cluster is stopping, so that ended processes are not reported. */
@@ -88,7 +88,7 @@ export async function startConsole(launch: Launch): Promise<ConsoleClient> {
   });
   closed?.attach(console);
   if (labAddress !== undefined) await listenForConsole(options.address, port, (socket) => console.handOver(socket));
-  // Not the address on which the console listens, which may stand for all addresses.
+  // Publish the URL from `access`, because the console's listen address may be a wildcard.
   const { url, token } = access;
   writeConsoleFile(options.consoleFile, { ...access, ...ownMark() });
   supervisor.ownFile(options.consoleFile);

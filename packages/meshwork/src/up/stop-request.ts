@@ -19,7 +19,7 @@ export function watchForStop() {
     endWatch();
   };
   const endWatch = watchAncestors(({ pid, name }) => {
-    // Node.js reports a pending hangup before it runs this.
+    // Defer the decision, so that Node.js first delivers any pending SIGHUP.
     setImmediate(() => {
       if (!hungUp) ask(`parent process ${pid} (${name}) has ended`);
     });

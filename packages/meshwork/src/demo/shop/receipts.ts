@@ -14,18 +14,21 @@ import { isFirstOfType, isKept } from "./roles.js";
 export const RECEIPTS_TOPIC = "receipts";
 export const PRINTERS_GROUP = "printers";
 
-/** The first jam comes late, so that a new cluster is well while somebody gets to know it. */
+/** The delay of the first jam. It is long, so that a new cluster shows no alert while the user explores it. */
 const FIRST_JAM_MS = 10 * 60_000;
 const JAM_EVERY_MS = 30 * 60_000;
-/** The console asks the keepers once a minute, so it sees each failed job. */
+/**
+ * The delay before the gateway retries a failed job. The console polls the keepers once a minute, so it sees each
+ * failed job first.
+ */
 const RETRY_AFTER_MS = 2 * 60_000;
-/** A jam outlasts both attempts of its job. Any later retry succeeds. */
+/** The duration of a jam. It outlasts both attempts of the job, and any later retry succeeds. */
 const JAM_MS = 10_000;
 
 export function askForReceipts(node: MeshNode, nowMs = () => performance.now()): Operation {
   let count = 0;
   let jamAtMs = nowMs() + FIRST_JAM_MS;
-  // An earlier run may have left a failed job.
+  // Schedule one retry at the start, because an earlier run may have left a failed job.
   let retryAtMs = nowMs() + RETRY_AFTER_MS;
   return async () => {
     const hasPrinters = node.directory.entries({ mesh: node.mesh, type: "compute" }).length > 0;
@@ -48,7 +51,7 @@ export function askForReceipts(node: MeshNode, nowMs = () => performance.now()):
 export function printReceipts(node: MeshNode, wallMs = Date.now): Behaviour {
   let work: GroupWork | undefined;
   const print = (event: WorkEvent) => {
-    // Anybody can append to the topic.
+    // The event may not be JSON, because anybody can append to the topic.
     const jams = attempt(() => event.json<{ readonly jams?: unknown }>().jams) === true;
     if (jams && wallMs() - event.time < JAM_MS) throw new Error("the demo's printer has jammed; a retry will succeed");
   };
