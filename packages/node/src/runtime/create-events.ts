@@ -1,4 +1,6 @@
-/** Builds the host on which a node's events run, and routes the calls of other nodes to them. */
+/**
+ * Builds the `EventsHost`, through which the events package uses a node, and routes other nodes' calls to that package.
+ */
 
 import { randomBytes } from "node:crypto";
 import { Events, type EventsHost, type EventsOptions } from "@meshwork/events";
@@ -27,10 +29,10 @@ import type { MeshMember } from "./mesh-member.js";
 import type { NodeParts } from "./node-parts.js";
 
 const OPENING_MS = 5_000;
-/** Events travel compressed to nodes that are further away than this round trip. */
+/** Events are compressed if the round trip to the other node takes longer than this. */
 const NEAR_MS = 5;
 
-/** The parts of a node through which events reach other nodes. */
+/** The parts of a node through which the events package reaches other nodes. */
 export interface EventsLinks {
   readonly member: MeshMember;
   readonly labels: OwnLabels;
@@ -96,8 +98,8 @@ function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
 }
 
 /**
- * Each stream and request begins a trace of its own. Topics, tables and groups go on calling other nodes for as long as
- * the node runs, and each call can cause the next one. All these calls would otherwise join the trace of the first.
+ * Builds the network of the events package. Each stream and request starts its own trace. Topics, tables and groups
+ * keep calling other nodes, and each call can cause the next, so a shared trace would grow for ever.
  */
 function networkOf(
   { options, transport }: NodeParts,

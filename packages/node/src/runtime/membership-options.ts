@@ -1,4 +1,7 @@
-/** What the membership machine of each topic needs from the node: a member of its own mesh, an observer of the others. */
+/**
+ * Builds the options of each mesh's membership protocol. The node is a member of its own mesh, and an observer of the
+ * other meshes.
+ */
 import { type MembershipOptions, MeshError, type RecordDescription } from "@meshwork/protocol";
 import { VERSION } from "../api/version.js";
 import type { Swarm } from "../config/meshes.js";
@@ -84,7 +87,7 @@ function ownDescription(
       ...labels.current,
       readsIncrements: true,
       ...(credential !== undefined && (labels.current.keeps?.length ?? 0) > 0 && { takesLeaves: true }),
-      // Its mesh has an authority, which can link it with others.
+      // Only a mesh with an authority can have links, and therefore guests.
       ...(admissions.of(options.mesh) !== undefined && { admitsGuests: true }),
       ...(relayUrl !== undefined && options.network.relay !== undefined && { servesRelay: true }),
     };

@@ -25,11 +25,13 @@ import { membershipOptions } from "./membership-options.js";
 import { NodeNetwork } from "./node-network.js";
 import type { NodeParts } from "./node-parts.js";
 
-/** Announcements of a message must not delay the message itself on its way through the swarm. */
+/**
+ * Gossip for a program's topics holds back its IHAVE announcements, so that they do not delay the messages themselves.
+ */
 const TOPIC_CONFIG = { ihaveDispatchDelayMs: 50 } as const;
-/** Members found by discovery that are dialled at the same time. */
+/** The most discovered members that are dialled at the same time. */
 const MAX_DISCOVERED = 4;
-/** Nodes that are there have been discovered by then. */
+/** How long after startup discovery may need to find the existing members. */
 const DISCOVERED_MS = 5_000;
 
 /** Sizes that earlier versions reported. Programs may read them, but these collections no longer exist. */
@@ -47,9 +49,9 @@ export class MeshMember {
   readonly network: NodeNetwork;
   /** The nodes through which this one joins: those of its settings, of its tickets, and of its last run. */
   readonly joinSeeds: readonly Seed[];
-  /** What the node uses. Undefined until the first sample, and always if several nodes share the process. */
+  /** The node's CPU and memory use. Undefined before the first sample, and if several nodes share the process. */
   load: ProcessLoad | undefined;
-  /** Another member tells of a node of a linked mesh (`Greetings`). */
+  /** Called when another member broadcasts the address of a linked mesh's node (`Greetings`). */
   onCaller: (content: Uint8Array) => void = () => {};
   /** Called when the machine has joined another network. */
   onMoved: () => void = () => {};
@@ -131,12 +133,12 @@ export class MeshMember {
     return new GossipDriver({ transport, hash, topics, reach: this.network, events, config, isDeparted });
   }
 
-  /** Gossip for topics of the program, apart from that of the meshes. */
+  /** Creates a separate gossip driver for the program's topics. */
   topicGossip(received: GossipEvents["received"]): GossipDriver {
     return this.#createGossip([], { received }, TOPIC_CONFIG);
   }
 
-  /** Joins the topics. All stream handlers must be registered before. */
+  /** Joins the meshes' gossip topics. All stream handlers must be registered first. */
   open(handlers: Handlers<Handler>): void {
     this.admission.open(handlers);
     this.#membership.open();
@@ -144,12 +146,12 @@ export class MeshMember {
     this.network.open(handlers);
   }
 
-  /** The node accepts connections: publishes its record and dials its seeds. */
+  /** Publishes the node's record and dials its seeds. Call this once the node accepts connections. */
   start(): void {
     const { options, transport, admissions } = this.#parts;
     this.#startedAtMs = performance.now();
     this.#reports.published(this.network.addresses, this.network.relayUrl);
-    // The first record leaves as soon as there is a neighbour to hear it.
+    // The first record is sent as soon as the node has a neighbour.
     this.#membership.tellAll({ kind: "boot" });
     if (!options.isLeaf) this.#seeds.start(this.joinSeeds);
     this.admission.start();
@@ -158,7 +160,7 @@ export class MeshMember {
     this.#reports.reachableAt(transport.boundAddresses(), options.advertise, isOpen);
   }
 
-  /** Says goodbye. The connections stay open, so that running handlers can still answer. */
+  /** Announces that the node leaves. The connections stay open, so that running handlers can still answer. */
   async leave(): Promise<void> {
     this.#stopped = true;
     this.#seeds.stop();
@@ -200,7 +202,7 @@ export class MeshMember {
       this.#parts.liveness.watchStranger(event.peer.id);
   }
 
-  /** To all members of this node's own mesh. */
+  /** Broadcasts to all members of this node's own mesh. */
   broadcast(content: Uint8Array): void {
     this.#gossip.broadcast(this.#parts.topics[0]!, content);
   }
@@ -230,7 +232,10 @@ export class MeshMember {
     };
   }
 
-  /** A member that is not listed yet becomes a seed. A few at a time are enough, because each introduces the others. */
+  /**
+   * Dials a discovered member that is not listed yet. A few dials at a time are enough, because each member introduces
+   * the others.
+   */
   #discovered({ id, reach }: Member): void {
     if (this.#stopped || this.directories.byId(id) !== undefined) return;
     if (this.#seeds.pending >= this.joinSeeds.length + MAX_DISCOVERED) return;

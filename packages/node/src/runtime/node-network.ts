@@ -1,6 +1,6 @@
 /**
- * Where a node can be reached, and everything that lets it reach peers on other networks: its addresses, its own relay, the relays that it uses, and
- * discovery. A node that listens only on loopback has only addresses, unless its settings say so.
+ * Manages how a node is reached across networks: its addresses, its own relay, the relays that it uses, and discovery.
+ * A node that listens only on loopback uses relays and discovery only if its settings ask for them.
  *
  * Owner: MeshMember. Ends with `stop`.
  */
@@ -23,13 +23,13 @@ import type { NodeParts } from "./node-parts.js";
 /** Every node answers this operation with the address at which it sees the caller. It is empty if there is no direct path. */
 const PING_OPERATION = "mesh.ping";
 /**
- * No event tells of new addresses, paths and relays. The node looks for all of them at the same time, because every wake-up costs. To read the addresses of
- * the machine takes 0.14 ms.
+ * How often the node polls for new addresses, paths and relays, for which there are no events. One timer polls all
+ * three, to save wake-ups. Reading the machine's addresses takes 0.14 ms.
  */
 const LOOK_MS = 2_000;
-/** Until the node has a home relay, and a peer has told it its public address. */
+/** The shorter polling interval that applies until the node has a home relay and knows its public address. */
 const FIRST_LOOK_MS = 200;
-/** A relay that takes longer to answer is of no use. */
+/** The timeout for pinging a relay. A slower relay counts as silent. */
 const RELAY_ANSWERS_MS = 2_000;
 
 export interface NetworkEvents {
@@ -37,9 +37,12 @@ export interface NetworkEvents {
   member(member: Member): void;
   /** The connection to a neighbour is now direct, or goes through this relay. */
   pathChanged(peerId: string, path: NetworkPath): void;
-  /** The node's record has to change. */
+  /** Called when the node's addresses or relay have changed, so that its record must be updated. */
   changed(): void;
-  /** The same. The machine has also joined another network, or a host name leads elsewhere. */
+  /**
+   * Like `changed`, but called when the machine has joined another network, or its host name resolves to another
+   * address.
+   */
   moved(): void;
 }
 
@@ -59,7 +62,7 @@ export class NodeNetwork {
   readonly #paths: PathWatch;
   #relays: RelayChoice | undefined;
   #ownRelay: OwnRelay | undefined;
-  /** What the node published at the last look. Undefined while its addresses cannot change. */
+  /** The published addresses at the last poll. Undefined if the node's addresses cannot change. */
   #published: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -76,7 +79,7 @@ export class NodeNetwork {
       peers: () =>
         transport
           .peers()
-          // A node of another mesh answers no questions of this kind.
+          // Skip peers that only make calls from another mesh, because they do not answer this query.
           .filter(({ hello, path }) => (hello?.topics.length ?? 0) > 0 && path?.kind === "direct")
           .map(({ id }) => ({ id, isSeed: seedIds.has(id) })),
       onChanged: () => {
@@ -104,14 +107,14 @@ export class NodeNetwork {
     return formatSeed({ id: this.#parts.identity.id, address, relay: this.relayUrl });
   }
 
-  /** How others can reach this node: the address of its seed first. */
+  /** Returns a seed for each address of this node, starting with the address in `seed`. */
   seeds(): Seed[] {
     const { id } = this.#parts.identity;
     const addresses = [this.#own.forSeed() ?? [], this.addresses].flat();
     return [...new Set(addresses)].map((address) => ({ id, address, relay: this.relayUrl }));
   }
 
-  /** A node that uses no relays has only direct paths. */
+  /** Records a new neighbour's path. This is skipped if the node uses no relays, because all its paths are direct. */
   neighborUp(peerId: string): void {
     if (this.#parts.transport.network !== undefined) this.#paths.lookAt(peerId);
   }
@@ -129,7 +132,7 @@ export class NodeNetwork {
     };
   }
 
-  /** Looks up the host names of its own addresses from now on, and tells peers where they are. */
+  /** Starts resolving this node's advertised host names, and answering pings with the caller's address. */
   open(handlers: Handlers<Handler>): void {
     handlers.register(PING_OPERATION, ({ from }) => {
       const path = this.#parts.transport.peer(from.id)?.path;
@@ -150,9 +153,10 @@ export class NodeNetwork {
     this.#ownRelay = await startOwnRelay(options, admissions, isKnown, () => this.#own.list());
     discovery.start(() => ({ addresses: this.addresses, relayUrl: this.relayUrl }), onMember);
     const { network } = transport;
-    // A leaf has no relay of its own choice, because the connection to it would cost 100 MB a month.
+    // A leaf has no home relay, because the connection to it would cost 100 MB a month.
     if (network === undefined || options.isLeaf) return;
-    // The members of an open mesh could otherwise choose the relays that a node of a closed one uses.
+    // Use only relays that closed meshes name. Any member of an observed open mesh could otherwise choose this node's
+    // relays.
     const mayUseRelaysOf = (name: string) => settings.allowOpen || admissions.modeOf(name) === "closed";
     this.#relays = new RelayChoice({
       node: name,
@@ -179,7 +183,10 @@ export class NodeNetwork {
     this.#look();
   }
 
-  /** The machine may join another network from now on. A node that does not listen on all addresses advertises fixed ones. */
+  /**
+   * Starts polling for network changes. This is needed only if the node listens on all interfaces, because its
+   * addresses are otherwise fixed.
+   */
   watch(): void {
     const isEverywhere = (socket: string) => socket.startsWith("0.0.0.0:") || socket.startsWith("[::]:");
     if (!this.#parts.transport.boundAddresses().some(isEverywhere)) return;
@@ -211,7 +218,7 @@ export class NodeNetwork {
   #leaveRelays(urls: ReadonlySet<string>): void {
     const { transport, liveness } = this.#parts;
     for (const { id, path } of transport.peers()) {
-      // The relay may answer others too late and still pass on datagrams.
+      // The peer must be silent too, because a relay that answers pings too late may still forward datagrams.
       if (path?.kind === "relay" && urls.has(path.address) && liveness.isSilent(id))
         transport.disconnect(id, CloseCode.superseded);
     }
@@ -221,7 +228,7 @@ export class NodeNetwork {
     this.#relays?.check();
   }
 
-  /** Peers may see the node at another address now. */
+  /** Reports a change of network, and discards the public addresses that peers saw before. */
   #moved(): void {
     this.#events.moved();
     if (this.#relays !== undefined) this.#observed.reset();

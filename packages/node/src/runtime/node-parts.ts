@@ -21,7 +21,7 @@ export interface NodeParts {
   readonly liveness: PeerLiveness;
   readonly telemetry: Telemetry;
   readonly spool: TelemetrySpool;
-  /** The node's own mesh first. */
+  /** The meshes that the node takes part in, starting with its own mesh. */
   readonly topics: readonly Swarm[];
   readonly hello: Hello;
   readonly verifier: Verifier;

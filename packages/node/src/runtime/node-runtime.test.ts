@@ -62,7 +62,7 @@ describe("A node that closes", () => {
     const { shop, reply, finish } = await startPacking();
     const timers = vi.spyOn(globalThis, "setTimeout");
     const closed = shop.close();
-    // Whatever closes before has taken a part of the time.
+    // Earlier steps of closing have already used a part of the hour.
     const isAboutAnHour = (ms = 0) => ms > HOUR_MS - 60_000 && ms <= HOUR_MS;
     await expect.poll(() => timers.mock.calls.some(([, delayMs]) => isAboutAnHour(delayMs))).toBe(true);
     timers.mockRestore();

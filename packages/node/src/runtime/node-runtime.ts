@@ -88,9 +88,9 @@ import type { NodeParts } from "./node-parts.js";
 
 const LOAD_SAMPLE_INTERVAL_MS = 10_000;
 
-/** Something that lives as long as its node. */
+/** A component that is attached to a node and closes with it. */
 export interface AttachedPart {
-  /** Hands out nothing new, and waits for what programs still work on, but no longer than this. `close` follows. */
+  /** Stops handing out new work, and waits up to `drainMs` for work in progress. `close` is called afterwards. */
   drain?(drainMs: number): Promise<void>;
   close(): Promise<void>;
   sizes?(): Readonly<Record<string, number>>;
@@ -138,13 +138,13 @@ export class NodeRuntime implements MeshNode {
   #loadTimer: NodeJS.Timeout | undefined;
   #failure: MeshError | undefined;
   #closing: Promise<void> | undefined;
-  /** Calls that wait for something and must not outlive the node. */
+  /** Callbacks that end waiting calls when the node closes. */
   readonly #onClosing = new Set<() => void>();
-  /** The handlers have ended. Until then they may call other nodes. */
+  /** True once the closing node's handlers have ended. Until then they may call other nodes. */
   #isDrained = false;
   #resolveClosed: () => void = () => {};
 
-  /** Each part needs only those above it. */
+  /** Creates the parts in order, so that each depends only on earlier parts. */
   constructor(parts: NodeParts) {
     const { options, identity, transport, telemetry, topics, admissions, liveness, name } = parts;
     this.#parts = parts;
@@ -159,7 +159,7 @@ export class NodeRuntime implements MeshNode {
     });
     this.#stopLog = options.logger === undefined ? () => {} : logTo(options.logger, name);
 
-    // The mesh, and calls to nodes whose ids are known.
+    // Create the membership, and the client for calls to nodes whose ids are known.
     const metrics = callMetrics(telemetry);
     this.#calls = new Calls(transport, telemetry, metrics.request);
     this.#labels = new OwnLabels(options.tags);
@@ -169,7 +169,7 @@ export class NodeRuntime implements MeshNode {
     this.directory = directories;
     this.admission = admission.control;
 
-    // Calls to whatever a program names, also in other meshes.
+    // Create the parts that resolve a program's targets, including targets in other meshes.
     this.#remote = new RemoteMeshes({ ...parts, calls: this.#calls });
     const broadcast = (content: Uint8Array) => this.#member.broadcast(content);
     this.#greetings = new Greetings(this.type, admissions.links, transport, this.#remote, broadcast, [
@@ -188,7 +188,7 @@ export class NodeRuntime implements MeshNode {
       : new Finder(directories, this.#remote, transport, (name) => this.#leaves.calls.reach(name));
     this.#requests = new Requests(this.mesh, this.#calls, this.#finder, liveness);
 
-    // Calls of other nodes.
+    // Create the servers for incoming calls.
     const incoming = {
       node: name,
       transport,
@@ -206,7 +206,7 @@ export class NodeRuntime implements MeshNode {
       if (leaf === undefined && directories.byId(peerId) === undefined) liveness.watchStranger(peerId);
     });
 
-    // Topics.
+    // Create publish/subscribe and kept topics.
     const onFailed = (topic: string, error: unknown) => this.#onListenerFailed(topic, error);
     this.#topics = new Topics(
       { ...parts, directories, labels: this.#labels, calls: this.#calls, onFailed },
@@ -229,7 +229,7 @@ export class NodeRuntime implements MeshNode {
       for (const [operation, handler] of Object.entries(leafHandlers(leafParts, leaf, status)))
         this.#handlers.register(operation, handler);
 
-    // What others may learn of this node.
+    // Create the parts that answer peers' queries about this node.
     const views = new PeerViews(topics, transport, directories);
     this.#directoryAnswers = new DirectoryAnswers({ mesh: this.mesh, directories, links: admissions.links, views });
     this.#telemetryForwarder = new TelemetryForwarder(transport, topics, directories, views);
@@ -280,12 +280,12 @@ export class NodeRuntime implements MeshNode {
     this.#loadTimer = setInterval(() => this.#sampleLoad(), LOAD_SAMPLE_INTERVAL_MS).unref();
   }
 
-  /** The part closes with this node. */
+  /** Attaches a part, which then closes with this node. */
   attach(part: AttachedPart): void {
     this.#attached.push(part);
   }
 
-  /** Names all that other nodes can call here, with requests and with streams. */
+  /** The names of all request and stream operations that this node serves. */
   get operations(): readonly string[] {
     return [...this.#handlers.operations, ...this.#streams.handlers.operations];
   }
@@ -306,7 +306,7 @@ export class NodeRuntime implements MeshNode {
     return this.#handlers.register(operation, handler, false);
   }
 
-  /** Not `async`: a further promise for each request would take a thirtieth of its time. */
+  /** This method is not `async`, because the extra promise would take a thirtieth of a request's time. */
   request(target: Target, operation: string, body?: unknown, options?: RequestOptions): Promise<Reply> {
     if (this.#isDrained) return Promise.reject(new MeshError("MESH_E_CLOSED", this.name));
     return this.#requests.request(target, operation, body, options);
@@ -342,7 +342,10 @@ export class NodeRuntime implements MeshNode {
     });
   }
 
-  /** A program that appends in a loop often ends with this error. Its process must not end before the node has closed. */
+  /**
+   * Rejects an append. If the node is closing, the rejection waits until it has closed, because an unhandled rejection
+   * could end the process too early.
+   */
   #appendFailed(error: unknown, reject: (error: unknown) => void): void {
     if (this.#isDrained) void this.closed.then(() => reject(error));
     else reject(error);
@@ -425,7 +428,10 @@ export class NodeRuntime implements MeshNode {
     (this.#leaf ?? this.#member).join(parseSeedList(String(seeds /* a single text is accepted too */)));
   }
 
-  /** A copy, because gossip changes its list in place. A subscription to the stats compares each reading with the previous one. */
+  /**
+   * Returns a copy, because gossip changes its list in place, and stats subscriptions compare each reading with the
+   * previous one.
+   */
   neighbors(mesh = this.mesh): readonly string[] {
     return [...this.#member.neighbors(mesh)];
   }
@@ -447,7 +453,7 @@ export class NodeRuntime implements MeshNode {
 
   async directoryOf(target: Target, options?: RequestOptions): Promise<readonly RemoteDirectoryEntry[]> {
     const call = { operation: DIRECTORY_OPERATION, ...checkedLimits(options) };
-    // The node's own list may be too long for a reply.
+    // Read this node's own directory without a request, because it may be too long for a reply.
     const isSelf = typeof target === "string" && (await this.#finder.find(target, call)).id === this.id;
     if (isSelf) return decodeRemoteDirectory(this.#directoryAnswers.tell(this.id));
     return decodeRemoteDirectory((await this.#requests.request(target, DIRECTORY_OPERATION, undefined, options)).body);
@@ -479,7 +485,7 @@ export class NodeRuntime implements MeshNode {
   async #close(reason: string, drainMs: number): Promise<void> {
     const { telemetry, transport, identity, spool } = this.#parts;
     const startedAtMs = performance.now();
-    // Programs beside the node finish their jobs through these parts.
+    // Drain the attached parts first, because external clients finish their jobs through them.
     if (this.#attached.length > 0)
       await allSettled([
         this.events.groups.close(drainMs),
@@ -495,7 +501,7 @@ export class NodeRuntime implements MeshNode {
       await this.#member.leave();
       this.#leaves.stop();
       const drainedAtMs = performance.now() + leftMs;
-      // Handlers of requests may use streams, so these end afterwards.
+      // Request handlers may use streams, so streams are drained after the handlers.
       this.#streams.refuse();
       this.events.endLiveReads();
       await Promise.all([this.#requestServer.drain(leftMs), this.#messageServer.drain(leftMs)]);
@@ -505,7 +511,7 @@ export class NodeRuntime implements MeshNode {
       this.#topics.stop();
       await this.events.close();
       this.#parts.bucket?.close();
-      // A leaf may have to dial a keeper of the roster, to tell it where its logs have ended.
+      // Stop the leaf only now, because closing its logs may need a connection to a keeper of the roster.
       this.#leaf?.stop();
       this.#statsServer.stop();
       this.#member.stop();
@@ -518,7 +524,7 @@ export class NodeRuntime implements MeshNode {
     await attachedClosed;
     identity.release();
     this.#stopLog();
-    // Last, because a program that waits for members at its top level ends with this error.
+    // End waiting calls last, because their rejection can end a program that awaits `joined` at its top level.
     for (const end of [...this.#onClosing]) end();
     this.#resolveClosed();
   }
@@ -546,7 +552,10 @@ export class NodeRuntime implements MeshNode {
     this.#streams.peerLost(event.peerId, event.reason);
   }
 
-  /** In a shared process, no figure belongs to this node alone. Its load class then stays at the default for unknown load. */
+  /**
+   * Updates the node's load class. In a shared process, the load of one node is unknown, so the class keeps its
+   * default.
+   */
   #sampleLoad(): void {
     if (!this.#parts.options.sharedProcess) this.#member.loadSampled(this.#stats.load());
   }

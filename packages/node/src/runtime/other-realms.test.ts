@@ -1,6 +1,6 @@
 /**
- * Programs have promises, buffers, errors and signals that are no instances of this library's classes: from `vm` contexts, test runners, polyfills
- * and other libraries.
+ * A program's promises, buffers, errors and signals need not be instances of this realm's classes. They can come from
+ * `vm` contexts, test runners, polyfills and other libraries.
  */
 import { text } from "node:stream/consumers";
 import { runInNewContext } from "node:vm";
@@ -11,7 +11,7 @@ import { MemoryNodes } from "../testing/memory-nodes.js";
 
 /** Runs an expression in a realm with classes of its own. */
 const foreign = (code: string) => runInNewContext(`(${code})`, { setTimeout });
-/** Knows no more of promises than their interface. */
+/** A minimal thenable, which is not a real promise. */
 const thenable: (value: unknown) => PromiseLike<unknown> = foreign(
   "(value) => ({ then: (resolve) => setTimeout(() => resolve(typeof value === 'function' ? value() : value), 5) })",
 );
@@ -95,7 +95,7 @@ test("A listener that returns any promise gets the next message after it", async
 
 test("The signal of a polyfill cancels a request", async () => {
   const listeners = new Set<() => void>();
-  // Older polyfills have no reason.
+  // The signals of older polyfills have no `reason`.
   const signal = {
     aborted: false,
     addEventListener: (_: string, listener: () => void) => listeners.add(listener),

@@ -28,7 +28,7 @@ export async function startNode(options: NodeOptions = {}, hooks: BootHooks = {}
 /** The nodes that signals close. One handler serves them all, because the process may end only when the last one has closed. */
 const stoppable = new Set<MeshNode>();
 let removeHandler: (() => void) | undefined;
-/** Calls of `stopOnSignals` that were not taken back. */
+/** The number of `stopOnSignals` calls that have not been undone. */
 let uses = 0;
 
 /**

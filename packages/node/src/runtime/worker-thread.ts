@@ -1,6 +1,7 @@
 /**
- * What a node in a worker thread needs. When the thread ends by itself, the node's identity becomes free for the next thread: the process that
- * holds its lock lives on. When another thread terminates it, nothing here can run, and the npm package `@number0/iroh` aborts the process.
+ * Supports nodes in worker threads. When a thread exits by itself, this module releases its nodes' locks, which would
+ * otherwise stay valid as long as the process lives. If another thread terminates it, no cleanup can run, and the npm
+ * package `@number0/iroh` aborts the process.
  */
 import { isMainThread } from "node:worker_threads";
 import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
@@ -11,7 +12,10 @@ import { warnOnce } from "../logging/warn.js";
 const identities = new Set<Identity>();
 let isWatching = false;
 
-/** With the native library, the process survives the end of the thread. */
+/**
+ * Warns if a worker thread uses the npm binding. Only the native library lets the process survive the thread's
+ * termination.
+ */
 export function warnInWorkerThread(binding: LinkEndpoint["binding"]): void {
   if (isMainThread || binding !== "npm") return;
   warnOnce("worker thread", new MeshError("MESH_E_WORKER_THREAD", MESH_ERRORS.MESH_E_WORKER_THREAD.hint));

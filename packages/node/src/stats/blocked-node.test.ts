@@ -7,7 +7,7 @@ afterAll(() => nodes.close());
 
 test("a subscriber that comes back learns for how long the node was blocked meanwhile", async () => {
   const [watcher, blocked] = await nodes.pair();
-  /** The longest delay in so many readings. */
+  /** Returns the longest delay within the given number of readings. */
   const longest = async (readings: number) => {
     let longestMs = 0;
     for await (const { eventLoopDelayP99Ms = 0 } of watcher.watchStats(blocked.name, { intervalMs: 100 })) {

@@ -1,9 +1,9 @@
 /**
- * How full the disk of the node's data directory is. A reading returns what the last look found, and begins the next look if that is 30 s old: a disk
- * of the network may answer late.
+ * Measures how full the disk of the node's data directory is. `read` returns the cached figures, because a network disk
+ * may answer slowly. It refreshes them in the background once they are 30 s old.
  *
- * A quota or a broken disk can refuse everything although there is space. After a failed write, nothing counts as free until a trial succeeds.
- * Owner: NodeStatsSource.
+ * A quota or a broken disk can refuse all writes although there is space. After a failed write, the free space counts
+ * as 0 until a test write succeeds. Owner: NodeStatsSource.
  */
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -26,7 +26,7 @@ export class DiskWatch {
     this.read();
   }
 
-  /** The disk has refused to store something. */
+  /** Records that a write to the disk has failed. */
   failed(): void {
     this.#hasFailed = true;
   }

@@ -8,9 +8,12 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import type { LateBecause } from "../api/types.js";
 
 const RESOLUTION_MS = 100;
-/** A shorter delay needs no reason. */
+/** The cause of a delay is reported only if the delay is at least this long. */
 const LATE_MS = 100;
-/** A node that was blocked for so long may have lost its subscribers. It repeats the figure until they are back. */
+/**
+ * A delay of at least this length is reported again for `REPEATED_MS`, because the blocked node may have lost its
+ * subscribers.
+ */
 const LONG_MS = 1_000;
 const REPEATED_MS = 4_000;
 
@@ -34,7 +37,7 @@ export class LoopDelay {
     this.#histogram.enable();
   }
 
-  /** Since the last call. Undefined if nothing was measured. */
+  /** Returns the delay since the last call, or undefined if nothing was measured. */
   take(): LoopFigures | undefined {
     const figures = this.#measure();
     const nowMs = performance.now();
@@ -50,9 +53,10 @@ export class LoopDelay {
     const { count } = histogram;
     const msOf = (ns: number) => (count === 0 ? 0 : ns / 1e6);
     if (count === 0 && passedMs < 3 * RESOLUTION_MS) return undefined;
-    // The tick that is late now is no sample yet, and neither is the first one after a reset.
+    // Estimate the time that the histogram has missed: the tick that is overdue now, and the first tick after a reset.
     const openMs = passedMs - count * msOf(histogram.mean) - RESOLUTION_MS;
-    // A long delay is one sample, but swallows many ticks, each of which was a little less late.
+    // A long stall is only one sample, but stands for many missed ticks. Their 99th percentile is the stall minus 1 %
+    // of the period.
     const longestMs = Math.max(msOf(histogram.max), openMs) - passedMs / 100;
     // The histogram records the whole time between two ticks. Only the part above the resolution is delay.
     const p99Ms = Math.max(0, Math.max(msOf(histogram.percentile(99)), longestMs) - RESOLUTION_MS);
@@ -79,7 +83,7 @@ function threadTimes(): ThreadTimes | undefined {
     const [ran, waited] = readFileSync("/proc/thread-self/schedstat", "utf8").split(" ").map(Number);
     return { ranMs: ran! / 1e6, waitedMs: waited! / 1e6 };
   } catch {
-    // The kernel does not count, or the process may not read it.
+    // The kernel keeps no scheduler statistics, or the process may not read them.
     return undefined;
   }
 }

@@ -1,7 +1,7 @@
 /**
- * A node's figures, read directly from the counters. The dashboard, `mesh describe` and the benchmarks all get their figures from here.
- * The event-loop delay has two readers, each with its own measurement: subscribers for their interval, and the metrics for a minute. It is measured
- * only for readers that exist.
+ * A node's figures, read directly from the counters. The dashboard, `mesh describe` and the benchmarks all get their
+ * figures from here. The event-loop delay is measured separately for stats subscribers and for metrics, because their
+ * intervals differ. Each measurement runs only while it has a reader.
  */
 import type { Telemetry } from "@meshwork/telemetry";
 import type { Transport, TransportCounters } from "@meshwork/transport";
@@ -62,7 +62,10 @@ export class NodeStatsSource {
     this.#disk.failed();
   }
 
-  /** A node that was blocked loses its subscribers. When they are back, they learn for how long. */
+  /**
+   * Starts or stops measuring the delay for subscribers. Stopping is deferred, because a blocked node loses its
+   * subscribers, which should learn of the stall when they return.
+   */
   watched(watched: boolean): void {
     clearTimeout(this.#unwatched);
     if (watched) this.#watchedDelay ??= new LoopDelay();
@@ -73,7 +76,7 @@ export class NodeStatsSource {
       }, UNWATCHED_MS).unref();
   }
 
-  /** For the metrics. Undefined at the first call, which starts the measurement. */
+  /** Returns the event-loop delay for the metrics. The first call starts the measurement and returns undefined. */
   reportedLoopDelay(): LoopFigures | undefined {
     this.#reportedDelay ??= new LoopDelay();
     return this.#reportedDelay.take();

@@ -5,7 +5,7 @@ import { BoundedChannel } from "../limits/bounded-channel.js";
 import { encodeSubscription, StatsDecoder } from "./stats-frames.js";
 
 const DEFAULT_INTERVAL_MS = 1_000;
-/** A slow reader loses the oldest figures. */
+/** The most readings that are queued for a slow reader, which then loses the oldest. */
 const MAX_WAITING = 4;
 
 export interface WatchStatsOptions {
@@ -31,7 +31,7 @@ export function watchStats(
   });
   signal?.addEventListener("abort", onAbort, { once: true });
   if (signal?.aborted) channel.end();
-  /** Returns whether to subscribe again, because another connection has replaced the one below the subscription. */
+  /** Runs one subscription. Returns true if its connection was replaced, so that the caller subscribes again. */
   const subscribe = async () => {
     const stream = await transport.openBi(id, StreamTag.stats);
     const release = transport.hold(id, "stats");

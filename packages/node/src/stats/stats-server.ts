@@ -7,7 +7,7 @@ import type { FramedWriter, InboundStream } from "@meshwork/transport";
 import type { NodeStats } from "../api/types.js";
 import { decodeSubscription, StatsEncoder } from "./stats-frames.js";
 
-/** For the subscription to arrive. */
+/** How long a new stream may take to send its subscription. */
 const OPENING_MS = 10_000;
 /** A subscriber with more unsent bytes than this gets no new figures until it has read. */
 const MAX_BEHIND_BYTES = 64 * 1024;

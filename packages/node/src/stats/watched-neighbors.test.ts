@@ -1,4 +1,4 @@
-/** Subscribers get only what has changed since the last figures. A change of the neighbours must be among it. */
+/** Subscribers receive only changes to the stats. These must include changes of the node's neighbours. */
 import { afterAll, expect, test } from "vitest";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 

@@ -5,11 +5,11 @@
  *
  * | kind | meaning |
  * | --- | --- |
- * | end | The sender has written everything. Without it, the stream is incomplete, whatever QUIC says. |
- * | received | The sender has read everything up to the end of the other half. `finish` waits for it, so that a program may then close its node. |
- * | failed | The sender gave up. The rest says why (end-reason.ts). |
+ * | end | The sender has written everything. Without this frame, the stream is incomplete, whatever QUIC says. |
+ * | received | The sender has read its peer's `end`. `finish` waits for this, so a program may then close its node. |
+ * | failed | The sender gave up. The rest of the frame says why (`encodeReason`). |
  *
- * Owner: the program. It ends by itself when both halves have ended, by `destroy`, or with the connection.
+ * Owner: the program. The stream ends when both directions have ended, on `destroy`, or with the connection.
  */
 import { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,17 +21,23 @@ import { Sources } from "./sources.js";
 
 const CONTROL = { end: 1, received: 2, failed: 3 } as const;
 const EMPTY = new Uint8Array(0);
-/** Larger writes are split, so that progress becomes visible and the peer can read on. */
+/** The largest frame. Larger writes are split, so that progress is visible and the peer can start reading. */
 const FRAME_BYTES = 64 * 1024 - 4;
-/** What may wait in each direction before the other side is slowed down. */
+/** How many bytes may be buffered in each direction before back-pressure applies. */
 export const BUFFER_BYTES = 512 * 1024;
-/** For chunks up to this size, the way through a Duplex takes longer than all else that this stream does. Longer ones gain by being joined there. */
+/**
+ * Chunks up to this size may bypass the Duplex, whose overhead would dominate their cost. Longer chunks benefit from
+ * being joined in its buffer.
+ */
 const SHORT_BYTES = 4 * 1024;
-/** The objects of a chunk take more memory than this, and buffers count only its bytes. So shorter chunks that arrive together are joined. */
+/**
+ * Chunks below this size are joined if they arrive together. Their objects take more memory than their bytes, but
+ * buffer limits count only bytes.
+ */
 const TINY_BYTES = 256;
 /** How long a failed write waits for the peer's reason, which can arrive after the news that it stopped reading. */
 const REASON_MS = 1_000;
-/** A caller may still write after it has the whole answer. It counts as done after one second without a write. */
+/** After a caller has read the whole answer, it counts as done once it has written nothing for this long. */
 const QUIET_MS = 1_000;
 
 export interface ByteStreamOptions extends StreamEnd {
@@ -41,20 +47,26 @@ export interface ByteStreamOptions extends StreamEnd {
   readonly peer: string;
   /** Default: `BUFFER_BYTES`. */
   readonly bufferBytes?: number;
-  /** What the program pipes into the stream has failed. By default, the stream closes. */
+  /** Called when a source that is piped into the stream fails. By default, the stream is destroyed. */
   readonly onSourceFailed?: (error: Error) => void;
 }
 
 export class ByteStream extends Duplex {
   readonly #options: ByteStreamOptions;
-  /** Resolves when nothing more will come. If the peer has given up, its reason has then ended this stream. */
+  /**
+   * Resolves when the read loop ends. If the peer has given up, this stream has been destroyed with the peer's reason
+   * by then.
+   */
   readonly #reading: Promise<void>;
   readonly #sources: Sources;
-  /** For the signal of a handler. Aborts when the stream breaks or its node closes. */
+  /** Controls the handler's signal, which aborts when the stream breaks or its node closes. */
   readonly interruption = new AbortController();
   sentBytes = 0;
   receivedBytes = 0;
-  /** Gets a short chunk instead of the Duplex, if nothing waits there. Returns false to leave it to the Duplex. */
+  /**
+   * A fast path that receives short chunks while the read buffer is empty. If it returns false, the chunk goes into
+   * that buffer.
+   */
   takeShort: (chunk: Buffer) => boolean = () => false;
   #isControlNext = false;
   /** These chunks have arrived in this turn, and are not pushed yet. */
@@ -66,7 +78,7 @@ export class ByteStream extends Duplex {
   #isEnding = false;
   #hasEnded = false;
   #isLost = false;
-  /** The program has ended its half. Called when the peer has it all. */
+  /** Set when the program has ended its side, and called when the peer confirms that it has everything. */
   #onFinished: (() => void) | undefined;
 
   constructor(options: ByteStreamOptions) {
@@ -80,12 +92,15 @@ export class ByteStream extends Duplex {
     this.#reading = this.#readAll();
   }
 
-  /** A caller that has the whole answer often forgets to end its own half. An upload goes on, although the handler has nothing to say. */
+  /**
+   * Closes the caller's side after it has read the whole answer, which callers often forget. An upload that is still in
+   * progress continues.
+   */
   #endWithPeer(): void {
     let quiet: NodeJS.Timeout | undefined;
     const end = () => {
       if (this.#sources.isFeeding || this.writableLength > 0 || this.writableEnded) return;
-      // Without the program's word, what it has written must not look complete.
+      // Data that the program has written but not ended must not look complete to the peer.
       if (this.sentBytes === 0) this.end();
       else this.destroy();
     };
@@ -104,8 +119,8 @@ export class ByteStream extends Duplex {
   }
 
   /**
-   * An error without a listener ends the process, and the peer can still fail when the program is done: it has ended its half, and has read the
-   * whole answer or wants none. `pipeline` and loops then no longer listen.
+   * Ignores errors once the program has ended its side, and has read the whole answer or wants none. The peer can still
+   * fail then. `pipeline` and loops have removed their listeners, so the error would end the process.
    */
   #ignoreLaterErrors(): void {
     const isUnread = this.readableFlowing === null && this.listenerCount("readable") === 0;
@@ -113,11 +128,11 @@ export class ByteStream extends Duplex {
     if (isDone) this.on("error", () => {});
   }
 
-  /** Ends the stream for a handler that is done. What the handler has left to a pipe comes first. */
+  /** Ends the stream after its handler has returned, but first waits for sources that the handler has piped into it. */
   async endAfterSources(): Promise<void> {
     await this.#sources.done();
     this.end();
-    // What the handler did not read is of no interest to it.
+    // Discard what the handler did not read.
     this.resume();
   }
 
@@ -132,7 +147,7 @@ export class ByteStream extends Duplex {
     }
   }
 
-  /** Returns a promise if the program has enough to read. */
+  /** Handles one frame. If the read buffer is full, returns a promise that resolves when the program wants more. */
   #onFrame(frame: Uint8Array): Promise<void> | undefined {
     const isControl = this.#isControlNext;
     this.#isControlNext = !isControl && frame.length === 0;
@@ -151,7 +166,7 @@ export class ByteStream extends Duplex {
       return undefined;
     }
     if (this.push(this.#tinyBytes === 0 ? chunk : this.#joined(chunk))) return undefined;
-    // The answer to the own end may lie behind data that the program does not read. Waiting for it could take forever.
+    // Stop waiting for the peer's `received` frame, because it may be stuck behind data that the program never reads.
     this.#finished();
     return new Promise<void>((resolve) => (this.#wanted = resolve));
   }
@@ -176,7 +191,9 @@ export class ByteStream extends Duplex {
     this.#options.recv.wakeOnlyFor(mark);
   }
 
-  /** Sends a short chunk past the buffer of the Duplex. Returns false if it has to take the way of `write`. */
+  /**
+   * Sends a short chunk directly, bypassing the Duplex's buffer. Returns false if the caller must use `write` instead.
+   */
   writeShort(chunk: Uint8Array): boolean {
     const { send } = this.#options;
     const isShort = chunk.length > 0 && send.queuedBytes + chunk.length <= SHORT_BYTES;
@@ -196,7 +213,7 @@ export class ByteStream extends Duplex {
       this.#hasEnded = true;
       this.push(null);
       this.#send(CONTROL.received);
-      // Without this, the end of a half that nobody reads would never be noticed.
+      // Trigger the `end` event even if the program never reads the stream.
       if (this.readableLength === 0) this.read(0);
     } else if (kind === CONTROL.failed) {
       const reason = new TextDecoder().decode(frame.subarray(1));
@@ -204,7 +221,7 @@ export class ByteStream extends Duplex {
     }
   }
 
-  /** The connection is gone, so there is nobody to tell. */
+  /** Destroys the stream without notifying the peer, because the connection is gone. */
   lose(why: string, cause?: unknown): void {
     if (!this.destroyed) this.destroy(this.#lost(why, cause));
   }
@@ -299,7 +316,7 @@ export class ByteStream extends Duplex {
   override _destroy(error: Error | null, callback: (error?: Error | null) => void): void {
     const { send, recv } = this.#options;
     this.#onFinished = undefined;
-    // The function can hold an unfinished message.
+    // Drop the callback, whose closure may hold a partly received message.
     this.takeShort = () => false;
     this.#sources.changed();
     if (error !== null) this.interruption.abort(error);
@@ -311,7 +328,7 @@ export class ByteStream extends Duplex {
     callback(error);
   }
 
-  /** Tells the peer why. If the queue is full, QUIC's reset has to do. */
+  /** Sends the peer the reason for giving up. If the queue is full, resets the QUIC stream instead. */
   #giveUp(error: Error | null): void {
     if (this.#isLost) return;
     const { send } = this.#options;
@@ -320,10 +337,10 @@ export class ByteStream extends Duplex {
 }
 
 const MAX_ERROR_CHARS = 512;
-/** Stands for an error without a code. */
+/** The placeholder that is sent for an error without a code. */
 const NO_CODE = "-";
 const CODE = /^[\w.-]{1,64}$/;
-/** With these, a handler tells the caller why it does not answer, as with requests. */
+/** The codes with which a handler refuses a stream. They reach the caller unchanged, as with requests. */
 const REFUSALS = ["MESH_E_REFUSED", "MESH_E_OVERLOADED"] as const;
 
 export const isRefusal = (error: unknown): boolean => REFUSALS.some((code) => code === codeOf(error).code);
@@ -337,8 +354,9 @@ interface StreamEnd {
 }
 
 /**
- * Why a byte stream broke, as one end tells the other: a code, a space and a text. The code speaks of the end that sends it. `MESH_E_CLOSED`, for
- * example, means that the sender's node closes, and the receiver must not take that for its own. `error`: what the program destroyed its end with.
+ * Encodes why a stream broke, as a code, a space and a message. `error` is the error with which the program destroyed
+ * its end. The code describes the sender: `MESH_E_CLOSED`, for example, means that the sender's node closes, not the
+ * receiver's.
  */
 export function encodeReason(error: Error | null, { operation, isCaller, isLinked = false }: StreamEnd): string {
   if (error === null)
@@ -348,7 +366,7 @@ export function encodeReason(error: Error | null, { operation, isCaller, isLinke
   return `${typeof code === "string" && CODE.test(code) ? code : NO_CODE} ${text}`.slice(0, MAX_ERROR_CHARS);
 }
 
-/** The error for the end that receives the reason. `where` names the stream. */
+/** Turns a received reason into an error for this end. `where` names the stream in the message. */
 export function decodeReason(text: string, where: string, isCaller: boolean): MeshError {
   const at = text.indexOf(" ");
   const code = text.slice(0, at);

@@ -33,12 +33,12 @@ import { BUFFER_BYTES, ByteStream, isRefusal } from "./byte-stream.js";
 import { OpenStreams } from "./open-streams.js";
 
 const OPENING_ID = 1;
-/** A stream gets buffers of this size if its peer has no room for large ones, so it is slower. */
+/** The buffer size of a stream whose peer's share has no room for full buffers. Such a stream is slower. */
 const SMALL_BUFFER_BYTES = 32 * 1024;
-/** The slot of a stream includes a body of up to this size. */
+/** An opening body of up to this size does not count towards the peer's memory share. */
 const SHORT_BODY_BYTES = 1024;
 const OPENING_MS = 10_000;
-/** How long an endless stream may keep a connection that another one has replaced. */
+/** How long an endless stream may stay on a connection that has been replaced. */
 const MOVE_MS = 10_000;
 
 export class ByteStreams {
@@ -47,11 +47,14 @@ export class ByteStreams {
   readonly #onOpened: (peerId: string) => void;
   readonly handlers = new Handlers<StreamHandler>("stream handlers");
   readonly #open = new OpenStreams();
-  /** The call that closes the node aborts the signals. Their listeners do not belong to it. */
+  /**
+   * Signals are aborted in this context, so that their listeners do not inherit the async context of the call to
+   * `close`.
+   */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #closing = false;
 
-  /** `runner`: of the requests. `onOpened`: this node has opened a stream to the peer. */
+  /** `runner` is shared with the request server. `onOpened` is called when this node has opened a stream to a peer. */
   constructor(options: HandlerRunnerOptions, runner: HandlerRunner, onOpened: (peerId: string) => void = () => {}) {
     this.#options = options;
     this.#runner = runner;
@@ -67,8 +70,8 @@ export class ByteStreams {
   }
 
   /**
-   * Resolves when the other node has accepted the stream. `isEndless`: its user opens another one whenever it is lost. It then moves to the
-   * connection that replaces its own, which would otherwise stay open for it.
+   * Resolves when the other node has accepted the stream. Set `isEndless` if the caller reopens the stream whenever it
+   * is lost. Such a stream is ended after its connection is replaced, so that the old connection can close.
    */
   async open(
     entry: Callee,
@@ -120,7 +123,8 @@ export class ByteStreams {
     leave?: () => void,
   ): void {
     const release = this.#options.transport.hold(peer, "stream");
-    // An error without a listener ends the process. A handler need not care for a peer that is gone.
+    // Handlers need not listen for the loss of their peer, so add a listener that keeps the error from ending the
+    // process.
     if (direction === "inbound") stream.on("error", () => {});
     this.#open.add(stream, { operation, peer, direction }, () => {
       release();
@@ -134,7 +138,7 @@ export class ByteStreams {
   }
 
   accept(stream: InboundStream): void {
-    // What has arrived can wait for the handler after QUIC's stream has ended, so the byte stream has its own share.
+    // The byte stream needs its own share of resources, because its buffered data can outlive the QUIC stream.
     const share = this.#options.transport.shares.open(stream.share.user);
     this.#accept(stream, share).catch(() => {
       share.close();
@@ -146,14 +150,14 @@ export class ByteStreams {
 
   async #accept(stream: InboundStream, share: Share): Promise<void> {
     const opened = await this.#opened(stream);
-    // A refused stream ends in both directions, or its peer could keep it for nothing.
+    // End a refused stream in both directions, or the peer could keep it open without using a slot.
     if (opened === undefined) return stream.recv.stop(0);
     const { handler, request, send } = opened;
     const { operation, body } = request;
     try {
-      // The mesh's own streams leave their slots to those of programs.
+      // Built-in streams have their own pool, so that they do not take the slots of programs' streams.
       share.hold(isReservedOperation(operation) ? "topicStreams" : "byteStreams");
-      // What came with the opening stays in memory as long as the stream.
+      // The opening body stays in memory for as long as the stream is open.
       if (body.byteLength > SHORT_BODY_BYTES) share.hold("memory", body.byteLength);
     } catch (error) {
       share.close();
@@ -229,7 +233,7 @@ export class ByteStreams {
       // A handler that gives up because its node closes has not failed.
       const { signal } = stream.interruption;
       if (signal.aborted && isAbort(error, signal)) stream.destroy(signal.reason);
-      // The stream itself may have failed the handler. Its peer knows.
+      // Do not report an error that the broken stream itself may have caused.
       if (!stream.destroyed && !isRefusal(error)) onFailed(operation, from, error);
       stream.destroy(asError(error));
     };
@@ -244,7 +248,7 @@ export class ByteStreams {
         ...readersOf(body),
       };
       const handled = context.with(traced, () => handler(stream, incoming));
-      // Without a promise, the program ends the stream.
+      // A handler that returns no promise must end the stream itself.
       if (!isThenable(handled)) return;
       await handled;
       await stream.endAfterSources();
@@ -254,12 +258,12 @@ export class ByteStreams {
     }
   }
 
-  /** `reason`: why the connection was closed. */
+  /** `reason` says why the connection was closed. */
   peerLost(peerId: string, reason?: string): void {
     this.#open.peerLost(peerId, reason);
   }
 
-  /** Accepts no further streams, and tells the handlers of the open ones. Many streams would go on for ever. */
+  /** Refuses new streams, and aborts the signals of open streams, many of which would otherwise never end. */
   refuse(): void {
     this.#closing = true;
     this.#inOwnContext(() => this.#open.interrupt());
@@ -282,7 +286,10 @@ function isAbort(error: unknown, signal: AbortSignal): boolean {
   return error === signal.reason || (error as { readonly name?: unknown } | undefined)?.name === "AbortError";
 }
 
-/** The caller takes the stream for complete. Only the operator of this node can still learn that it was not. */
+/**
+ * Warns this node's operator if a handler writes after its stream has ended. The caller cannot be told, because it
+ * already considers the stream complete.
+ */
 function reportLateWrites(stream: ByteStream, operation: string, node: string): void {
   const { write, end } = stream;
   const reporting = (method: typeof write | typeof end) =>

@@ -1,4 +1,7 @@
-/** The byte streams that are open now, for the node's figures and for its end. Owner: ByteStreams. An entry leaves when its stream closes. */
+/**
+ * Tracks the open byte streams, for the node's stats and for its shutdown. Owner: ByteStreams. An entry is removed when
+ * its stream closes.
+ */
 import { MeshError } from "@meshwork/protocol";
 import type { StreamStats } from "../api/stream-types.js";
 import { RateWindow } from "../stats/rate-window.js";
@@ -29,7 +32,10 @@ export class OpenStreams {
     return this.#open.size;
   }
 
-  /** One listener for the end is enough. Programs add theirs, and Node warns of more than ten. */
+  /**
+   * Tracks a stream with a single listener, which also calls `onClosed`. Programs add their own listeners, and Node
+   * warns above ten.
+   */
   add(stream: ByteStream, about: About, onClosed: () => void): void {
     const sinceMs = performance.now();
     this.#open.set(stream, {
@@ -46,7 +52,7 @@ export class OpenStreams {
     });
   }
 
-  /** The newest ones by their number. */
+  /** Returns the stats of the newest streams, keyed by stream number. */
   stats(): Record<string, StreamStats> {
     const nowMs = performance.now();
     const shown = [...this.#open.values()].slice(-MAX_SHOWN).map(({ number, stream, sinceMs, rate, ...about }) => {
@@ -60,7 +66,7 @@ export class OpenStreams {
     return Object.fromEntries(shown);
   }
 
-  /** A program that does not read at the moment would not notice it. */
+  /** Destroys a lost peer's streams, because a stream that is not being read would not notice the loss. */
   peerLost(peerId: string, reason?: string): void {
     const why = `${peerId} no longer admits this node`;
     const cause = reason === "notAdmitted" ? new MeshError("MESH_E_NOT_ADMITTED", why) : undefined;
@@ -73,7 +79,10 @@ export class OpenStreams {
       stream.interruption.abort(new MeshError("MESH_E_CLOSED", "the node is closing"));
   }
 
-  /** Gives the streams this long to end, and destroys the rest. Nobody waits for own streams that the program has not ended. */
+  /**
+   * Waits up to `timeoutMs` for streams to end, and destroys the rest. It does not wait for outbound streams that the
+   * program has not ended.
+   */
   async end(timeoutMs: number): Promise<void> {
     const isBusy = ({ direction, stream }: Open) => direction === "inbound" || stream.writableEnded;
     await new Promise<void>((resolve) => {
@@ -86,7 +95,7 @@ export class OpenStreams {
       this.#onClosed();
     });
     for (const { stream } of this.#open.values()) {
-      // The program knows that it closes its node. An error without a listener would end the process.
+      // The program is closing its node on purpose, so keep this error from ending the process.
       stream.on("error", () => {});
       stream.destroy(new MeshError("MESH_E_CLOSED", "the node is closing"));
     }

@@ -9,14 +9,14 @@ import type { Duplex, Readable } from "node:stream";
 export interface SourceEvents {
   /** A source ended too early, and the program has not replaced it. */
   readonly onFailed: (error: Error) => void;
-  /** Whether errors of the sources end here. Otherwise, those without a listener end the process. */
+  /** Whether to catch the sources' errors. If false, an error without a listener ends the process. */
   readonly catchesErrors: boolean;
 }
 
 export class Sources {
   readonly #stream: Duplex;
   readonly #events: SourceEvents;
-  /** Each with the function that removes its listeners. */
+  /** The open sources, each with the function that removes its listeners. */
   readonly #open = new Map<Readable, () => void>();
   /** Ends the wait of `done`. */
   #onChange = () => {};
@@ -29,7 +29,8 @@ export class Sources {
   }
 
   get isFeeding(): boolean {
-    // `pipeline` with a generator has a listener of this name until the generator ends. Those of programs often stay for good.
+    // `pipeline` with a generator keeps a drain listener named `resume` until the generator ends. Other drain listeners
+    // do not count, because programs often never remove them.
     return this.#open.size > 0 || this.#stream.listeners("drain").some(({ name }) => name === "resume");
   }
 
@@ -39,7 +40,10 @@ export class Sources {
       await new Promise<void>((resolve) => (this.#onChange = resolve));
   }
 
-  /** Looks again whether `done` still has to wait. A later turn, because the next source may follow in this one. */
+  /**
+   * Makes `done` check again in the next turn of the event loop, because the program may pipe another source in this
+   * turn.
+   */
   changed(): void {
     setImmediate(() => this.#onChange());
   }

@@ -39,7 +39,7 @@ export class DirectoryAnswers {
     return { body: filter === undefined ? this.tell(from.id) : this.#find(from.id, filter) };
   };
 
-  /** All that the peer may know. */
+  /** Encodes all members that the peer may know of. */
   tell(peerId: string): string {
     const { directories, views } = this.#options;
     const { hasMesh } = views.of(peerId);
@@ -73,7 +73,7 @@ export class DirectoryAnswers {
     return this.#sample({ ...filter, keeps }, offers);
   }
 
-  /** Where a guest reads a topic of this mesh. */
+  /** Returns the keepers from which a guest can read a topic of this mesh. */
   #keepersOf(guest: LinkedPeer, owner: string, topic: string): string {
     const { links, mesh } = this.#options;
     if (owner !== mesh || !links.topicsFor(guest).includes(topic))
@@ -81,7 +81,7 @@ export class DirectoryAnswers {
     return this.#sample({ keeps: topic }, "all types");
   }
 
-  /** `offers`: the types that a guest may call. Undefined: the caller is none. */
+  /** `offers` lists the types that a guest may call. It is undefined if the caller is not a guest. */
   #sample(filter: MemberFilter, offers?: readonly string[] | "all types"): string {
     const { directories, mesh } = this.#options;
     const members = directories.entries({ mesh });
@@ -95,7 +95,7 @@ export class DirectoryAnswers {
     const relayNodeOf = ({ record: { relayUrl } }: DirectoryEntry) =>
       offers && members.find(({ record }) => record.servesRelay === true && record.relayUrl === relayUrl);
     const found = sample(matching, MAX_FOUND, Math.random);
-    // A guest need not know more of them than how to reach them.
+    // Hide the keepers' tags, because the guest only needs to know how to reach them.
     const shown = offers === "all types" ? found.map(withoutTags) : found;
     return encodeFound(shown, performance.now(), relayNodeOf);
   }

@@ -8,7 +8,7 @@ import { PeerLiveness, SILENT_MS } from "../mesh/peer-liveness.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 import { withFailover } from "./failover.js";
 
-/** `lastHeardMs`: by id. */
+/** `lastHeardMs` returns when the node with this id was last heard. */
 const livenessOf = (lastHeardMs: (id: string) => number | undefined) =>
   new PeerLiveness({ id: "self", isConnected: () => true, lastHeardMs } as never);
 const unheard = livenessOf(() => undefined);
@@ -24,7 +24,7 @@ beforeAll(async () => {
 afterAll(() => nodes.close());
 
 let count = 0;
-/** Sends ten requests, and more until each worker with a handler was asked. `answers`: what each worker does. */
+/** Sends ten requests, and more until each worker with a handler was asked. `answers` holds each worker's handler. */
 async function ask(answers: readonly (() => unknown)[], options?: RequestOptions) {
   const operation = `work-${count++}`;
   const calls = workers.map(() => 0);
@@ -80,7 +80,7 @@ test("A node that chose itself runs a slow request once", async () => {
   let runs = 0;
   const slow = async () => {
     runs++;
-    // Longer than a node may be silent.
+    // The handler takes longer than a node may be silent.
     await sleep(SILENT_MS + 500);
     return "done";
   };
@@ -176,7 +176,7 @@ test("A node that crashed while it ran a job is replaced once", async () => {
     liveness: livenessOf((id) => (id === "a" ? undefined : performance.now())),
   });
   await expect.poll(() => [...asked.keys()]).toEqual(["a", "b"]);
-  // Only now the death of the first node is known.
+  // The first node's death becomes known only now.
   asked.get("a")!.reject(new MeshError("MESH_E_UNREACHABLE", "gone", { mayHaveRun: true }));
   await sleep(50);
   expect([...asked.keys()]).toEqual(["a", "b"]);

@@ -24,7 +24,7 @@ export interface FailoverOptions<T, N extends { readonly id: string }> {
   readonly signal: AbortSignal | undefined;
 }
 
-/** The codes that say nothing about the request itself. */
+/** The errors that depend on the chosen node rather than on the request, so that another node may succeed. */
 const TRANSIENT: readonly string[] = [
   "MESH_E_UNREACHABLE",
   "MESH_E_OVERLOADED",
@@ -40,7 +40,7 @@ export function withFailover<T, N extends { readonly id: string }>(options: Fail
   const { first, next, ask, isIdempotent, liveness, signal } = options;
   const tried = new Set<string>();
   const running = new Set<AbortController>();
-  /** Only this attempt is followed by another one. The older ones were replaced already. */
+  /** The newest attempt. Only its failure starts a further attempt, because older attempts already have a successor. */
   let newest: AbortController | undefined;
   return new Promise((resolve, reject) => {
     begin(first);
@@ -90,7 +90,7 @@ export function withFailover<T, N extends { readonly id: string }>(options: Fail
       return node !== undefined;
     }
 
-    /** Looks whether the node still lives. */
+    /** Checks regularly whether the node is still alive. */
     function watch(peerId: string, controller: AbortController): NodeJS.Timeout {
       let startMs = performance.now();
       let lookedMs = startMs;

@@ -25,7 +25,7 @@ test("all members reach a mesh whose line had no address, once one of its nodes 
     archive.handle("who", ({ from }) => `${from.name} called`);
     await Promise.all([listEachOther([issuer, writer]), listEachOther([gateway, archive])]);
 
-    // It offers lima nothing, and therefore refuses each of its nodes.
+    // The mesh offers lima nothing, and therefore refuses all of lima's nodes.
     lima.link(issuer, []);
     await expect.poll(() => writer.admission.linksOf()).toEqual(issuer.admission.linksOf());
     const unreachable = { code: "MESH_E_UNREACHABLE", detail: expect.stringContaining("none of its nodes has called") };
@@ -60,7 +60,7 @@ function archive(...links: Link[]) {
   const greeted: string[] = [];
   const told: Uint8Array[] = [];
   const called: string[] = [];
-  /** A greeting that has begun ends with this. */
+  /** This function completes the greeting that is in progress. */
   let finish = () => {};
   let onChange = () => {};
   const linkedMeshes = {
@@ -121,7 +121,7 @@ test("a node greets the contacts of meshes that may call it, one after the other
   await end();
   await end();
   expect(greeted).toEqual([1, 2].map(idOf));
-  // News of other meshes are no reason to greet again.
+  // New documents of other meshes do not trigger another greeting.
   changed();
   await vi.advanceTimersByTimeAsync(MINUTE_MS - 1);
   expect(greeted.length).toBe(2);
@@ -184,7 +184,7 @@ test("the others hear at once that a linked site has got another address", async
   callFrom(1, "10.0.0.1:1");
   callFrom(1, "10.0.0.9:1");
   expect(addresses()).toEqual(["10.0.0.1:1", "10.0.0.9:1"]);
-  // Several nodes that take turns are no news.
+  // Calls that alternate between several nodes are not broadcast at once.
   callFrom(2, "10.0.0.8:1");
   expect(addresses()).toEqual([]);
   await vi.advanceTimersByTimeAsync(10_000);

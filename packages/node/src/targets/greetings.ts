@@ -25,13 +25,13 @@ import type { RemoteMeshes } from "./remote-meshes.js";
 
 const SOON_MS = 500;
 const EVERY_MS = 60_000;
-/** A caller without a connection that has missed several greetings is gone. */
+/** A disconnected caller counts as gone after this time, in which it has missed several greetings. */
 const GONE_MS = 4 * EVERY_MS;
-/** Of a mesh whose nodes call from several hosts, the others hear at most so often. */
+/** The minimum time between two broadcasts about a linked mesh whose nodes call from different hosts. */
 const NEXT_HOST_MS = 10_000;
 
 export class Greetings {
-  /** Of this node. */
+  /** This node's type. */
   readonly #type: string;
   readonly #keeps: readonly string[];
   readonly #links: LinkedMeshes;
@@ -43,10 +43,10 @@ export class Greetings {
   #timer: NodeJS.Timeout | undefined;
   #isBusy = false;
   #isStopped = false;
-  /** Of the links to which the last round belonged. */
+  /** The serial of the links document at the last round of greetings. */
   #serial: number | undefined;
 
-  /** `broadcast` tells the other members of this node's own mesh. `keeps`: the topics that this node keeps. */
+  /** `broadcast` sends to the other members of this node's own mesh. `keeps` lists the topics that this node keeps. */
   constructor(
     type: string,
     links: LinkedMeshes,
@@ -71,7 +71,7 @@ export class Greetings {
     clearTimeout(this.#timer);
   }
 
-  /** A node of a linked mesh has dialled this one. */
+  /** Called when a node of a linked mesh has dialled this node. */
   called({ peerId: id, linked, address }: Extract<TransportEvent, { kind: "guest-called" }>): void {
     // The node of a command is gone in a moment, so its address would only displace useful ones.
     if (bringsRevocations(linked)) return;
@@ -84,7 +84,7 @@ export class Greetings {
     if (isNews) this.#tell(linked.mesh);
   }
 
-  /** Another member tells of a caller. */
+  /** Handles another member's broadcast about a caller from a linked mesh. */
   told(content: Uint8Array): void {
     const caller: Caller | undefined = readable(content, decodeCaller);
     if (caller !== undefined) this.#remote.called(caller.mesh, caller.seed);
@@ -106,7 +106,7 @@ export class Greetings {
     this.#isBusy = true;
     this.#serial = own?.document?.serial;
     for (const mesh of this.#callers.keys()) this.#tell(mesh);
-    // A backbone calls nobody.
+    // Links to a backbone, which have a `pass`, need no greeting, because a backbone never calls.
     const isOffered = (offers: readonly string[]) =>
       offeredTypes(offers).includes(this.#type) ||
       offeredTopics(offers).some((topic) => keepsTopic(this.#keeps, topic));
@@ -127,7 +127,7 @@ export class Greetings {
 
   #tell(mesh: string): void {
     const caller = this.#callers.get(mesh);
-    // The link may have ended, or have this address now.
+    // Forget the caller if it is gone, its link has ended, or the link now lists its address.
     if (caller === undefined || !this.#isThere(mesh) || !this.#remote.called(mesh, caller.seed))
       this.#callers.delete(mesh);
     else {
@@ -137,7 +137,7 @@ export class Greetings {
   }
 }
 
-/** A site has got another address, such as each night behind a home router. */
+/** Whether a linked mesh now calls from another address, as happens each night behind some home routers. */
 function hasMoved(before: Seed, now: Seed, toldAgoMs: number): boolean {
   if (before.id === now.id) return before.address !== now.address;
   return splitAddress(before.address).host !== splitAddress(now.address).host && toldAgoMs >= NEXT_HOST_MS;

@@ -1,7 +1,8 @@
 /**
- * Nodes of other meshes, as members of these meshes named them. An answer is kept for a minute.
+ * Caches the answers to searches for nodes of other meshes, for a minute.
  *
- * Owner: RemoteMeshes. An answer leaves when it is too old, when its last node has failed, or when there are too many.
+ * Owner: RemoteMeshes. An answer is removed when it is too old, when its last node has failed, or when the cache is
+ * full.
  */
 import { type Seed, setNewest } from "@meshwork/protocol";
 
@@ -11,9 +12,12 @@ export interface RemoteNode {
   readonly name: string;
   readonly mesh: string;
   readonly type: string;
-  /** Id of the member that serves its relay, if the relay is only for those who are connected with that member. */
+  /**
+   * The id of the member that runs this node's relay. It is set if the relay serves only clients that are connected to
+   * that member.
+   */
   readonly relayNode?: string | undefined;
-  /** If the node is a speaker in a backbone: the node of its mesh that can be asked. */
+  /** For a speaker in a backbone, the seed of its home node, which can be asked for the members of its mesh. */
   readonly home?: Seed | undefined;
 }
 
@@ -26,7 +30,7 @@ interface Answer {
 }
 
 export class RemoteAnswers {
-  /** By question, the oldest first. */
+  /** The answers by query, oldest first. */
   readonly #answers = new Map<string, Answer>();
 
   get size(): number {
@@ -54,7 +58,7 @@ export class RemoteAnswers {
     return undefined;
   }
 
-  /** The node has failed, or refused this one. */
+  /** Removes a node that has failed or refused a call from all answers. */
   forget(id: string): void {
     for (const [question, { nodes, untilMs }] of this.#answers) {
       const left = nodes.filter((node) => node.id !== id);

@@ -28,9 +28,9 @@ const seedOf = (number: number): Seed => ({ id: idOf(number), address: `10.0.0.$
 function shop(members: readonly RemoteDirectoryEntry[], contacts: readonly number[] = [1], backbone?: string) {
   /** Members that got the question. */
   const asked: string[] = [];
-  /** Meshes that can be asked since somebody has called. */
+  /** The meshes that became reachable because one of their nodes called. */
   const reachable: string[] = [];
-  /** Members to ask, and nodes to call. */
+  /** All nodes that were dialled, whether for a search or for a call. */
   const dialled: string[] = [];
   /** What happens instead of an answer or a connection. */
   const failing = new Map<string, (signal?: AbortSignal) => Promise<never>>();

@@ -1,14 +1,18 @@
 /**
- * Finds nodes of meshes that this node only calls. Every member knows its whole mesh, so any of them can answer: a contact, or a node of an
- * earlier answer. This node then dials one of the nodes in the answer, which thereby proves its id.
+ * Finds nodes of meshes that this node only calls. Every member knows its whole mesh, so this node can ask a contact or
+ * any node of an earlier answer. It then dials a node from the answer, and the connection proves that node's id.
  *
- * The line of a linked mesh may have had no address, or old ones. Nodes of that mesh that have called this mesh (`called`) are therefore asked, too.
+ * A mesh's link code may have no addresses, or outdated ones. Nodes of that mesh that have called this mesh (`called`)
+ * are therefore asked too.
  *
- * Any other mesh without a contact may have speakers in this mesh's backbone. They name nodes to ask, and the called node proves which mesh it belongs to.
+ * For a mesh without contacts, this node looks up the mesh's speakers in the backbone. They name nodes to ask, and the
+ * called node proves which mesh it belongs to.
  *
- * A node that fails or refuses is forgotten, and the next one of the answer is dialled. If there is none left, a member is asked again.
+ * A node that fails or refuses is forgotten, and the next node of the answer is dialled. If none is left, a member is
+ * asked again.
  *
- * Owner: the node. Bounds: those of `RemoteAnswers`, and `MAX_HELPERS` ids for each of `MAX_MESHES`. A search ends after 4 s.
+ * Owner: the node. Bounds: those of `RemoteAnswers`, and `MAX_HELPERS` ids for each of `MAX_MESHES`. A search ends
+ * after 4 s.
  */
 
 import { describe } from "@meshwork/events/values";
@@ -41,12 +45,15 @@ import { DIRECTORY_OPERATION } from "./directory-answers.js";
 import { withFailover } from "./failover.js";
 import { RemoteAnswers, type RemoteNode } from "./remote-answers.js";
 
-/** Nodes of a mesh that can be asked, besides its contacts. */
+/** How many nodes of a mesh are remembered for later searches, besides its contacts. */
 const MAX_HELPERS = 16;
-/** Callers that are asked before the contacts, whose addresses may be old. */
+/** How many recent callers are asked before the contacts, whose addresses may be outdated. */
 const MAX_BEFORE_CONTACTS = 2;
 const MAX_MESHES = 1_000;
-/** Less than a call may take by default, so that its caller learns which members are silent. */
+/**
+ * The timeout of a search. It is shorter than a call's default timeout, so that the error can name the members that did
+ * not answer.
+ */
 const SEARCH_MS = 4_000;
 const SILENT = new MeshError("MESH_E_UNREACHABLE", "no answer");
 const LIVE: readonly string[] = ["alive", "suspected"];
@@ -70,13 +77,13 @@ interface Caller {
 }
 
 interface Known {
-  /** Ids of members that can be asked. The first one answered last. */
+  /** The ids of members that can be asked, starting with the member that answered last. */
   helpers: readonly string[];
   /** Monotonic time at which this node last chose one of its nodes for a call. */
   calledAtMs: number | undefined;
   /** Nodes that speakers named. Empty if there are contacts. */
   homes: readonly Seed[];
-  /** Nodes that have called this mesh, the last one first. */
+  /** The nodes that have called this mesh, most recent first. */
   callers: readonly Caller[];
 }
 
@@ -85,9 +92,9 @@ export class RemoteMeshes {
   readonly #addresses: SeedAddresses;
   readonly #answers = new RemoteAnswers();
   readonly #known = new Map<string, Known>();
-  /** By question. Callers that want the same share one search. */
+  /** The running searches by query. Callers with the same query share one search. */
   readonly #searches = new Map<string, Promise<readonly RemoteNode[]>>();
-  /** Nobody of this linked mesh could be asked until now. */
+  /** Called when the first node of a linked mesh without contacts becomes known. */
   onReachable: (mesh: string) => void = () => {};
 
   constructor(options: RemoteMeshesOptions) {
@@ -109,11 +116,14 @@ export class RemoteMeshes {
     this.#addresses.stop();
   }
 
-  /** The meshes that this node can call, its own first. One in which it takes part is called through its directory, even if there is a contact. */
+  /**
+   * Lists the meshes that this node can call, starting with its own. A mesh in which the node takes part is called
+   * through its directory, even if it also has a contact.
+   */
   callable(): readonly CallableMesh[] {
     const { topics, admissions } = this.#options;
     const contacts = this.#contacts();
-    // Without `homes`, it was linked until now.
+    // Only meshes with `homes` were found through the backbone. The other entries remain from links that have ended.
     const called = [...this.#known].filter(
       ([mesh, { calledAtMs, homes }]) => calledAtMs !== undefined && homes.length > 0 && !contacts.has(mesh),
     );
@@ -160,15 +170,15 @@ export class RemoteMeshes {
     return search;
   }
 
-  /** Connects with a contact, which learns thereby where this node is. */
+  /** Connects to a contact, so that the contact learns this node's address. */
   async greet(contact: Seed): Promise<void> {
     this.#addresses.add(contact);
     await this.#addresses.connect(contact.id, { forCalls: true });
   }
 
   /**
-   * A node of the linked mesh has called this mesh. Returns false if the link has ended, or if its line has the same address. Whoever asks the node later
-   * checks that it belongs to that mesh.
+   * Remembers a node of a linked mesh that has called this mesh. Returns false if the link has ended or already lists
+   * this address. The node's membership is verified later, when it is asked.
    */
   called(mesh: string, caller: Caller): boolean {
     const contacts = this.#contacts().get(mesh);
@@ -204,7 +214,7 @@ export class RemoteMeshes {
     return sample(others, 1, Math.random)[0];
   }
 
-  /** The node has failed, or refused this one. */
+  /** Forgets a node that has failed or refused a call. */
   forget(id: string): void {
     this.#answers.forget(id);
   }
@@ -229,12 +239,12 @@ export class RemoteMeshes {
     hasOthers = false,
   ): Promise<void> {
     const { transport, liveness } = this.#options;
-    // No gossip tells of the members of other meshes.
+    // Check the connection, because gossip does not report deaths in other meshes.
     const isAlive = transport.isConnected(id) && (await liveness.isAlive(id));
     if (!isAlive) {
       if (hasOthers && transport.isConnected(id)) throw new MeshError("MESH_E_UNREACHABLE", `${id} is silent`);
       transport.disconnect(id, CloseCode.probeTimeout);
-      // At the same time, because a direct path needs no relay.
+      // Dial the relay's node in parallel, because a direct path may work without the relay.
       if (relayNode !== undefined && relayNode !== id && !transport.isConnected(relayNode))
         this.#addresses.connect(relayNode, { forCalls: true }).catch(() => {});
       await this.#addresses.connect(id, { forCalls: true, ...(hasOthers && { timeoutMs: SILENT_MS }) });
@@ -243,7 +253,7 @@ export class RemoteMeshes {
     this.#knownOf(mesh).calledAtMs = performance.now();
   }
 
-  /** A node that was not in an answer. Its hello says what it is. */
+  /** Connects to a node that was in no answer, and takes its type from its hello. */
   async #reachMember(mesh: string, id: string): Promise<RemoteNode> {
     await this.reach({ mesh, id });
     const hello = this.#options.transport.peer(id)?.hello;
@@ -257,7 +267,7 @@ export class RemoteMeshes {
     return needsNoProof || admissions.links.peerOf(id, transport.peer(id)?.hello)?.mesh === mesh;
   }
 
-  /** Never empty. */
+  /** Returns at least one node, or throws. */
   async #search(mesh: string, filter: MemberFilter): Promise<readonly RemoteNode[]> {
     const { transport } = this.#options;
     const seeds = this.#contacts().get(mesh) ?? (await this.#seedsFromBackbone(mesh));
@@ -265,9 +275,9 @@ export class RemoteMeshes {
     const known = this.#knownOf(mesh);
     known.homes = this.#contacts().has(mesh) ? [] : seeds;
     const callers = known.callers.slice(0, seeds.length > 0 ? MAX_BEFORE_CONTACTS : MAX_HELPERS);
-    // Their addresses are learned only now, so that callers cannot fill the transport's memory.
+    // Pass the callers' addresses to the transport only now, so that callers cannot fill its memory.
     for (const { id, address } of callers) transport.learnAddresses(id, address === undefined ? [] : [address]);
-    // Who has called within the last minute probably lives.
+    // Ask recent callers first, because they are probably alive.
     const helpers = [...callers.map(({ id }) => id), ...known.helpers];
     const members = new Map(helpers.map((id) => [id, id.slice(0, NAME_ID_DIGITS)]));
     for (const { id } of seeds)
@@ -280,7 +290,7 @@ export class RemoteMeshes {
       );
     }
     const { from, entries } = await this.#ask(mesh, members, filter).catch((error: unknown) => {
-      // The backbone may know other speakers by now.
+      // Drop the cached speakers, because the backbone may know others by now.
       const backbone = this.#contacts().has(mesh) ? undefined : this.#backbone;
       if (backbone !== undefined) this.#answers.set(questionOf(backbone, { type: mesh }), []);
       throw error;
@@ -302,8 +312,9 @@ export class RemoteMeshes {
   }
 
   /**
-   * Asks members until one of them answers. If one is silent for 1.5 s, the next one is asked, too. Fails with the refusal of a member, or with
-   * MESH_E_UNREACHABLE and the list of those that were asked. `members` has their ids, and what the error calls them.
+   * Asks members until one answers. If a member is silent for 1.5 s, the next member is asked too. Fails with a
+   * member's refusal, or with MESH_E_UNREACHABLE and a list of the members that were asked. `members` maps each id to
+   * its name in that list.
    */
   async #ask(mesh: string, members: ReadonlyMap<string, string>, filter: MemberFilter) {
     const { calls, liveness } = this.#options;
@@ -362,7 +373,7 @@ export class RemoteMeshes {
     return this.#contacts().get(mesh) ?? (this.#backbone === undefined ? undefined : this.#known.get(mesh)?.homes);
   }
 
-  /** Asks the backbone for speakers of the mesh. Never empty. */
+  /** Asks the backbone for the mesh's speakers, and returns their home nodes. Throws if there are none. */
   async #seedsFromBackbone(mesh: string): Promise<readonly Seed[]> {
     const backbone = this.#backbone;
     if (backbone === undefined) throw this.#unknownMesh(mesh);
@@ -408,7 +419,7 @@ function questionOf(mesh: string, { type, id, keeps, tags = {} }: MemberFilter):
   return JSON.stringify([mesh, type, id, keeps, Object.entries(tags).sort()]);
 }
 
-/** The start of an id must lead to one node. */
+/** Throws if no node was found, or if an id prefix matches several nodes. */
 function checkFound(mesh: string, filter: MemberFilter, nodes: readonly RemoteNode[]): void {
   if (filter.id !== undefined)
     resolveName(nodes, filter.type === undefined ? filter.id : `${mesh}.${filter.type}.${filter.id}`);

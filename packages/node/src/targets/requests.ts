@@ -23,7 +23,7 @@ export interface TargetFinder {
   find(target: Target, call: TimeLimit): Callee | Promise<Callee>;
   listed(target: Target): DirectoryEntry;
   another(target: Exclude<Target, string>, except: ReadonlySet<string>): Callee | undefined;
-  /** Takes only what `another` has returned. */
+  /** Prepares a call to a node that `another` has returned. */
   reach(node: Callee): Promise<void>;
 }
 
@@ -33,7 +33,7 @@ export class Requests {
   readonly #finder: TargetFinder;
   readonly #liveness: PeerLiveness;
 
-  /** `mesh`: the node's own. */
+  /** `mesh` is the node's own mesh. */
   constructor(mesh: string, calls: Calls, finder: TargetFinder, liveness: PeerLiveness) {
     this.#mesh = mesh;
     this.#calls = calls;
@@ -63,7 +63,7 @@ export class Requests {
   ): Promise<T> {
     const find = (call: Call) => {
       const found = this.#finder.find(target, call);
-      // Without a further promise for each request, which takes a part of its time.
+      // Avoid an extra promise if the target is already known, because it would slow every request.
       return isThenable(found) ? found.then((node) => work(node, call)) : work(found, call);
     };
     return this.#calls.traced(kind, operation, body, options, find, () => {
@@ -96,8 +96,8 @@ type Found = DirectoryEntry | RemoteNode;
 type ReachLeaf = (name: string) => Promise<Callee | undefined> | undefined;
 
 /**
- * Turns what a call addresses into a node: a name, an id or a selection, in this node's own directories or in a mesh that it only calls. Only the
- * latter takes time.
+ * Resolves a call's target, which is a name, an id or a selector, to a node. Targets in this node's own directories
+ * resolve at once. Targets in a mesh that it only calls need a search.
  */
 export class Finder implements TargetFinder {
   readonly #directories: Directories;
@@ -152,7 +152,7 @@ export class Finder implements TargetFinder {
     return introduce(this.#transport, this.#directories.select(target));
   }
 
-  /** Another node for a selection, if there is one. It has to be reached before a call. */
+  /** Returns another node for a selection, if there is one. Pass it to `reach` before calling it. */
   another(target: Exclude<Target, string>, except: ReadonlySet<string>): Found | undefined {
     const elsewhere = this.#elsewhere(target);
     if (elsewhere !== undefined) return this.#remote.another(elsewhere.mesh, elsewhere, except);

@@ -1,6 +1,6 @@
 /**
- * Notes in the span of a slow call for how long the event loop was busy meanwhile. The console then knows whether the call waited for
- * something or the node could not do anything else. Both clocks together take 0.15 µs, and short calls get no attribute.
+ * Records in a slow call's span how long the event loop was busy during the call. The console can then tell waiting
+ * from computing. Reading the two clocks takes 0.15 µs, and short calls get no attribute.
  */
 import { performance } from "node:perf_hooks";
 import { ATTR } from "@meshwork/telemetry";

@@ -1,4 +1,7 @@
-/** Tells the operator which collector takes no telemetry, and what to check. Nobody else would notice before the traces are needed. */
+/**
+ * Tells the operator which collector does not accept telemetry, and what to check. The fault would otherwise stay
+ * unnoticed until the traces are needed.
+ */
 import { MeshError } from "@meshwork/protocol";
 import type { ExportReport } from "@meshwork/telemetry";
 import { warn } from "../logging/warn.js";

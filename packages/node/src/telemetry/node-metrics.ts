@@ -13,15 +13,15 @@ interface Definition {
   readonly description: string;
 }
 
-/** Operation names come from callers, so the number of different labels is limited. */
+/** The most operations that get their own label. Programs choose the names, so there could be any number. */
 const MAX_OPERATION_LABELS = 64;
 /**
- * OpenTelemetry's default boundaries start at 5 s, but a round trip on one machine takes 0.2
- * ms. All nodes use the same boundaries, so that their histograms can be added.
+ * The bucket boundaries of all histograms. OpenTelemetry's defaults start at 5 s, but a round trip on one machine takes
+ * 0.2 ms. All nodes use the same boundaries, so that their histograms can be added.
  */
 const SECONDS_BOUNDS = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
-/** Metrics of one figure each. An unknown one is left out. */
+/** The counters that each export one figure of the stats. An unknown figure is left out. */
 const COUNTERS: readonly (readonly [Definition, (figures: NodeStats) => number | undefined])[] = [
   [METRIC.relayBytes, ({ relay }) => relay?.bytes],
   [METRIC.relayDropped, ({ relay }) => relay?.droppedDatagrams],
@@ -37,14 +37,17 @@ const GAUGES: typeof COUNTERS = [
   [METRIC.memoryUsed, ({ ramUsedBytes }) => ramUsedBytes],
 ];
 
-/** The metrics of calls, to be told of each. */
+/** Returns the functions that record the duration of each request and round trip. */
 export function callMetrics({ meter }: Telemetry) {
   const histogram = (definition: Definition) =>
     meter.createHistogram(definition.name, { ...definition, advice: { explicitBucketBoundaries: SECONDS_BOUNDS } });
   const duration = histogram(METRIC.requestDuration);
   const rtt = histogram(METRIC.peerRtt);
   const operations = new Set<string>();
-  /** The requests that ended in this turn of the event loop. Their callers need not wait for the metric, which takes a tenth of a request's time. */
+  /**
+   * The requests that ended in this turn of the event loop. They are recorded later, because recording would delay each
+   * caller by a tenth of a request's time.
+   */
   let ended: { readonly operation: string; readonly outcome: string; readonly durationMs: number }[] = [];
   const recordEnded = () => {
     const requests = ended;
@@ -113,7 +116,7 @@ export function observeNode(
       observe(instruments.closed, closed, { [ATTR.reason]: reason });
     }
     observe(instruments.probeFailures, transport.counters.pingsUnanswered);
-    // To ask for a path takes 12 µs. Reports leave once a minute.
+    // Reading every peer's path is affordable, because each takes 12 µs and reports are sent once a minute.
     const paths = transport.peers().map(({ path }) => path?.kind);
     for (const kind of ["direct", "relay"])
       observe(instruments.connections, paths.filter((path) => path === kind).length, { [ATTR.path]: kind });

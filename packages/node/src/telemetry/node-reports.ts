@@ -99,7 +99,7 @@ export class NodeReports {
     });
   }
 
-  /** `isBack`: this node had declared the member dead before it joined again. */
+  /** `isBack` means that this node had declared the member dead before it joined again. */
   changed(change: DirectoryChange, isBack: boolean): void {
     if (change.kind === "lagged") return;
     const { id, name, mesh } = change.entry;
@@ -131,7 +131,10 @@ export class NodeReports {
     });
   }
 
-  /** Compares what the node publishes now with the last call. The first addresses are no change, but the first relay is. */
+  /**
+   * Reports changes to the node's published addresses and relay. The initial addresses are not reported, but the
+   * initial relay is.
+   */
   published(addresses: readonly string[], relayUrl: string | undefined): void {
     const before = this.#addresses;
     this.#addresses = [...addresses].sort();
@@ -170,11 +173,11 @@ export class NodeReports {
 }
 
 /**
- * Limits how many lines other nodes can put into the log. One member can invent 50 others a second, and each would have its line. The next line after a
- * pause says how many are missing.
+ * Limits how many log lines other nodes can cause. A hostile member can invent 50 members a second, and each would be
+ * logged. The first line after a pause says how many lines were dropped.
  */
 const MINUTE_MS = 60_000;
-/** A mesh of 300 nodes that starts at once is still complete. */
+/** This limit is high enough to log every join when a mesh of 300 nodes starts at once. */
 const LINES_PER_MINUTE = 300;
 
 export class LineLimit {

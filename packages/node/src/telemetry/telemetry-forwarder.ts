@@ -106,7 +106,7 @@ export class TelemetryForwarder {
     return [...new Set([...listed, ...met.map(({ id }) => id)])].filter((id) => id !== this.#transport.id);
   }
 
-  /** Those with which this node shares a topic. */
+  /** Returns the connected peers that share a topic with this node. */
   #peers(): PeerInfo[] {
     return this.#transport.peers().filter(({ hello }) => hello !== undefined && this.#sharesTopic(hello.topics));
   }
@@ -123,7 +123,7 @@ export class TelemetryForwarder {
         recv.stop(0);
         send.reset(0);
       };
-      // Only its hello, which is here now, shows what the peer may use.
+      // Check again, because the peer's rights are known only now that its hello has arrived.
       if (!this.#mayRead(peer)) {
         end();
         return "no-intake";

@@ -1,13 +1,15 @@
 /**
- * The way of telemetry over the mesh. It makes one attempt for each batch. The sink keeps what no console has accepted, and tries again.
+ * The route by which a telemetry sink sends batches over the mesh. It makes one attempt per batch. The sink keeps
+ * batches that no console has accepted, and retries them.
  *
- * Owner: the node, which creates it before its endpoint, because the sinks need it for the boot trace. It ends when the node closes.
+ * Owner: the node, which creates it before its endpoint, because the sinks need it for the boot trace. It ends when the
+ * node closes.
  */
 import { MAX_TELEMETRY_BATCH_BYTES, type TelemetryAnswer, type TelemetryKind } from "@meshwork/protocol";
 import type { BatchRoute, RouteAnswer, TelemetrySink } from "@meshwork/telemetry";
 import type { ResolvedOptions } from "../config/options.js";
 
-/** The name that options.ts gives to this sink. */
+/** The name of the console's sink in options.ts. */
 const CONSOLE_SINK = "console";
 
 export type Deliver = (kind: TelemetryKind, body: Uint8Array) => Promise<TelemetryAnswer>;
@@ -63,7 +65,7 @@ export class TelemetrySpool implements BatchRoute {
     };
   }
 
-  /** From now on, batches that no console has are lost. */
+  /** Refuses all further batches, which are then lost. */
   close(): void {
     this.#closed = true;
   }

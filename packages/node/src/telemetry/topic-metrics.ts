@@ -2,7 +2,7 @@
 import { reportOfFigures, type TopicFigures } from "@meshwork/protocol";
 import { ATTR, METRIC, type Telemetry } from "@meshwork/telemetry";
 
-/** Names of topics come from programs, so the number of different labels is limited. The largest ones come first. */
+/** Only this many of the largest topics are reported, because each topic's name becomes a label. */
 const MAX_TOPICS = 32;
 const MAX_GROUPS = 32;
 

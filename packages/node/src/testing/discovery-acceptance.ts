@@ -9,12 +9,12 @@ export interface TestIdentity {
 }
 
 export interface DiscoveryHarness {
-  /** Opens the discovery of one node. All of a harness find each other. */
+  /** Opens the discovery of one node. All discoveries of one harness can find each other. */
   open(identity: TestIdentity, options: MemberOptions): Promise<Discovery>;
   close?(): Promise<void>;
 }
 
-/** For implementations that find members of a mesh. The others ignore it. */
+/** Options for implementations that find the members of a mesh. Other implementations ignore them. */
 export interface MemberOptions {
   readonly userData: string | undefined;
   readonly isMember: (id: string, userData: string) => boolean;

@@ -1,6 +1,6 @@
 /**
- * A pkarr server on 127.0.0.1, for tests: takes and gives signed packets over HTTP, and serves their records by DNS below `DOMAIN`. It checks
- * no signatures, so a test can publish a wrong one.
+ * A pkarr server on 127.0.0.1, for tests. It stores and returns signed packets over HTTP, and serves their records by
+ * DNS below `DOMAIN`. It checks no signatures, so a test can publish a wrong one.
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -12,16 +12,16 @@ import { packetOf } from "../discovery/pkarr-discovery.js";
 export const DOMAIN = "nodes.test";
 
 export interface PkarrServer {
-  /** As in the setting `pkarr:<URL>`. */
+  /** The URL to use in the setting `pkarr:<URL>`. */
   readonly url: string;
   /** `ip:port` of the DNS server. */
   readonly dns: string;
-  /** By the id in z-base-32. */
+  /** The stored packets, by node id in z-base-32. */
   readonly packets: Map<string, Buffer>;
   close(): Promise<void>;
 }
 
-/** `host`: an address of a test's own network namespace. */
+/** `host` can be an address in a test's own network namespace. */
 export async function startPkarrServer(host = "127.0.0.1"): Promise<PkarrServer> {
   const packets = new Map<string, Buffer>();
   const http = createServer(async (request, response) => {

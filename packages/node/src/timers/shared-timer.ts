@@ -1,8 +1,8 @@
 /**
- * One timer for many time limits. Nearly all requests end long before their limit, and to set and clear a timer for each takes a few percent of their
- * time.
+ * One timer for many time limits. Nearly all requests end long before their limit, and setting and clearing a timer for
+ * each would take a few percent of their time.
  *
- * `stop` removes a limit, and so does its time. The timer stays for the next limits until its time or `close`.
+ * A limit is removed by `stop` or when it expires. The timer stays armed for later limits until it fires or is closed.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { MeshError } from "@meshwork/protocol";
@@ -10,7 +10,7 @@ import { type Linked, LinkedList } from "../limits/linked-list.js";
 
 /** Node's timers may fire early by this much. */
 const EARLY_MS = 1;
-/** They end longer ones at once. */
+/** The longest delay that Node's timers support. A timer with a longer delay fires at once. */
 export const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 /** A limit that has been started. */
@@ -22,14 +22,17 @@ export interface Limit extends Linked<Limit> {
 
 export class SharedTimer {
   readonly #limits = new LinkedList<Limit>();
-  /** Otherwise all limits would end in the AsyncLocalStorage context of the call that started the timer. */
+  /**
+   * The timer runs in this context. Otherwise all limits would expire in the AsyncLocalStorage context of the call that
+   * armed it.
+   */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   readonly #keepsProcess: boolean;
   #timer: NodeJS.Timeout | undefined;
   /** When the timer fires. That may be the time of a limit that has been stopped since. */
   #firesAtMs = Number.POSITIVE_INFINITY;
 
-  /** `keepsProcess`: the process runs on as long as there is a limit. */
+  /** With `keepsProcess`, a pending limit keeps the process alive. */
   constructor(keepsProcess = false) {
     this.#keepsProcess = keepsProcess;
   }
@@ -55,7 +58,7 @@ export class SharedTimer {
     this.#limits.remove(limit);
   }
 
-  /** Limits that are left no longer end. */
+  /** Clears the timer, so that the remaining limits never expire. */
   close(): void {
     clearTimeout(this.#timer);
     this.#firesAtMs = Number.POSITIVE_INFINITY;
@@ -70,7 +73,7 @@ export class SharedTimer {
   }
 
   #fire(): void {
-    // A test may have set the time of timers forward, but not that of `performance`.
+    // A test may have advanced fake timers without advancing `performance.now()`.
     const nowMs = Math.max(performance.now(), this.#firesAtMs) + EARLY_MS;
     this.close();
     const due: Limit[] = [];
@@ -88,10 +91,10 @@ export class SharedTimer {
   }
 }
 
-/** What is late once a request has been sent. Its handler may then have run. */
+/** The timeout message for a request that was already sent, and whose handler may therefore have run. */
 export const NO_REPLY = "no reply";
 
-/** Of all nodes in this thread. */
+/** The time limits of all nodes in this thread. */
 const limits = new SharedTimer();
 
 export interface TimeLimit {
@@ -105,7 +108,7 @@ export interface Deadline extends TimeLimit {
   readonly atMs: number;
 }
 
-/** Waits for work until the caller's deadline, or until the caller cancels. Requests and one-way messages use the same rules. */
+/** Turns a call's timeout into a deadline that counts from now. */
 export function deadlineOf(call: TimeLimit): Deadline {
   const { operation, timeoutMs, signal } = call;
   return { operation, timeoutMs, signal, atMs: performance.now() + timeoutMs };
@@ -141,7 +144,7 @@ export function promiseWithin<T>(
     const onTimeout = () =>
       fail(new MeshError("MESH_E_TIMEOUT", `${operation}: ${late} within ${Math.round(timeoutMs)} ms`, { mayHaveRun }));
     const limit = limits.startAt(atMs, onTimeout);
-    // Before `start`, which may fail at once.
+    // Add the listener before calling `start`, which may fail at once.
     signal?.addEventListener("abort", onAbort, { once: true });
     start((value) => {
       end();

@@ -1,11 +1,16 @@
 /** How long a node may take to close. Process managers have to give it this time, and its successor waits for it (identity/handover.ts). */
 import { DEFAULT_LIMITS } from "@meshwork/transport";
 
-/** Telemetry that travels over the mesh has to be sent before the node leaves it. */
+/** The time limit for sending the last telemetry over the mesh, before the node leaves. */
 export const MESH_FLUSH_MS = 500;
-/** The part of `drainMs` in which keepers may confirm the events of a node that closes. What they do not get stays on its disk. */
+/**
+ * How much of `drainMs` a closing node waits for keepers to confirm its events. Unconfirmed events stay on its disk.
+ */
 export const HAND_OVER_MS = 1_000;
-/** A leaf takes this part of `drainMs` instead, because it may first have to dial a dead home and then a live one. */
+/**
+ * A leaf waits for this share of `drainMs` instead of `HAND_OVER_MS`, because it may have to dial a dead home before a
+ * live one.
+ */
 export const LEAF_HAND_OVER_PART = 0.9;
 export const DISCOVERY_CLOSE_MS = 1_000;
 export const TELEMETRY_FLUSH_MS = 2_000;
@@ -13,5 +18,8 @@ export const TELEMETRY_FLUSH_MS = 2_000;
 /** `close()` may take this long in addition to `drainMs`. */
 export const CLOSE_MS = MESH_FLUSH_MS + DISCOVERY_CLOSE_MS + DEFAULT_LIMITS.closeMs + TELEMETRY_FLUSH_MS;
 
-/** What compose.yaml and the files in `deploy` allow. More than a node needs, because its process and that of a console have more to close. */
+/**
+ * The time that compose.yaml and the files in `deploy` allow for stopping. It exceeds what a node needs, because the
+ * process has more to close, such as a console.
+ */
 export const STOP_GRACE_MS = 20_000;

@@ -4,7 +4,9 @@ import { WakeTimer } from "../mesh/transport-port.js";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** Looks every `everyMs` and notes when. `set` is called at other times as well, as after any event. */
+/**
+ * Wakes every `everyMs` and records the times. It also calls `set` in between, as a real peer does after every event.
+ */
 function looking(everyMs: number, first?: WakeTimer) {
   const looksAtMs: number[] = [];
   let nextAtMs = 0;

@@ -64,7 +64,7 @@ export function checkedLimits(options: RequestOptions | undefined): CallLimits {
   return { timeoutMs, signal: checkedSignal(signal), ...(retry && { retry }) };
 }
 
-/** The other node moves an interval outside its limits to the nearest one. */
+/** Checks only that the interval is a number, because the other node clamps it to its limits. */
 export function checkInterval(intervalMs: number | undefined): void {
   if (intervalMs === undefined || Number.isFinite(intervalMs)) return;
   throw new MeshError("MESH_E_BAD_OPTION", `intervalMs is ${describe(intervalMs)}; it must be a number`);

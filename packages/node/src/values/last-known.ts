@@ -1,8 +1,8 @@
 import { networkInterfaces } from "node:os";
 
 /**
- * Returns the last value if `read` throws, and throws only if there is none yet. Timers read figures of the system, which takes a file descriptor. Their
- * exception would end a program that has none to spare for a moment.
+ * Wraps `read` so that it returns the last value if it fails, and throws only if there is none yet. Reading system
+ * figures needs a file descriptor, and a brief shortage must not crash the process from a timer.
  */
 export function orLastKnown<T>(read: () => T): () => T {
   let last: { readonly value: T } | undefined;

@@ -3,7 +3,10 @@ import { type MeshErrorCode, OUTCOME_ERRORS, type ReplyFrame } from "@meshwork/p
 
 const CODE = "MESH_E_NOT_ADMITTED";
 
-/** What the node answers. Handlers of programs cannot answer it: their errors arrive as MESH_E_HANDLER_FAILED. */
+/**
+ * Builds the reply for an operation that is not offered. A program's handler cannot imitate it, because its errors
+ * arrive as MESH_E_HANDLER_FAILED.
+ */
 export function notOffered(message: string) {
   return { outcome: "refused", message, errorCode: CODE, notStarted: true } as const;
 }

@@ -37,7 +37,7 @@ test("an error has its name, message, cause and fields", () => {
   });
 });
 
-// The values stand in functions, because the test runner itself fails on some of them.
+// The values are wrapped in functions, because the test runner itself fails on some of them.
 test.each<[string, () => unknown, string]>([
   [
     "a promise",

@@ -15,7 +15,7 @@ export function replyBytes(returned: unknown): Uint8Array | string {
   if (itself !== undefined || typeof returned === "symbol") return itself ?? toBody(returned);
   const reply = returned as OutgoingReply;
   if ("body" in reply) return toBody(reply.body);
-  // Dates and URLs have no fields, but a form in JSON.
+  // Dates and URLs have no own fields, but do have a JSON form.
   const isEmpty = Object.keys(reply).length === 0 && !("toJSON" in reply);
   return isEmpty && RETURNED_BY_ACCIDENT.test(kindOf(reply)) ? EMPTY : toBody(returned);
 }

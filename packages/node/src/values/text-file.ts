@@ -12,8 +12,8 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /**
- * Returns the decoder for a text that begins with these bytes. It needs the first two bytes. A byte order mark counts
- * more than `charset`. Throws a RangeError if the character set is unknown.
+ * Returns the decoder for text that begins with these bytes, of which it needs the first two. A byte order mark
+ * overrides `charset`. Throws a RangeError if the character set is unknown.
  */
 export function decoderFor(
   beginning: Uint8Array,
@@ -23,7 +23,10 @@ export function decoderFor(
   return new TextDecoder(hasMark || charset === undefined ? encodingOf(beginning) : charset, { fatal });
 }
 
-/** Without a mark, a zero beside the first character shows UTF-16, because people write no zeros. */
+/**
+ * Without a byte order mark, a zero among the first two bytes indicates UTF-16, because ordinary text has no NUL
+ * characters.
+ */
 function encodingOf([first, second]: Uint8Array): string {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== undefined) ? "utf-16be" : "utf-8";

@@ -1,19 +1,19 @@
 /**
- * Reads text in which each line is an event, for `mesh append --lines` and for HTTP. An event stays for ever, so text
- * whose letters would be lost is refused.
+ * Reads text in which each line is an event, for `mesh append --lines` and for HTTP. Text that cannot be decoded
+ * without loss is refused, because stored events cannot be corrected.
  */
 import { MeshError } from "@meshwork/protocol";
 import { decoderFor } from "./text-file.js";
 
-/** The first two bytes of a text show its encoding. */
+/** How many bytes are needed to detect the encoding. */
 const MARK_BYTES = 2;
 const EMPTY = new Uint8Array(0);
-/** Indented JSON begins with such a line. */
+/** Matches the first line of pretty-printed JSON. */
 const OPENING = /^\s*(\[|\{|\[\s*\{)\s*$/;
 
 const refusal = (why: string) => new MeshError("MESH_E_BAD_ARGUMENT", why);
 
-/** Owner: one command or request. Bound: the line that has begun. Throws MESH_E_BAD_ARGUMENT. */
+/** Splits bytes into lines. Owner: one command or request. Bound: one incomplete line. Throws MESH_E_BAD_ARGUMENT. */
 export class TextLines {
   /** The beginning of a line whose end has not arrived. */
   begun = "";
@@ -47,7 +47,7 @@ export class TextLines {
     return this.#checked(this.#split(rest.replace(/\r$/, "")));
   }
 
-  /** CR alone ends a line only in a text without LF. A CR at the end waits, because an LF may follow. */
+  /** A lone CR ends a line only if the input has no LF. A trailing CR is held back, because an LF may follow. */
   #split(text: string): string[] {
     this.#hasLineFeed ||= text.includes("\n");
     return text.split(this.#hasLineFeed ? /\r?\n/ : /\r(?!$)/);

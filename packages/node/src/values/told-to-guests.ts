@@ -1,15 +1,16 @@
 /**
- * What nodes of other meshes hear of an error. Its text can name files, addresses and figures of this mesh, so they get only its code.
+ * Decides which error messages nodes of other meshes may see. A message can name files, addresses and figures of this
+ * mesh, so guests normally get only the code.
  *
- * What a program tells its callers on purpose, by MESH_E_REFUSED or MESH_E_OVERLOADED, reaches them all.
+ * A program's deliberate refusals (MESH_E_REFUSED and MESH_E_OVERLOADED) reach all callers with their message.
  */
 import { isReservedOperation } from "@meshwork/protocol";
 
-/** Stands for the text. Earlier versions need one. */
+/** The placeholder for a hidden message, because earlier versions require a message. */
 export const NOT_TOLD = "only nodes of its own mesh learn why";
 
 export function tellsGuests(operation: string, code: unknown): boolean {
-  // A keeper names the offer that is missing (topic-refusal.ts).
+  // A keeper's refusal may be shown, because it tells the guest which offer is missing.
   if (isReservedOperation(operation) && code === "MESH_E_NOT_ADMITTED") return true;
   return !isReservedOperation(operation) && (code === "MESH_E_REFUSED" || code === "MESH_E_OVERLOADED");
 }

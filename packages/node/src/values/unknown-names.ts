@@ -2,7 +2,7 @@
 import { MeshError, nearestWord } from "@meshwork/protocol";
 import { warnOnce } from "../logging/warn.js";
 
-/** That two variables begin with it does not make them similar. */
+/** Strips the common prefix, which would make all variables look similar. */
 const withoutPrefix = (name: string): string => name.replace(/^MESH_/, "");
 
 /** Undefined if no known name is similar. */
@@ -22,7 +22,7 @@ export function unknownNames(names: Iterable<string>, known: readonly string[]):
   return listed.join(", ");
 }
 
-/** `where` says in the warning who got the names. */
+/** `where` names the function or the source of the names in the warning. */
 export function warnOfUnknown(where: string, names: Iterable<string>, known: readonly string[]): void {
   const unknown = unknownNames(names, known);
   if (unknown === undefined) return;

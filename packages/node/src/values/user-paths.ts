@@ -3,12 +3,14 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 
-/** Replaces `~` at the start by the home directory. Shells do that only outside quotes, and nobody does it in a file of variables. */
+/**
+ * Replaces a leading `~` by the home directory. Shells do that only outside quotes, and never in an environment file.
+ */
 export function userPath(text: string): string {
   return /^~(?=$|[\\/])/.test(text) ? join(homedir(), text.slice(1)) : text;
 }
 
-/** Reads paths with commas between. A comma belongs to a path if that names an existing file. */
+/** Parses a comma-separated list of paths. A comma counts as part of a path if a file with that name exists. */
 export function pathList(text: string, cwd = "."): string[] {
   const parts = text.split(",");
   const paths: string[] = [];
