@@ -1,11 +1,14 @@
 /**
- * How the cluster is, in one sentence: what is wrong, since when, and what to do next. The page, the wall, `mesh status` and the API all show this one.
- * Pure.
+ * Pure functions that sum up the cluster's health in one sentence: what is wrong, since when, and what to do next. The
+ * page, the wall, `mesh status` and the API all show this sentence.
  *
- * 1. Alerts, deaths, suspected nodes, silent sites and whatever is not checked are findings. The worst one wins: first those that nobody has acknowledged, then errors, then lost or refused
- *    data, then the oldest.
- * 2. All deaths are one finding. It begins before their alerts, and lasts until the nodes are back or somebody dismisses the alerts.
- * 3. An acknowledged finding stays in the sentence, and only its colour goes. The same holds for what a chaos run causes.
+ * 1. Alerts, deaths, suspected nodes, silent sites and whatever is not checked are findings. The sentence names the
+ *    worst finding. Unacknowledged findings rank first, then errors, then lost or refused data, then the oldest
+ *    finding.
+ * 2. All deaths are one finding. It begins before their alerts, and lasts until the nodes are back or somebody
+ *    dismisses the alerts.
+ * 3. An acknowledged finding stays in the sentence, but no longer colours it. The same holds for findings that a chaos
+ *    run causes.
  */
 import { ALERT_RULES, type AlertCode } from "../alerts/catalogue.js";
 import type { DeathFacts } from "../live/deaths.js";

@@ -4,7 +4,8 @@
  * 1. Keepers, this node, and nodes whose events wait for a keeper are asked once a minute, and four times as often
  *    while a page is open. A request for the summary asks the keepers again, at most once a second.
  * 2. Other members are asked in turn, each at most every ten minutes.
- * 3. A keeper without a recent answer is unchecked. So is a keeper whose answer may have left out trouble.
+ * 3. A keeper without a recent answer counts as unchecked. So does a keeper whose answer was truncated and may hide a
+ *    problem.
  *
  * Owner: ConsoleModel. Bounds: the last answer of each live node, and `MAX_ASKING` questions at a time.
  */

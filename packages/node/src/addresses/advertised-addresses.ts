@@ -3,9 +3,9 @@
  *
  * - A wildcard is replaced by the addresses of the machine's interfaces.
  * - Loopback addresses are advertised only if the node listens on nothing else.
- * - Bridges for containers and virtual machines come only if there is no other interface. Many hosts use the same addresses for
- *   them, so a peer would reach a node on its own host.
- * - Each family gets up to half of the places, and more if the other one leaves some free.
+ * - Bridges for containers and virtual machines are advertised only if there is no other interface. Many hosts use the
+ *   same addresses for them, so a peer would reach a node on its own host.
+ * - IPv4 and IPv6 each get half of the slots, plus any slots that the other family leaves free.
  */
 import { knownInterfaces } from "../values/last-known.js";
 import { splitAddress } from "./host-lookup.js";

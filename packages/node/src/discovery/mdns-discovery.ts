@@ -1,13 +1,14 @@
 /**
- * Discovery on the local network by mDNS, in iroh's format (mdns-records.ts). The only one that finds members of a mesh without knowing
- * their ids.
+ * Discovery on the local network by mDNS, in iroh's format (mdns-records.ts). It is the only discovery method that
+ * finds members of a mesh without knowing their ids.
  *
- * 1. The node asks at the start, and then ever less often. It starts over when it looks for an id, and when it joins a network.
- * 2. It announces itself when its addresses change, and when somebody asks, but only once in `ANSWER_MS`. Its own questions reach it as well,
- *    so it announces itself at least once a minute.
+ * 1. The node sends a query at startup, and then at growing intervals. It starts over when it looks for an id, and when
+ *    it joins a network.
+ * 2. It announces itself when its addresses change, and when somebody asks, but only once in `ANSWER_MS`. Its own
+ *    questions reach it as well, so it announces itself at least once a minute.
  * 3. It remembers what others announce for as long as their records are valid.
  *
- * Only IPv4 carries the packets. They name addresses of both families.
+ * The packets travel only over IPv4, but they name IPv4 and IPv6 addresses.
  * Owner: NodeDiscovery. Bounds: `MAX_NODES` remembered nodes, `MAX_LOOK_UPS`, and two timers.
  */
 import { setNewest } from "@meshwork/protocol";

@@ -1,8 +1,9 @@
 /**
- * The text by which members of a mesh recognise each other on the local network. It stands in the `user-data` of their mDNS records.
+ * The token by which members of a mesh recognise each other on the local network. It is published in the `user-data` of
+ * their mDNS records.
  *
- * - It is keyed with the public key of the mesh's authority, which only members and invited nodes know. Others learn neither the name of the
- *   mesh nor which nodes belong together, because the token also depends on the node's id.
+ * - It is keyed with the public key of the mesh's authority, which only members and invited nodes know. Others learn
+ *   neither the name of the mesh nor which nodes belong together, because the token also depends on the node's id.
  * - A mesh without an authority has no such key. Its name is enough to recognise its members.
  */
 import { createHmac } from "node:crypto";

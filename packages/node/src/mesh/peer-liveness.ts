@@ -1,16 +1,18 @@
 /**
- * Says which peers live. Everybody in this node who waits for one asks here; only the mesh itself decides who is dead (`Membership`). QUIC needs 30 s to notice
- * that a process was killed or a path was lost. A healthy peer gives a sign of life every second.
+ * Tells code that waits for a peer whether that peer is still alive. Only `Membership` can declare a member dead. QUIC
+ * needs 30 s to notice that a process was killed or a path was lost. A healthy peer gives a sign of life every second.
  *
  * Connections that look open but lead nowhere are closed, so that the next request dials again:
  *
- * 1. A record shows that the peer restarted after the connection was made. A killed process does not close its connections. If the old process still answers,
- *    two processes share one identity. The connection then stays, because another part decides which of them has to stop.
+ * 1. A record shows that the peer restarted after the connection was made. A killed process does not close its
+ *    connections. If the old process still answers, two processes share one identity. The connection then stays,
+ *    because another part decides which of them has to stop.
  * 2. This node's own addresses changed. Any of its connections may then have lost its path, in one direction or both.
- * 3. A peer falls silent that no mesh of this node examines: it has left and still finishes requests, or it belongs to a linked mesh and this node has a byte
- *    stream to it.
+ * 3. A peer that no mesh's failure detector watches falls silent. Such a peer has left and still finishes requests, or
+ *    it belongs to a linked mesh and this node has a byte stream to it.
  *
- * Owner: the node, which ends it with `stop`. Bounds: one question to each connected peer, and an entry for each connected one that no mesh examines.
+ * Owner: the node, which ends it with `stop`. Bounds: one probe per connected peer, and one entry per connected peer
+ * that no mesh watches.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type DirectoryChange, MeshError } from "@meshwork/protocol";

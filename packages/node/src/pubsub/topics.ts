@@ -1,12 +1,16 @@
 /**
- * Publish and subscribe. The subscribers of a topic form a gossip swarm of their own, so nodes without a subscription neither receive nor
- * forward its messages. Each subscriber names its topics in its record, and everybody finds the others in the directory.
+ * Publish and subscribe. The subscribers of a topic form a gossip swarm of their own, so nodes without a subscription
+ * neither receive nor forward its messages. Each subscriber names its topics in its record, and everybody finds the
+ * others in the directory.
  *
- * - Whoever subscribes joins the next subscriber in the order of ids, again whenever that is another one. The links then form one ring, also after
- *   a split. Until its link is up, a subscriber hands each message directly to the next subscriber.
- * - A publisher that does not subscribe hands its message to a subscriber, and to the next one if that does not answer.
+ * - Each subscriber links to the subscriber with the next id, and links again whenever that successor changes. The
+ *   links then form one ring, also after a split. Until its link is up, a subscriber hands each message directly to the
+ *   next subscriber.
+ * - A publisher that does not subscribe hands its message to a subscriber, and tries another subscriber if the first
+ *   does not answer.
  *
- * Owner: NodeRuntime. Bound: the topics that fit into a record (`LABEL_LIMITS`), and the last 4,096 messages to recognise copies.
+ * Owner: NodeRuntime. Bound: the topics that fit into a record (`LABEL_LIMITS`), and the last 4,096 messages to
+ * recognise duplicates.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { randomBytes } from "node:crypto";

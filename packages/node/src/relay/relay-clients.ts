@@ -1,13 +1,15 @@
 /**
  * The clients of a relay and the datagrams between them.
  *
- * 1. Members may send to all members. A stranger may only exchange datagrams with issuers, and slowly: that is enough to redeem a ticket.
- * 2. If an id connects again, the older connection stays open and learns of it. It gets the datagrams again if the newer one ends first. Its client would otherwise dial again at once, and two
- *    connections would replace each other for ever.
- * 3. An id has a few connections at most. A further one replaces the one that has been silent longest.
+ * 1. Members may send to all members. A stranger may only exchange datagrams with issuers, and slowly: that is enough
+ *    to redeem a ticket.
+ * 2. If an id connects again, the older connection stays open and is notified. It gets the datagrams again if the newer
+ *    one ends first. If the relay closed the older connection, its client would dial again at once, and two connections
+ *    would replace each other for ever.
+ * 3. An id has a few connections at most. A further connection replaces the connection that has been silent longest.
  * 4. Frames for a client that reads too slowly are dropped.
- * 5. All frames for a client that arrive in one turn of the event loop leave in one system call. A call for each would take half of the
- *    relay's CPU time.
+ * 5. All frames for a client that arrive in one turn of the event loop leave in one system call. A call for each would
+ *    take half of the relay's CPU time.
  *
  * Owner: the relay server. A client leaves when its connection ends.
  */

@@ -1,9 +1,10 @@
 /**
  * Sends a request to one node of a selection after another, until one of them answers.
  *
- * - If a node has certainly not seen the request, the next one gets it. That is so without a connection, without a handler, or if the node is
- *   overloaded or closing.
- * - An idempotent request also goes to the next node if the last one may have run it and is gone, or falls silent. The first answer wins.
+ * - If a node has certainly not seen the request, the next one gets it. This applies if the node is not connected, has
+ *   no handler, is overloaded or is closing.
+ * - An idempotent request also goes to the next node if the last one may have run it and is gone, or falls silent. The
+ *   first answer wins.
  *
  * Owner: the call. Bound: one attempt for each node.
  */

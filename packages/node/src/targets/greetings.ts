@@ -1,10 +1,12 @@
 /**
- * Lets linked meshes find each other if the line of one had no address, or if its addresses have changed.
+ * Lets linked meshes find each other if one mesh's link code had no address, or if its addresses have changed.
  *
- * 1. A node that a linked mesh may call greets the contacts of that link: once it admits guests, when its links change, and then about once a minute. A
- *    greeting is only a connection. The contact may refuse it, and knows all the same where it came from.
- * 2. A node that a node of a linked mesh has called tells the other members of its own mesh, at once and then about once a minute, as long as the caller
- *    is there. It does so only if the line of that mesh does not have this address.
+ * 1. A node that a linked mesh may call greets the contacts of that link: once it admits guests, when its links change,
+ *    and then about once a minute. A greeting is only a connection. The contact may refuse it, but still learns the
+ *    greeter's address.
+ * 2. When a node is called from a linked mesh, it broadcasts the caller's address to its own mesh, at once and then
+ *    about once a minute, as long as the caller is there. It does so only if the link does not already list this
+ *    address.
  *
  * Owner: NodeRuntime. Ends with `stop`. Bounds: one greeting at a time, one timer, and one caller for each link.
  */
