@@ -8,7 +8,10 @@ import { sleep } from "../tests/kit/wait.mjs";
 import { percentile, round } from "./lib/stats.mjs";
 import { TwoMeshes } from "./lib/two-meshes.mjs";
 
-/** After this time the node's record would have expired, so a survivor that still lists it never detects the death. */
+/**
+ * How long a survivor may take to notice a death. After this time the node's record would have expired, so the death
+ * counts as undetected.
+ */
 const NOTICE_TIMEOUT_MS = 30_000;
 const FROZEN_MS = 2_000;
 /** The wait after a freeze, which is long enough for any obituary that the freeze could cause. */

@@ -6,7 +6,10 @@ import { spawn } from "node:child_process";
 import { constants } from "node:os";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"];
-/** Failure messages also contain the first lines, because npm prints its error before its usage text. */
+/**
+ * The number of leading output lines in a failure message. They are included because npm prints its error before its
+ * usage text.
+ */
 const HEAD_LINES = 10;
 const TAIL_LINES = 30;
 const MAX_HALF_CHARS = 65_536;

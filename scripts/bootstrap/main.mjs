@@ -64,7 +64,7 @@ export async function main([job, ...args]) {
   return exit(await runJob(root, [script, ...fixed, ...args]));
 }
 
-/** Holds one lock throughout, because two concurrent installs in a checkout would break each other. */
+/** Installs and builds under one lock, because two concurrent installs in a checkout would break each other. */
 async function prepare(job) {
   const lock = await acquireLock(join(root, "out", "bootstrap.lock"), (pid) =>
     say(`waiting for process ${pid}, which is setting up this checkout`),

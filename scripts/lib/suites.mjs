@@ -157,7 +157,7 @@ const BEYOND_PAGE_TESTS = PAGE_TESTS.flatMap((file) => ["--exclude", file]);
 const BEYOND_NPM_TEST = CAPABILITIES.flatMap(({ file }) => ["--exclude", file]);
 
 /**
- * In the order in which they start: the longest first, so that none of them runs alone at the end.
+ * The suites in the order in which they start. The longest come first, so that no suite runs alone at the end.
  * @type {Suite[]}
  */
 export const CI_SUITES = [

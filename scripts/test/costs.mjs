@@ -1,7 +1,7 @@
 /**
- * What test files cost. `costs.json` has the figures of the slow files from one run on two cores. The runner starts
- * the slowest files first, and `npm test -- changed` uses the figures to fill its minute. Outdated figures only cost
- * time.
+ * The run times of tests. `costs.json` has the figures of the slow files from one run on two cores. The runner starts
+ * the slowest files first, and `npm test -- changed` uses the figures to choose about a minute of tests. Outdated
+ * figures only make a run slower.
  *
  * @typedef {{ seconds: number, processorSeconds: number }} Cost
  */

@@ -1,4 +1,7 @@
-/** Slow actions of the page on real processes: freeze and thaw, alerts, stopped runs, and consoles with other options. */
+/**
+ * Tests the page's slow actions on real processes: freeze and thaw, alerts, stopped runs, and consoles with other
+ * options.
+ */
 import type {
   AlertList,
   ChaosRunList,

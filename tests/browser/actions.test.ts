@@ -1,4 +1,7 @@
-/** Actions of the page on real processes. Each is confirmed by name, and its result comes from the other nodes. */
+/**
+ * Tests the page's actions on real processes. The user confirms each action by the node's name, and the other nodes
+ * report its result.
+ */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { ChaosRunList, ClusterSummary, NodeData, NodeDetail, NodeList } from "@meshwork/console/api-types";

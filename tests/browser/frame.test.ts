@@ -1,4 +1,7 @@
-/** What surrounds the views: the wall view, the title of the browser's tab, and the size of the first view. */
+/**
+ * Tests the frame around the views: the wall view, the title of the browser's tab, and the download size of the first
+ * view.
+ */
 import type { ClusterHealth } from "@meshwork/console/api-types";
 import { afterEach, expect, test } from "vitest";
 import { expectAccessible } from "./axe.js";

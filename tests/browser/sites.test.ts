@@ -1,4 +1,6 @@
-/** The page Sites, on a closed mesh that `mesh init` has set up. The tests follow one till, in their order. */
+/**
+ * Tests the page Sites on a closed mesh that `mesh init` has set up. The tests share one till, and must run in order.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { AlertList, SiteList } from "@meshwork/console/api-types";

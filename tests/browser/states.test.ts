@@ -1,4 +1,4 @@
-/** States that a healthy cluster does not show, with a fake console. */
+/** Uses a fake console to test states that a healthy cluster does not show. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";

@@ -1,4 +1,4 @@
-/** The events of a kept topic on the page: searched, opened, and followed. */
+/** Tests searching, opening and following the events of a stored topic on the page. */
 import type {
   TopicActivity,
   TopicEventBody,

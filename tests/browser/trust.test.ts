@@ -1,4 +1,4 @@
-/** What a person reads on the page, compared with what the processes and the nodes themselves say. */
+/** Compares what the page shows with what the processes and the nodes themselves report. */
 import type {
   AlertList,
   ClusterSummary,

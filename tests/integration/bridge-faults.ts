@@ -1,6 +1,6 @@
 /**
- * `examples/bridge.mjs` in both directions, between a real node that keeps topics and three real `nats-server` processes. Numbered events are written all the
- * time, so that each copy can be compared with its original.
+ * Runs `examples/bridge.mjs` in both directions, between a real keeper and three real `nats-server` processes. Numbered
+ * events are written continuously, so that each copy can be compared with its original.
  */
 import { existsSync } from "node:fs";
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";

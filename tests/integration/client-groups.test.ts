@@ -1,4 +1,4 @@
-/** The worker examples/clients/checks.py, while it and its node are killed. */
+/** Tests the worker examples/clients/checks.py while the worker and its node are killed. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";

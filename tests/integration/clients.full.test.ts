@@ -1,4 +1,7 @@
-/** Ten thousand orders for examples/clients/delivery.py, and a client that was generated from the node's description. */
+/**
+ * Sends ten thousand orders to examples/clients/delivery.py, and tests a client that was generated from the node's
+ * OpenAPI description.
+ */
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** The programs of examples/clients in other languages, while they and their node are killed. */
+/** Tests the programs of examples/clients in other languages, while the programs and their node are killed. */
 import { expect, test } from "vitest";
 import { HttpNode } from "../kit/http-node.mjs";
 import { eventually } from "../kit/wait.mjs";

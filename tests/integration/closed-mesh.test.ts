@@ -1,4 +1,6 @@
-/** A mesh from the creation of its authority until only nodes with a pass are left, with the commands that its operator runs. */
+/**
+ * Takes a mesh from the creation of its authority until only nodes with a pass are left, using the operator's commands.
+ */
 import { spawn } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

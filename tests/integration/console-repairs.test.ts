@@ -1,4 +1,4 @@
-/** The console's repairs in a closed mesh, whichever node runs the console. */
+/** Tests the console's repair actions in a closed mesh, for each kind of node that can run the console. */
 import type { MeshNode } from "meshwork";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Shop, type ShopConsole } from "../kit/shop.js";

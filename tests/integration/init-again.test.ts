@@ -1,4 +1,4 @@
-/** `mesh init` and `mesh revoke` after something is lost (docs/how-to/close-a-mesh.md). */
+/** Tests `mesh init` and `mesh revoke` after a machine or its data is lost (docs/how-to/close-a-mesh.md). */
 import { readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { startNode } from "meshwork";
@@ -117,7 +117,7 @@ test("a ticket of the office's type sets up a second keeper", async () => {
 
 test("a repeated run removes the temporary files of a killed run, and no other file", async () => {
   const office = emptyMachine();
-  // No system gives out this process id.
+  // These files look abandoned, because no system assigns such a high process id.
   const left = [`${MESH}.authority`, `${MESH}.rules`, "mesh.env"].map((name) => `${name}.99999999.tmp`);
   const others = [`${MESH}.authority.${process.pid}.tmp`, "notes.99999999.tmp"];
   for (const name of [...left, ...others]) writeFileSync(join(office.cwd, name), "secret");

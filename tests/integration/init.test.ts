@@ -56,7 +56,7 @@ test("a run that has died after any step can be repeated, and keeps what it has 
     expect(contents()).toEqual(before);
   }
 
-  // The first step leaves the same file as this command.
+  // The first step of `mesh init` leaves the same file as `mesh authority create`.
   const early = emptyMachine();
   const { publicKey } = JSON.parse(await early.run("authority", "create", MESH, "--closed", "--json"));
   await early.run(...args);
@@ -67,7 +67,7 @@ test("a till waits for an office that is away, and needs its ticket only once", 
   const [office, till, thief] = [emptyMachine(), emptyMachine(), emptyMachine()];
   await office.run("init", MESH, "--bind", await freeUdpAddress());
   const first = await office.start("node");
-  // PowerShell writes UTF-16.
+  // Encode the ticket as UTF-16, as PowerShell does when it redirects output.
   const ticket = Buffer.from(`\uFEFF${await office.run("invite", "--type", "till")}`, "utf16le");
   for (const machine of [till, thief]) write(machine, "ticket.txt", ticket);
   await first.stop();
@@ -123,7 +123,7 @@ test.each([
 
 test.skipIf(process.platform === "win32")("a console keeps its token out of systemd's journal", async () => {
   const { cwd, env } = emptyMachine();
-  // Like systemd, this program names the stream of standard output in the variable.
+  // Like systemd, this program sets JOURNAL_STREAM to the device and inode of its standard output.
   const program = `
     const { dev, ino } = require("node:fs").fstatSync(1);
     process.env.JOURNAL_STREAM = dev + ":" + ino;

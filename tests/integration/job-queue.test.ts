@@ -72,7 +72,8 @@ test("every job runs in the order of its key, although workers and keepers die o
   await eventually("all others are done", () => day.ended === day.added);
   const { open, doubled, disordered } = day.judge();
   expect({ open, doubled, disordered }).toEqual({ open: [], doubled: [], disordered: [] });
-  // Without the program's own answers, a second keeper could hand out again what is done.
+  // Freeze a keeper. The keeper that takes over relies on the workers' own answers, without which it could hand out
+  // finished jobs again.
   second.child.kill("SIGSTOP");
   await day.add(client, 100);
   await eventually("the other keeper goes on", () => day.ended === day.added);

@@ -1,4 +1,4 @@
-/** The commands on a leaf, and about a leaf (docs/how-to/leaves.md). */
+/** Tests the commands that run on a leaf, and the commands that report on a leaf (docs/how-to/leaves.md). */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -53,7 +53,7 @@ test("operators link two meshes, change what one offers, and end the link", asyn
   expect(readFileSync(join(lima.home, "lima.links"), "utf8")).toBe(links);
   expect(JSON.parse(await lima.run("link", "--json"))).toMatchObject({ serial: 2, links: [{ name: "berlin" }] });
 
-  // A revoked node also loses access to the other mesh.
+  // A revoked node also loses access to the other mesh, because `mesh revoke` notifies that mesh.
   const other = await berlin.node("desk");
   const ask = () => codeOf(other.request(target, "produce", "tea", call));
   await eventually("the other node gets through", async () => (await ask()) === "ok");

@@ -6,7 +6,7 @@ import { Hosts } from "../kit/node-hosts.mjs";
 import { eventually } from "../kit/wait.mjs";
 import { failuresUnderLoad, reaches, subscribeAll } from "./message-nodes.js";
 
-/** Two nodes at each end of a cable that can be pulled. */
+/** Starts two nodes at each end of a virtual cable that the test can pull. */
 async function startHalves(skip: (why: string) => void, types = ["a", "b", "c", "d"]) {
   const problem = namespaceProblem();
   if (problem !== undefined) skip(problem);

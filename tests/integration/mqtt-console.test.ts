@@ -1,4 +1,4 @@
-/** What a hub tells the console of its MQTT clients. */
+/** Tests what a hub reports to the console about its MQTT clients. */
 import { startNode } from "meshwork";
 import mqtt from "mqtt";
 import { afterEach, expect, onTestFinished, test } from "vitest";

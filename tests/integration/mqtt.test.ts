@@ -1,4 +1,4 @@
-/** Devices with an ordinary MQTT client, at one and at two sites. */
+/** Tests devices that use an ordinary MQTT client, at one site and at two sites. */
 
 import { startNode } from "meshwork";
 import mqtt from "mqtt";

@@ -64,7 +64,10 @@ export async function startShop(nodes: MeshNode[]) {
   const [shop, lima, oslo] = await Promise.all([found("shop"), found("lima"), found("oslo")]);
   shop.node.admission.publish(new RulesFile(shop.authority).change(RULES).bytes);
 
-  /** Each member claims to keep two topics that no other node keeps. Only the topic below `vault` has a rule. */
+  /**
+   * Each member claims to keep two topics that no other node keeps. Only the topic that begins with `vault.` has a
+   * rule.
+   */
   const member = (name: string, options: NodeOptions = {}, keep = {}) =>
     start({
       type: name,

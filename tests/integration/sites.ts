@@ -1,4 +1,4 @@
-/** A closed mesh whose operator works in a shell. */
+/** A closed mesh that a test sets up with `mesh` commands, as its operator would. */
 import { spawn } from "node:child_process";
 import { type MeshNode, startNode } from "meshwork";
 import { expect } from "vitest";
@@ -15,7 +15,7 @@ const START_MS = 120_000;
 export const call = { timeoutMs: 60_000 };
 
 export class Site {
-  /** The directory in which its operator works. */
+  /** The working directory of the operator's commands. */
   readonly home = temporaryDirectory();
   readonly #name: string;
   readonly #nodes: MeshNode[] = [];

@@ -10,7 +10,10 @@ import { linesOf } from "../kit/processes.mjs";
 const LIBRARY = pathToFileURL(join(import.meta.dirname, "../../packages/meshwork/dist/index.js")).href;
 const HOUR_MS = 3_600_000;
 
-/** A process with a table. It changes keys when it is told to, and prints the whole table after each change. */
+/**
+ * Starts a process that opens a table. The process changes keys on request, and prints the whole table after each
+ * change.
+ */
 async function openTable(options: object, skewMs: number) {
   const source = `
     const now = Date.now;

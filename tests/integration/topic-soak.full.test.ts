@@ -1,15 +1,15 @@
 /**
- * Topics that keep their events, with real processes and random faults for minutes or hours (docs/soak.md).
+ * Tests stored events with real processes and random faults for minutes or hours (docs/soak.md).
  *
  * The model is the promise of docs/topic-logs.md: an event survives while one disk that has it survives.
  *
  * 1. An event is promised when `append` has resolved, or has failed with MESH_E_TIMEOUT: it is then on the disk of its writer.
- * 2. Before a fault changes a disk, its process is killed or frozen. The soak reads the files of all disks, and changes this one only if others have all of its events.
+ * 2. Before a fault changes a disk, its process is killed or frozen. The soak reads the files of all disks, and changes a disk only if other disks have all of its events.
  *    The disks of writers count like those of keepers, also while their processes are stopped or frozen.
- * 3. So each promised event must come to all keepers, and once to each reader.
- * 4. `append` with `copies` resolves when so many other keepers have the event on disk. Their files must show it, unless a disk was changed meanwhile.
+ * 3. So each promised event must reach all keepers, and must reach each reader exactly once.
+ * 4. `append` with `copies` resolves when that many other keepers have the event on disk. Their files must show it, unless a disk was changed meanwhile.
  *
- * No keeper has limits, because a reader may lack what the keeper that it follows has deleted.
+ * The keepers have no retention limits, because a reader could otherwise miss events that its keeper has deleted.
  */
 import { expect, test } from "vitest";
 import { Soak } from "./topic-soak/soak.js";

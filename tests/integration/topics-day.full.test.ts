@@ -1,4 +1,7 @@
-/** What an operator does with kept topics, with the commands of docs/how-to/run-topics.md: add a keeper, replace a machine, restore a backup. */
+/**
+ * Tests an operator's tasks with the commands of docs/how-to/run-topics.md: adding a keeper, replacing a machine, and
+ * restoring a backup.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync } from "node:fs";
@@ -12,7 +15,7 @@ import { eventually } from "../kit/wait.mjs";
 const SEED = /[0-9a-f]{64}@\S+/;
 const DATA = join(".mesh", "shop.archive");
 
-/** A machine with a keeper, in a directory of its own. */
+/** Starts a keeper in its own directory, which stands for a separate machine. */
 async function startKeeper(directory: string, ...seeds: string[]) {
   const args = [MESH_BIN, "node", "--mesh", "shop", "--type", "archive", "--keep", "sales"];
   const child = spawn(process.execPath, [...args, ...seeds.flatMap((seed) => ["--seed", seed])], {

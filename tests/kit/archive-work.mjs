@@ -1,4 +1,4 @@
-/** What a node does in the trial and the benchmark of the archive. node-host.mjs runs it. */
+/** The operations that a node performs in the archive's trial and benchmark. node-host.mjs runs them. */
 import { randomUUID } from "node:crypto";
 import { sleep } from "./wait.mjs";
 

@@ -4,7 +4,7 @@ import { getEventListeners } from "node:events";
 import type { Bucket } from "@meshwork/events";
 import { beforeEach, describe, expect, test } from "vitest";
 
-/** `many` must be more objects than one page of a listing holds. */
+/** Registers the tests for one kind of bucket. `many` must exceed the number of objects on one page of a listing. */
 export function acceptBucket(title: string, open: () => Bucket, many: number): void {
   describe(title, () => {
     const { signal } = new AbortController();

@@ -73,7 +73,10 @@ export function consoleApi({ url, token }) {
   };
 }
 
-/** Arguments for a Node process that starts another one and waits, like npm and its shell. @param {readonly string[]} args of the other */
+/**
+ * Returns the arguments for a Node process that starts a child and waits for it, like npm and its shell.
+ * @param {readonly string[]} args The arguments of the child.
+ */
 const parentOf = (args) => [
   "-e",
   `require("node:child_process").spawn(process.execPath, ${JSON.stringify(args)}, { stdio: "inherit" })`,

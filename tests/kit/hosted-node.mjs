@@ -35,15 +35,15 @@ export class HostedNode {
   name = "";
   mesh = "";
   type = "";
-  /** Other meshes whose members it lists. @type {readonly string[]} */
+  /** The other meshes whose members the node lists. @type {readonly string[]} */
   observes = [];
   seed = "";
   bootMs = 0;
   /** @type {readonly string[]} */
   addresses = [];
-  /** Ids that it listed when it became ready. @type {readonly string[]} */
+  /** The ids that the node listed when it became ready. @type {readonly string[]} */
   known = [];
-  /** Ids that it lists, according to the changes so far. @type {Set<string>} */
+  /** The ids that the node lists, according to the changes so far. @type {Set<string>} */
   listed = new Set();
   /** @type {Change[]} */
   changes = [];

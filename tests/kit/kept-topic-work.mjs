@@ -1,4 +1,4 @@
-/** What a node of a test does with topics that keep their events. node-host.mjs runs it. */
+/** The operations on stored topics that a test can ask of a node. node-host.mjs runs them. */
 const CONFIRMED = { copies: 1, timeoutMs: 60_000 };
 
 /** @type {Record<string, (node: import("meshwork").MeshNode, input: any) => unknown>} */

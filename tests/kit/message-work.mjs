@@ -1,4 +1,4 @@
-/** What a node of a test does with topics, byte streams and requests to any of several nodes. node-host.mjs runs it. */
+/** The operations on topics, byte streams and requests that a test can ask of a node. node-host.mjs runs them. */
 import { text } from "node:stream/consumers";
 
 /** The messages that each subscription has received, keyed by node id and topic. */

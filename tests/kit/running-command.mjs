@@ -5,7 +5,7 @@ import { killOnExit } from "./leftovers.mjs";
 import { MESH_BIN } from "./mesh-command.mjs";
 
 /**
- * Resolves when the command has said how to end it, which it does once it is ready.
+ * Starts the command, and resolves when it is ready. A command shows that by printing how to stop it.
  * @param {readonly string[]} args
  * @param {{ cwd: string, env?: Record<string, string>, prefix?: readonly string[] }} options `prefix` is a command that
  *   runs it, such as `ip netns exec NAME`.

@@ -19,7 +19,10 @@ export interface ShopConsole {
   call(request: string, body?: object, token?: string): Promise<any>;
 }
 
-/** A console has the authority's file, a ticket of the office, or a pass that the authority has signed, as `mesh init` does. */
+/**
+ * How a console gets into the mesh: with the authority's file, with a ticket from the office, or with a signed pass as
+ * in `mesh init`.
+ */
 type Admission = "authority" | "ticket" | "pass";
 
 export class Shop {

@@ -76,7 +76,9 @@ describe.skipIf(!isAble)("Leaves on bad mobile uplinks", () => {
   let lab: Lab;
   let cloud: readonly LabHost[];
   let authority: string;
-  /** The desk invites, serves the relay and calls leaves. It keeps nothing, so it is never a home. */
+  /**
+   * The desk issues tickets, serves the relay and calls the leaves. It keeps no topics, so it is never a leaf's home.
+   */
   let desk: HostedNode;
   let north: HostedNode;
   let south: HostedNode;

@@ -1,6 +1,6 @@
 /**
- * A bad week for examples/shops, in ten minutes. Each day, something else fails while the tills sell. In the evening, headquarters must have all sales. At the
- * end of the week, everything must be right.
+ * Simulates a week of failures for examples/shops in ten minutes. Each day, a different part fails while the tills
+ * sell. Each evening, headquarters must have all sales. At the end of the week, all stored results must be correct.
  */
 import { existsSync } from "node:fs";
 import { detectAbilities } from "meshwork/chaos";

@@ -1,4 +1,7 @@
-/** What only the native library can get wrong: threads that race, processes that end, and memory for data that nobody takes. */
+/**
+ * Tests the failures that are specific to the native library: races between threads, process exits, and memory for
+ * unread data.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -44,7 +47,7 @@ async function bytesIn(stream: Awaited<ReturnType<LinkConnection["acceptUni"]>> 
   }
 }
 
-/** A process with one endpoint, which then runs `program` for its first connection. */
+/** Starts a process with one endpoint, which runs `program` for its first connection. */
 async function startPeer(program: string): Promise<{ child: ChildProcess; id: string; addresses: string[] }> {
   const text = `
     import { bindIrohEndpoint } from "@meshwork/transport";

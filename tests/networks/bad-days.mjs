@@ -24,7 +24,10 @@ function run(host, program, ...args) {
   return child;
 }
 
-/** Two gateways with relays, and a site without UDP. The gateway through which the site has joined is killed. */
+/**
+ * The mesh has two gateways with relays, and a site without UDP. The gateway through which the site has joined is
+ * killed.
+ */
 export async function gatewayDies() {
   return withMesh({ hosts: 4, nats: [{ kind: "port-restricted", hosts: [3] }] }, async (mesh) => {
     const [first, second, open, hidden] = mesh.lab.hosts;
@@ -118,8 +121,8 @@ export async function firewallForOneFamily() {
 const [HOME_PUBLIC, STRANGER] = ["203.0.113.1", "203.0.113.9"];
 
 /**
- * Two nodes of an open mesh at home. The router opens a public port for each program that asks, and the npm package asks. A stranger who has found
- * this port has to stay outside.
+ * Two nodes of an open mesh run on a home network. The router opens a public port for each program that asks by UPnP,
+ * as iroh's npm package does. A stranger who has found this port must not get into the mesh.
  */
 export async function routerOpensPort() {
   return withMesh({ hosts: 3, nats: [{ kind: "port-restricted", hosts: [1, 2] }] }, async (mesh) => {
@@ -171,7 +174,10 @@ export async function memberDiesBesidePrivateRelay() {
   });
 }
 
-/** What `mesh netcheck` says on a gateway that knows only a node on its own machine, on one with a member elsewhere, and in a site without UDP. */
+/**
+ * Returns what `mesh netcheck` reports in three cases: on a gateway that knows only a node on its own machine, on a
+ * gateway with a remote member, and at a site without UDP.
+ */
 export async function netcheckSaysWhatItKnows() {
   return withMesh({ hosts: 3, nats: [{ kind: "port-restricted", hosts: [2] }] }, async (mesh) => {
     const [open, outside, hidden] = mesh.lab.hosts;

@@ -94,7 +94,7 @@ export function watch(mesh, [from, to], { killed = undefined, watchMs = TWO_MINU
   };
 }
 
-/** The longest time without an answer, from now until answers have come for a while. */
+/** Calls `to` repeatedly until answers arrive steadily again, and returns the longest time without an answer. */
 export async function silence(from, to) {
   let lastMs = performance.now();
   let failedMs = lastMs;

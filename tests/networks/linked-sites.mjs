@@ -144,8 +144,9 @@ export async function removedWhileOff({ watchMs = TWO_MINUTES_MS } = {}) {
 }
 
 /**
- * Berlin removes a node while a broker of lima is cut off from the rest of lima. That broker cannot know of it, and lets the node in until the
- * split ends. Returns how long it then takes, and the answers that the node got later, or from the other side of the split.
+ * Berlin revokes a node while a broker of lima is cut off from the rest of lima. That broker cannot learn of the
+ * revocation, and admits the node until the split ends. Returns how long the broker then takes to refuse the node. It
+ * also counts the answers that the node got after that, or from the other side of the split.
  */
 export async function removedDuringSplit({ watchMs = TWO_MINUTES_MS } = {}) {
   return withLinkedSites("port-restricted", async (sites) => {

@@ -97,7 +97,7 @@ export async function threeSites(nodesPerSite = 6) {
   });
 }
 
-/** Two nodes on one LAN that know nothing of each other. */
+/** Two nodes on one LAN have no seeds, and find each other by mDNS. */
 export async function sameLan() {
   return withMesh({ hosts: 2 }, async (mesh) => {
     const options = { mesh: MESH, bind: "0.0.0.0:0", discovery: ["mdns"] };

@@ -1,4 +1,4 @@
-/** Sinks as users run them: by the manual, as a command, and from a node's file. */
+/** Tests sinks as users run them: by following the manual, as a command, and from a node's settings file. */
 import { once } from "node:events";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";

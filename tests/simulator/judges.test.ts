@@ -1,6 +1,7 @@
 /**
- * The judges of `npm run sim -- gates`, `backbone`, `boot`, `membership` and `scale`, judged: each is content with what the nodes run with, and each of its
- * bounds fails where what it bounds is broken: in the simulated swarm itself, and at the very figure where it has to begin to fail.
+ * Tests the judges of `npm run sim -- gates`, `backbone`, `boot`, `membership` and `scale`. Each judge must accept the
+ * settings that real nodes use. Each of its limits must fail when the simulated swarm is deliberately broken, and must
+ * begin to fail at exactly its threshold.
  */
 import {
   type CaseResult,
@@ -36,7 +37,10 @@ async function planOf(file: string, name: string, options?: object): Promise<Pla
 
 type Replace = (task: ScenarioTask) => object | undefined;
 
-/** What the judge finds wrong where all scenarios ended with `results`, but for those that `replace` has another result for. */
+/**
+ * Returns the judge's failures if every scenario ends with its entry in `results`, unless `replace` returns another
+ * result for it.
+ */
 function failures(plan: Plan, results: Readonly<Record<string, object>>, replace: Replace = () => undefined): string[] {
   const failed: string[] = [];
   let checks = 0;
@@ -52,7 +56,7 @@ function failures(plan: Plan, results: Readonly<Record<string, object>>, replace
   return failed;
 }
 
-/** One seed of 20 goes wrong. */
+/** Replaces the result of one of the 20 seeds with a bad result. */
 const seedSeven =
   (match: object, result: object): Replace =>
   ({ options }) => {
@@ -161,7 +165,7 @@ describe("membership", async () => {
     return histogram.data();
   })();
 
-  /** What the judge finds if one case is worse in all runs of this size. */
+  /** Returns the judge's failures if one case is worse in all runs of this size. */
   const found = (name?: string, worse: Partial<CaseResult> = {}, nodes = 100) =>
     failures(plan, {}, ({ options }) => ({
       cases: (options as { cases: readonly string[] }).cases.map((wanted) =>

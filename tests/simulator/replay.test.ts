@@ -1,4 +1,7 @@
-/** A failed seed of `npm run sim` is run again alone: which line is printed, and that it does what the whole run did. */
+/**
+ * A failed seed of `npm run sim` can be run again alone. These tests check the printed command, and that it reproduces
+ * the original run.
+ */
 import type { ScenarioTask } from "@meshwork/simulator";
 import { expect, test } from "vitest";
 

@@ -1,4 +1,4 @@
-/** The least that a server can do: it writes each body to a file, syncs it to disk, and answers. */
+/** A minimal server as a baseline. It writes each body to a file, syncs the file to disk, and answers. */
 import { fdatasync, openSync, write } from "node:fs";
 import { createServer } from "node:http";
 import { promisify } from "node:util";

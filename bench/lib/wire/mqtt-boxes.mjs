@@ -8,7 +8,10 @@ import { findMosquitto } from "../../../tests/kit/mosquitto.mjs";
 import { truckReading } from "../../../tests/kit/truck-reading.mjs";
 import { eventually, sleep } from "../../../tests/kit/wait.mjs";
 
-/** A backlog is published in portions, because MQTT numbers its messages with 16 bits. A whole portion may be in flight. */
+/**
+ * The number of messages in each portion of a backlog. Portions are needed because MQTT's packet ids have 16 bits. A
+ * whole portion may be in flight.
+ */
 const PORTION = 2_000;
 
 /** Returns undefined unless this machine has Mosquitto, its clients and openssl. */

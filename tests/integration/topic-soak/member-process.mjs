@@ -103,7 +103,10 @@ async function append({ life, copies, everyMs, maxBytes, file }) {
   await Promise.all(outcomes);
 }
 
-/** Each line of the file has some events and the position after them, so a kill leaves both or neither. */
+/**
+ * Reads the topic into a file. Each line holds some events and the position after them, so a kill cannot store the
+ * events without their position.
+ */
 async function read({ live, file }) {
   let after = positionIn(file);
   do {

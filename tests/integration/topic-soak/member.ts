@@ -1,4 +1,7 @@
-/** A process of the soak with its disk. A restart is a new life of the same member. Owner: the soak. */
+/**
+ * A member of the soak, which is a process with its disk. Each restart begins a new "life" of the same member. Owner:
+ * the soak.
+ */
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { Host } from "../../kit/node-hosts.mjs";

@@ -1,5 +1,5 @@
 /**
- * The MQTT clients of one site, in one process: devices that publish now and then, and lasting subscribers, some of which sleep. The test asks it over IPC, with
+ * The MQTT clients of one site, in one process: devices that publish now and then, and lasting subscribers, some of which sleep. The test controls the process over IPC, with
  * the name of an action and its argument.
  *
  *   node mqtt-clients.mjs SITE DEVICES

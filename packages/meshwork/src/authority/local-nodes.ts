@@ -53,7 +53,10 @@ export function isMeant(place: Place, named?: string): (node: LocalNode) => bool
   return ({ dataDir, membership }) => mesh === undefined || membership.mesh === mesh || isNamed(dataDir);
 }
 
-/** Undefined if the directory has no node, or one that follows no authority. Throws if its files are damaged. */
+/**
+ * Reads the node in a directory. Returns undefined if there is no node, or if the node follows no authority. Throws if
+ * its files are damaged.
+ */
 export function readLocalNode(dataDir: string): LocalNode | undefined {
   const membership = readMembership(dataDir);
   const id = membership === undefined ? undefined : storedNodeId(dataDir);

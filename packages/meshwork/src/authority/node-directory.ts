@@ -31,7 +31,10 @@ export function freeDirectory(kind: NodeKind): string {
   return freeDirectories(kind).next().value ?? tooMany(kind);
 }
 
-/** The directory in which this ticket was used before, or else the first one whose node has no pass yet. Throws MESH_E_TICKET. */
+/**
+ * Returns the directory in which this ticket was used before, or else the first directory whose node has no pass yet.
+ * Throws MESH_E_TICKET.
+ */
 export function directoryForTicket(kind: NodeKind, ticket: Ticket, secretKeyFile: string | undefined): string {
   const free = [...freeDirectories(kind)];
   const mark = markOf(ticket);

@@ -95,7 +95,7 @@ export class EventFollower {
   }
 }
 
-/** Returns the oldest event first. */
+/** Fetches events from the console, and returns them with the oldest first. */
 export async function fetchEvents(client: ConsoleClient, query: EventQuery): Promise<readonly EventView[]> {
   const answer = client.call("GET /api/events", { query }).catch((error: unknown) => {
     if (query.limit <= MAX_EVENTS || (error as { code?: unknown }).code !== "MESH_E_INVALID_INPUT") throw error;

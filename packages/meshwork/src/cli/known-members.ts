@@ -3,7 +3,7 @@ import type { DirectoryEntry, MeshNode } from "@meshwork/node";
 import { isLeaf } from "../control/leaf-commands.js";
 import { ReportedError } from "../terminal/failure.js";
 
-/** A leaf that has just started finds its home within this time. */
+/** How long to wait for a leaf's home. A leaf that has just started finds its home within this time. */
 const HOME_MS = 5_000;
 
 /**

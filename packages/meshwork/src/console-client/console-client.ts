@@ -80,7 +80,7 @@ function givenToken({ env }: Io, { token }: ClientOptions): string | undefined {
   return variable && checkedToken("MESH_CONSOLE_TOKEN", variable);
 }
 
-/** The URL that `mesh up` prints contains the token in its fragment. */
+/** Parses a console's URL. The URL that `mesh up` prints contains the token in its fragment. */
 function fromUrl(text: string, token: string | undefined): ConsoleAddress {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url?.protocol !== "http:" && url?.protocol !== "https:") throw usage(`--url ${text} is not an http(s) URL`);

@@ -2,7 +2,10 @@
 import type { NodeView } from "@meshwork/console/api-types";
 import { MeshError } from "@meshwork/protocol";
 
-/** Prefers the nodes known for the longest time, which are likely to stay. The console comes last, because it may restart on its own. */
+/**
+ * Returns up to `count` nodes as seeds. It prefers the nodes known for the longest time, which are likely to stay. The
+ * console comes last, because it may restart on its own.
+ */
 export function pickSeeds(nodes: readonly NodeView[], mesh: string, count: number): NodeView[] {
   const candidates = nodes
     .filter((node) => node.mesh === mesh && node.live && node.id !== null && (node.addresses?.length ?? 0) > 0)

@@ -73,7 +73,10 @@ async function untilFree(nodeDir: string, { dataDir }: OpenOptions, consoleFile:
   }
 }
 
-/** Port 0 means the same port as last time, or any free one if another program uses that now. */
+/**
+ * Returns the port to listen on. Port 0 means the same port as last time, or any free port if another program now uses
+ * that port.
+ */
 async function portOf(host: string, port: number, last: number | undefined): Promise<number> {
   const wanted = port === 0 && last !== undefined ? last : port;
   try {

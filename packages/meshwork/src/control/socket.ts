@@ -52,6 +52,6 @@ export function removeSocket(path: string): void {
     rmSync(address, { force: true });
     rmdirSync(dirname(address));
   } catch {
-    // Somebody has cleaned up already.
+    // Another program has already removed the directory.
   }
 }

@@ -10,7 +10,7 @@ import { FILE_OPERATION } from "../inbox/inbox.js";
 import type { Operation } from "./traffic.js";
 
 const CHUNK_BYTES = 64 * 1024;
-/** A report takes about 8 s, so that its stream can be watched. */
+/** A report is sent in this many chunks, with pauses. It takes about 8 s, so that a user can watch its stream. */
 const CHUNKS = 32;
 const PAUSE_MS = 250;
 
@@ -20,7 +20,7 @@ const PAUSE_MS = 250;
  */
 export function takeFiles(node: MeshNode, inbox: StreamHandler = refuseFile): () => void {
   return node.handleStream(FILE_OPERATION, async (stream, incoming) => {
-    // Only `mesh cp` says how large a file is.
+    // A stream that announces its size comes from `mesh cp`, and is not a demo report.
     if (incoming.body.length > 0 && incoming.json<{ bytes?: unknown }>()?.bytes !== undefined)
       return inbox(stream, incoming);
     const hash = createHash("sha256");

@@ -17,7 +17,7 @@ import { initOffice, withFreePorts } from "./office.js";
 import { checkSystemd, installUnit, servicePath, startUnits, type Template, unitOf } from "./services.js";
 import { checkSettingsFiles, consolePathsOf, pathsOf, readSettings, type Site } from "./site-files.js";
 
-/** The port is fixed, because tickets contain it. */
+/** The office's default addresses. The port is fixed, because tickets contain it. */
 const OFFICE_BIND = "0.0.0.0:4711,[::]:4711";
 const UPLINK: readonly Variable[] = [
   "MESH_LEAF",

@@ -14,7 +14,7 @@ export interface WrittenFile {
   readonly outcome: FileOutcome;
 }
 
-/** Throws MESH_E_DATA_DIR. */
+/** Creates the file unless it exists. Throws MESH_E_DATA_DIR. */
 export function createFile(path: string, content: string, mode: number): WrittenFile {
   orCannotWrite(path, () => removeTemporaryFiles(path));
   const existing = attempt(() => readTextFile(path));

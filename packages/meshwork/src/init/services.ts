@@ -11,7 +11,7 @@ export type Template = keyof typeof UNITS;
 
 /** systemd gives every service at least these directories as its PATH. */
 const SYSTEM_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin"];
-/** `ProtectHome` and `PrivateTmp` hide these directories from the units. */
+/** The directories that a service cannot read, because its unit sets `ProtectHome` and `PrivateTmp`. */
 const HIDDEN = ["/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/"];
 
 /** Throws MESH_E_USAGE if this process cannot install a service. */

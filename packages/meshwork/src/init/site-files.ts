@@ -110,7 +110,7 @@ export function writeSettings(site: Site, values: Values): WrittenFile[] {
   return [file, { path, outcome: "created" }];
 }
 
-/** Only the owner may read the file, because people add tickets and tokens to it. */
+/** Writes a file of variables. Only its owner may read it, because users add tickets and tokens to it. */
 export function writeVariables(path: string, comment: string, values: Values): WrittenFile {
   const lines = Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : formatEnvLine(name, value),

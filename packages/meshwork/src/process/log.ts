@@ -38,7 +38,7 @@ export function logEnvironment(flags: LogFlags, env: Environment): Record<string
   return settings === undefined ? {} : { MESH_LOG_LEVEL: settings.level, MESH_LOG_FORMAT: settings.format };
 }
 
-/** Throws MESH_E_BAD_OPTION. Call it once per process. */
+/** Starts the log, and must be called only once per process. Throws MESH_E_BAD_OPTION. */
 export function startLog(flags: LogFlags, env: Environment, write: (line: string) => void = printToStderr): void {
   const settings = logSettings(flags, env);
   if (settings === undefined) return void cleanWarnings();

@@ -19,7 +19,10 @@ export interface ConfigFile {
   readonly lines: readonly EnvLine[];
 }
 
-/** Undefined if no file is named and `./mesh.env` does not exist, or if `named` is `off`. Throws MESH_E_BAD_OPTION. */
+/**
+ * Reads the settings file. Returns undefined if no file is named and `./mesh.env` does not exist, or if `named` is
+ * `off`. Throws MESH_E_BAD_OPTION.
+ */
 export function readConfigFile(
   cwd: string,
   named: string | undefined,
@@ -36,7 +39,7 @@ export function readConfigFile(
 function fileHere(cwd: string, warn: (text: string) => void): string | undefined {
   const path = join(cwd, CONFIG_FILE);
   if (!existsSync(path)) {
-    // Notepad adds the suffix, and Windows hides it.
+    // Warn about `mesh.env.txt`, because Notepad adds that suffix and Windows hides it.
     if (existsSync(`${path}.txt`)) warn(`${CONFIG_FILE}.txt is not read; rename it to ${CONFIG_FILE}`);
     return undefined;
   }

@@ -32,7 +32,7 @@ const SERVED: readonly string[] = ["MESH_KEEP", "MESH_LEAF", "MESH_ARCHIVE", ...
 
 export const hasFlags = (flags: Values): boolean => Object.keys(flags).some((name) => !OF_ONE_RUN.includes(name));
 
-/** Undefined if `mesh node` has not run in the directory. Throws MESH_E_DATA_DIR if the file is damaged. */
+/** Returns undefined if `mesh node` has never run in the directory. Throws MESH_E_DATA_DIR if the file is damaged. */
 export function readLastStart(dataDir: string): LastStart | undefined {
   const read = (json: Record<string, unknown>): LastStart => ({
     flags: valuesField(json, "flags"),

@@ -60,7 +60,7 @@ function setting(variable: string, text: string, base: string, source: Setting["
 }
 
 const UNITS: Readonly<Record<string, { readonly unit: string }>> = { ...NODE_VARIABLES, ...COMMAND_VARIABLES };
-/** Some variables take a public key or `off` in place of a path. */
+/** Matches a public key or `off`, which some variables accept in place of a path. */
 const NO_PATH = /^(?:[0-9a-f]{64}|off)$/i;
 
 /**
@@ -69,7 +69,9 @@ const NO_PATH = /^(?:[0-9a-f]{64}|off)$/i;
  */
 export const isUrl = (value: string): boolean => /^(?:file:|[a-z][a-z\d+]+:\/)/i.test(value);
 
-/** The address of an archive is a URL or the path of a directory. */
+/**
+ * Returns the kind of value that a variable holds. For MESH_ARCHIVE, that is either a URL or the path of a directory.
+ */
 function unitOf(variable: string, value: string): string {
   if (variable === "MESH_ARCHIVE") return isUrl(value) ? "URL" : "path";
   return UNITS[variable]?.unit ?? "";
@@ -83,7 +85,10 @@ function withAbsolutePaths(variable: string, value: string, base: string): strin
   return paths.map((path) => (NO_PATH.test(path) ? path : resolve(base, path))).join(",");
 }
 
-/** A path that begins with `~` counts as relative, because its meaning depends on the user. */
+/**
+ * Returns whether the value contains a relative path. A path that begins with `~` counts as relative, because its
+ * meaning depends on the user.
+ */
 export function hasRelativePath(variable: string, value: string): boolean {
   const unit = unitOf(variable, value);
   if (value === "" || !unit.startsWith("path")) return false;

@@ -18,7 +18,10 @@ export interface Session {
 /** These two errors are recognised by their messages, because `pg` gives them no code. */
 const UNKNOWN_LOGIN = "Unknown authenticationOk message type";
 const NO_TLS = "The server does not support SSL connections";
-/** PgBouncer gives all its errors the code 08P01, so only the message tells a refused login from an outage. */
+/**
+ * Matches PgBouncer's messages for a refused login. It gives all its errors the code 08P01, so only the message
+ * distinguishes a refusal from an outage.
+ */
 const POOLER_REFUSAL = /authentication failed|^no such (user|database)|^database ".*" does not exist/;
 
 /** Waiting does not fix this error: somebody has to change a setting or the database. */
@@ -67,7 +70,7 @@ async function connect(database: Database, hasTls: boolean, signal: AbortSignal)
   const client = new pg.Client({
     ...{ host, port, user, database: name, application_name: "mesh sink", ssl: hasTls && tls },
     stream: () => socket,
-    // With a function, `pg` looks neither at PGPASSWORD nor at ~/.pgpass.
+    // Pass the password as a function, so that `pg` reads neither PGPASSWORD nor ~/.pgpass.
     password: () => {
       if (password !== undefined) return password;
       throw badSetting(`the database wants a password for ${user}; use --password-file or MESH_SINK_PASSWORD_FILE`);

@@ -21,7 +21,7 @@ export async function acceleratedCommand(
   const directory = resolve(io.cwd, flags.out ?? join("out", "soak", `virtual-${seed}`));
   const say = (text: string) => printProgress(context, flags, text);
   say(`seed ${seed}; reports in ${directory}`);
-  // Read before the run, because the checkout may change during it.
+  // Read the commit before the run, because the checkout may change during the run.
   const origin = { commit: commitOf(), machine: machineOf() };
   const options = { seed, nodes: NODES, durationMs: flags.duration, everyMs: flags.interval, quietMs: flags.quiet };
   const run = await runVirtualSoak({ options, progress: say, signal: io.untilInterrupted() });

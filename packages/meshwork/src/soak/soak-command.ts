@@ -1,4 +1,7 @@
-/** `mesh soak` and `mesh soak report`: makes the plan from the options, runs the soak, writes the reports and returns the exit code. */
+/**
+ * Runs `mesh soak` and `mesh soak report`. It builds the plan from the options, runs the soak, writes the reports and
+ * returns the exit code.
+ */
 
 import { randomInt } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";

@@ -152,7 +152,7 @@ export class SyntheticMesh {
     await Promise.allSettled(this.#members.map((member) => member.end("closing")));
     await Promise.allSettled(this.#carriers.map((node) => node.close("shutdown")));
     await this.#publisher.close("shutdown");
-    // The directory contains the private keys of the carriers.
+    // Delete the directory, because it contains the private keys of the carriers.
     rmSync(this.#options.dataDir, { recursive: true, force: true });
   }
 

@@ -25,7 +25,10 @@ const EXIT_BY_CODE: Readonly<Record<string, number>> = {
   MESH_E_NOT_CONVERGED: EXIT.timeout,
 };
 
-/** An error without a MESH_E_ code is a bug: the hint then asks the user to report it. */
+/**
+ * Returns an error's code, message, hint and exit code. An error without a MESH_E_ code is a bug, and its hint asks the
+ * user to report it.
+ */
 export function describeFailure(error: unknown) {
   const fields = typeof error === "object" && error !== null ? (error as { code?: unknown; hint?: unknown }) : {};
   const message = error instanceof Error ? error.message : String(error);

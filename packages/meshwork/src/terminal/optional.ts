@@ -1,4 +1,4 @@
-/** Values that may be missing. */
+/** Helpers for values that may be missing. */
 
 /** Removes the properties whose value is undefined, for options that may be absent but must not be undefined. */
 export const defined = <T extends object>(options: T) =>

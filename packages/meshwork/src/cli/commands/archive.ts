@@ -23,7 +23,7 @@ export function addArchive(program: Command, context: CommandContext): void {
       .addOption(jsonOption())
       .addHelpText("after", NOTES + examples([example, `${example} --mesh shop --archive /mnt/history`]));
   const run = async (command: Command, topic: string, directory?: string): Promise<void> => {
-    // Imported here, because no other command needs it.
+    // Import this module on demand, because no other command needs it.
     const { runArchive } = await import("../../archive/run.js");
     const { json = false, acceptLoss = false } = command.opts<{ json?: boolean; acceptLoss?: boolean }>();
     await runArchive(context, { topic, directory, flags: givenFlags(command), isJson: json, acceptsLoss: acceptLoss });

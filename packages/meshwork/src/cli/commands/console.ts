@@ -56,7 +56,7 @@ export function addConsole(program: Command, context: CommandContext): void {
       // for the sockets of one node.
       delete process.env.RUST_BACKTRACE;
       process.env.TOKIO_WORKER_THREADS ??= "1";
-      // Imported here, because no other command needs the server.
+      // Import the server on demand, because no other command needs it.
       const [{ openConsole }, { exitOnNodeFailure, onShutdown }] = await Promise.all([
         import("../../console-server/open-console.js"),
         import("../../process/shutdown.js"),

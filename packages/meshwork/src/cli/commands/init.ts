@@ -49,7 +49,7 @@ It never replaces a file, and it can be repeated if it was interrupted.
 ${examples(["mesh init shop --service", "mesh invite --type till > ticket.txt", "mesh init --ticket-file ticket.txt --service"])}`,
     )
     .action(async (name: string | undefined, flags: InitFlags & { readonly json?: boolean }) => {
-      // Imported here, because no other command needs it.
+      // Import this module on demand, because no other command needs it.
       const { init } = await import("../../init/init.js");
       const result = await init(context.io, name, flags, givenFlags(command));
       if (flags.json) printJson(context, { ...result, console: result.console ?? null });

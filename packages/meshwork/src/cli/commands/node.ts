@@ -35,7 +35,7 @@ ${examples([
       // for the sockets of one node.
       delete process.env.RUST_BACKTRACE;
       process.env.TOKIO_WORKER_THREADS ??= "1";
-      // Imported here, because no other command needs them.
+      // Import these modules on demand, because no other command needs them.
       const work = check
         ? (await import("../../node-command/check.js")).checkNode
         : (await import("../../node-command/run.js")).runNode;

@@ -98,7 +98,7 @@ function checkedTopic(text: string | undefined): string | undefined {
   return topic;
 }
 
-/** Undefined if the flags ask for no change. */
+/** Returns the change that the flags ask for, or undefined if they ask for none. */
 function changeOf(topic: string | undefined, flags: RulesFlags): RuleChange | undefined {
   const [writers, readers, keepers] = [flags.writers, flags.readers, flags.keepers].map(typesOf);
   const { days, mqtt: isMqtt, delete: isDeleted, clear: isCleared } = flags;

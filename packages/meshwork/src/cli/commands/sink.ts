@@ -26,7 +26,7 @@ ${examples([
 ])}`,
     )
     .action(async (topic: string, url: string, flags: SinkFlags) => {
-      // Imported here, because no other command needs them.
+      // Import these modules on demand, because no other command needs them.
       const { parseDatabase } = await import("../../sink/database.js");
       const { sinkSettings } = await import("../../sink/settings.js");
       const { sinkInForeground } = await import("../../sink/foreground.js");

@@ -78,7 +78,7 @@ export function addSoak(program: Command, context: CommandContext): void {
         return;
       }
       if (flags.quiet !== undefined) throw usage("--quiet needs --accelerated");
-      // Imported here, because no other command needs it.
+      // Import this module on demand, because no other command needs it.
       const { soakCommand } = await import("../../soak/soak-command.js");
       const isPlanned = soak.getOptionValueSource("duration") === "default";
       context.setExitCode(await soakCommand(context, isPlanned ? flags : { ...flags, further: flags.duration }));

@@ -63,7 +63,7 @@ async function run(context: CommandContext, names: readonly string[], flags: Tes
     seed,
     signal,
     launch: async (until) => {
-      // Imported here, because most tests need no cluster.
+      // Import the launcher on demand, because most tests need no cluster.
       const { launchCluster } = await import("../../soak/launched-cluster.js");
       return launchCluster({ bundleUrl: context.bundleUrl, env: io.env, signal: until });
     },

@@ -66,7 +66,7 @@ export function addUp(program: Command, context: CommandContext): void {
         ? jsonReporter(context.io)
         : textReporter(context.io, context.colours, { dataDirFlag, consoleFile });
       const env = { ...context.io.env, ...logEnvironment(flags, context.io.env) };
-      // Imported here, because no other command needs the supervisor.
+      // Import the supervisor on demand, because no other command needs it.
       const { launch } = await import("../../up/launch.js");
       context.setExitCode(await launch({ options, reporter, env, bundleUrl: context.bundleUrl }));
     });

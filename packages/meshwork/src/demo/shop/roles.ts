@@ -1,4 +1,4 @@
-/** What a node of the shop looks up in its directory before it acts. */
+/** Directory queries that a node of the shop makes before it acts. */
 import type { MeshNode } from "@meshwork/node";
 
 export const isKept = ({ mesh, directory }: MeshNode, topic: string): boolean =>
