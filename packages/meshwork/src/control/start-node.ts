@@ -1,6 +1,6 @@
 /**
- * The library's `startNode`, which adds a socket for commands to a node. All processes of this package start their
- * nodes with such a socket.
+ * The library's `startNode`, which adds a socket for commands to a node. The node processes of this package use the
+ * same code to open their sockets.
  */
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
