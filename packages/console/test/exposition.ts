@@ -66,7 +66,7 @@ function sampleOf(line: string): Sample {
   return { name: name!, labels, value };
 }
 
-/** The value of the sample with these labels, which may have others too. Undefined if there is none. */
+/** The value of the sample with these labels, which may have others too. Returns undefined if there is none. */
 export function sampleValue(
   families: ReadonlyMap<string, ParsedFamily>,
   name: string,

@@ -26,7 +26,7 @@ const MIN_RATE_MS = 20_000;
 const DROPPED_WINDOW_MS = 300_000;
 /** The grace period for the last report that a node sends while it shuts down. */
 const LAST_REPORT_MS = 10_000;
-/** Other nodes may hear of a new member this much later than the console. */
+/** How much later than the console other nodes may learn of a new member. */
 const SPREAD_MS = 5_000;
 /** The grace period for a node's first record, which the node publishes before it has found neighbours. */
 const FIRST_RECORD_MS = 45_000;

@@ -15,7 +15,10 @@ import type { AgedReport } from "../metrics/node-reports.js";
 const SETTLED_MS = 30_000;
 /** How long a report counts as current. A node sends two more reports within this time. */
 const FRESH_MS = 150_000;
-/** This many counts reach back to `SETTLED_MS` before the oldest fresh report of another keeper. */
+/**
+ * How many event counts are kept per keeper and topic. They must reach back to `SETTLED_MS` before the oldest current
+ * report of another keeper.
+ */
 const MAX_COUNTS = FRESH_MS / SETTLED_MS + 2;
 
 const NOTHING_DONE = { done: 0, running: 0, waiting: 0, failed: 0, programs: 0, standstillSeconds: 0 };

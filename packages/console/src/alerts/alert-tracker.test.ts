@@ -131,7 +131,7 @@ test("a dismissed alert is resolved, and its condition raises the next one only 
   expect(() => tracker.dismiss(999)).toThrowError(expect.objectContaining({ code: "MESH_E_NO_SUCH_ALERT" }));
 });
 
-/** The tracker of the next run, one minute later, whose clock begins at 0. */
+/** Simulates a restart one minute later, after which the clock begins at 0. */
 function restarted(written: readonly { alert: PastAlert; atMs: number }[]): void {
   const wallMs = nowMs + 60_000;
   nowMs = 0;

@@ -244,7 +244,7 @@ export class AlertTracker {
     this.#past = this.#past.slice(-MAX_PAST).filter(({ resolved }) => nowMs - resolved!.atMs <= PAST_KEPT_MS);
   }
 
-  /** Idempotent. An alert that has been resolved is returned unchanged. Throws MESH_E_NO_SUCH_ALERT. */
+  /** Marks an alert as acknowledged, unless it is already acknowledged or resolved. Throws MESH_E_NO_SUCH_ALERT. */
   acknowledge(id: number): AlertView {
     const alert = this.#find(id);
     if (alert.resolved === undefined && alert.acknowledgedMs === undefined) {
@@ -256,7 +256,10 @@ export class AlertTracker {
     return viewOf(alert, this.#clock.nowMs());
   }
 
-  /** Idempotent. An alert that has been resolved is returned unchanged. Throws MESH_E_NO_SUCH_ALERT. */
+  /**
+   * Resolves an alert at a user's request. An alert that is already resolved is returned unchanged. Throws
+   * MESH_E_NO_SUCH_ALERT.
+   */
   dismiss(id: number): AlertView {
     const alert = this.#find(id);
     const nowMs = this.#clock.nowMs();

@@ -73,7 +73,7 @@ function describe(error: z.ZodError): string {
     .join("; ");
 }
 
-/** The framework itself refuses a body that is not valid JSON or has another content type. This gives its exceptions a code. */
+/** Gives an error code to the exceptions with which Hono refuses invalid JSON or a wrong content type. */
 function refusalOf(thrown: Error): Error {
   if (thrown instanceof ConsoleError) return thrown;
   const { status } = thrown as { status?: unknown };

@@ -270,7 +270,7 @@ test("the document contains every route, including those that bypass the router"
   expect(described.size).toBe(new Set([...routes, ...raw]).size);
 });
 
-/** Defining routes needs no model. */
+/** An empty model, which is enough to define the routes. */
 const modelOfNothing = () => ({ live: {}, store: {}, clock: {}, services: {}, node: {}, options: {} });
 
 test("the document is valid OpenAPI", async () => {

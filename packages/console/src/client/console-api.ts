@@ -31,7 +31,7 @@ declare const ANSWER: unique symbol;
 /** Path and query of a GET call, with the type of its answer. Only `targetOf` makes one. */
 export type Target<A> = string & { readonly [ANSWER]: A };
 
-/** Every answer of a console with synthetic members has this header. Its value is their number. */
+/** The response header with the number of synthetic members. It is sent only if the console has any. */
 export const SYNTHETIC_HEADER = "meshwork-synthetic";
 const TIMEOUT_MS = 10_000;
 

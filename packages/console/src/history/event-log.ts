@@ -117,7 +117,7 @@ export class EventLog {
     return others.length === 0 ? (name ?? undefined) : undefined;
   }
 
-  /** All events of the node in the log, and before them the older ones that are kept for this node alone. */
+  /** Returns a node's older events from its own list, followed by its events in the main log. */
   #rowsOf(name: string): readonly Row[] {
     const oldestId = this.#rows[0]?.id ?? 0;
     const older = this.#ofNodes.of(name).filter(({ id }) => id < oldestId);

@@ -1,12 +1,13 @@
 /**
- * The last 24 hours as a list of changes: members and their states, reported links, and marks that say what happened. The state at any moment in
- * between is rebuilt from a base and the changes after it.
+ * The last 24 hours as a list of changes: members and their states, reported links, and marks that say what happened.
+ * The state at any moment in between is rebuilt from a base and the changes after it.
  *
- * Its times are the wall clock at the console's start plus the monotonic time since, so they never jump. Nodes report their links only while a client
- * watches the console. For all other times the history uses the neighbours that the nodes' records name.
+ * Its times are the wall clock at the console's start plus the monotonic time since, so they never jump. Nodes report
+ * their links only while a client watches the console. For all other times the history uses the neighbours that the
+ * nodes' records name.
  *
- * Owner: ConsoleModel. An entry leaves after `WINDOW_MS`, or if it is the oldest one above `maxEntries` or `maxBytes`. Its change then goes into the
- * base, which has no more rows than the tables of the live state.
+ * Owner: ConsoleModel. An entry is removed after `WINDOW_MS`, or if it is the oldest one above `maxEntries` or
+ * `maxBytes`. Its change then goes into the base, which has no more rows than the tables of the live state.
  */
 
 import type { ConsoleClock } from "../ports/clock.js";

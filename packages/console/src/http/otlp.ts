@@ -138,7 +138,7 @@ export class Intake {
   }
 }
 
-/** An empty body is an empty request, as in protobuf. */
+/** Decodes a JSON body. An empty body counts as an empty request, as it does in protobuf. */
 function textOf(bytes: Buffer): string {
   return bytes.length === 0 ? "{}" : bytes.toString("utf8");
 }

@@ -1,10 +1,13 @@
 /**
- * Keeps on disk what the console has seen, so that it survives a restart. The journal has one line of JSON for each entry, in files of up to 8 MiB.
+ * Keeps on disk what the console has seen, so that it survives a restart. The journal has one line of JSON for each
+ * entry, in files of up to 8 MiB.
  *
- * Lines are collected for two seconds and written together. If that fails, for example because the disk is full or the directory was removed, the console
- * goes on without a journal, says so once, and tries again every minute. What it sees in the meantime is not kept.
+ * Lines are collected for two seconds and written together. If that fails, for example because the disk is full or the
+ * directory was removed, the console goes on without a journal, says so once, and tries again every minute. What it
+ * sees in the meantime is not kept.
  *
- * Owner: ConsoleJournal, which ends it with `close`. Bounds: `maxBytes` and `maxAgeMs`; the oldest file leaves first.
+ * Owner: ConsoleJournal, which ends it with `close`. Bounds: `maxBytes` and `maxAgeMs`; the oldest file is removed
+ * first.
  */
 import { appendFileSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { appendFile } from "node:fs/promises";

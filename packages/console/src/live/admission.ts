@@ -14,7 +14,7 @@ export function rulesOf(node: MeshNode, files: AuthorityFiles | undefined): Mesh
     .map((mesh) => ruleOf(node, files, mesh));
 }
 
-/** Null if the node has no valid pass. */
+/** Returns null if the node has no valid pass. */
 export function passViewOf({ admission }: MeshNode, id: string, nameOf: NameOf): PassView | null {
   const pass = admission.passOf(id);
   if (pass === undefined) return null;

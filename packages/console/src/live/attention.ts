@@ -19,7 +19,7 @@ export class Attention {
     return () => this.#listeners.delete(listener);
   }
 
-  /** An API request counts as watching for the next 10 s. */
+  /** Records an API request, which counts as watching for the next 10 s. */
   touch(): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
@@ -30,7 +30,7 @@ export class Attention {
     this.#update();
   }
 
-  /** An open stream counts as watching until the returned function is called. */
+  /** Records an open stream, which counts as watching until the returned function is called. */
   hold(): () => void {
     let held = true;
     this.#holders += 1;

@@ -116,7 +116,9 @@ export class ProcessEvents {
     this.#events = events;
   }
 
-  /** The first list causes no events, because its processes existed before. */
+  /**
+   * Logs the changes since the previous list. The first list causes no events, because its processes existed before.
+   */
   listed(list: readonly ManagedNode[]): void {
     const before = this.#byKey;
     this.#byKey = new Map(list.map((process) => [process.slot, process]));

@@ -24,9 +24,9 @@ export interface Observation {
 
 /** What the console knows about members and observers. */
 export interface NodeLookup {
-  /** Undefined if the member is no longer listed. */
+  /** Returns undefined if the member is no longer listed. */
   stateOf(memberId: string): NodeState | undefined;
-  /** False if the observer has ended or fallen silent. Its views then no longer count. */
+  /** Returns false if the observer has ended or fallen silent. Its views then no longer count. */
   isHeard(observerId: string, nowMs: number): boolean;
 }
 

@@ -45,7 +45,7 @@ function writeAlerts(out: Exposition, model: ConsoleModel): void {
   for (const { labels, count } of counts.values()) out.add("meshwork_console_alerts", labels, count);
 }
 
-/** A mesh without a roster has no series. */
+/** Writes the site metrics of each mesh that has a roster. */
 function writeSites(out: Exposition, { rosters, clock }: ConsoleModel): void {
   for (const copy of rosters.copies) {
     const { mesh, sites, why } = copy;

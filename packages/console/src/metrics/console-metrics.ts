@@ -28,7 +28,7 @@ export interface ConsoleMetricsOptions {
 }
 
 const DEFAULT_MAX_NODES = 250;
-/** Departed nodes keep their series for as long as the console keeps reports of nodes that are not live. */
+/** How long a departed node keeps its series. The console keeps such a node's last report equally long. */
 const GONE_SHOWN_MS = 600_000;
 /**
  * The most series of node counts, after which further types count as "other". Nodes choose their own types, so a

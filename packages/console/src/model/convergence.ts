@@ -11,7 +11,7 @@ const CONCURRENCY = 16;
 
 type Member = Pick<MeshNode, "id" | "mesh" | "type" | "name">;
 
-/** Only the console observes other meshes. */
+/** Describes which meshes a member should list, assuming that only consoles observe other meshes. */
 const listerOf = ({ mesh, type }: Member): Lister => ({ mesh, observes: type === "console" ? "all" : [] });
 
 /**

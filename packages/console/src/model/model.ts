@@ -68,7 +68,7 @@ export interface ModelOptions {
   readonly tests?: TestController | undefined;
   /** If absent, the console cannot remove nodes from closed meshes (MESH_E_NO_AUTHORITY). */
   readonly authorities?: AuthorityFiles | undefined;
-  /** If absent, the endpoints that need it answer MESH_E_NO_REPAIRS. */
+  /** If absent, the repair endpoints answer MESH_E_NO_REPAIRS. */
   readonly repairs?: Repairs | undefined;
   /** Address (http or https) of a Jaeger that gets the same traces. The dashboard links to it. */
   readonly jaegerUrl?: string | undefined;
@@ -371,8 +371,8 @@ export class ConsoleModel {
   }
 
   /**
-   * Changes after `from`. Undefined if there are none. The cluster summary and the service graph change with every span. A delta includes them only
-   * if `withSlow` is set and they changed after `slowFrom`.
+   * Changes after `from`. Returns undefined if there are none. The cluster summary and the service graph change with
+   * every span. A delta includes them only if `withSlow` is set and they changed after `slowFrom`.
    */
   delta(part: StreamPart, from: number, slowFrom: number, withSlow: boolean): Delta | undefined {
     const slow: Partial<Delta> = {};

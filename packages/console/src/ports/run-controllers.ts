@@ -13,7 +13,7 @@ interface RunController<Run> {
   /** Returns the runs, newest first. */
   runs(): readonly Run[];
   run(id: number): Run | undefined;
-  /** Resolves when the run is over, and its active fault is undone. Undefined if there is no such run. */
+  /** Resolves when the run is over, and its active fault is undone. Returns undefined if there is no such run. */
   stop(id: number): Promise<Run | undefined>;
   sizes(): Readonly<Record<string, number>>;
 }
@@ -55,7 +55,7 @@ export interface ChaosController extends RunController<ReportedRun> {
   hasTarget(wanted: string): Promise<boolean>;
   /** Starts a run, or returns undefined if another run is active. Throws MESH_E_NO_SUCH_FAULT, MESH_E_BAD_OPTION. */
   start(order: ChaosRequest): ReportedRun | undefined;
-  /** Undefined if there is no such run. */
+  /** Returns undefined if there is no such run. */
   revertNow(id: number): ReportedRun | undefined;
   onEvent(listener: (event: ReportedEvent) => void): () => void;
 }
@@ -64,6 +64,6 @@ export interface TestController extends RunController<z.infer<typeof tests.TestR
   tests(): readonly z.infer<typeof tests.TestCard>[];
   /** Returns the first of `names` that is not the name of a test. */
   stranger(names: readonly string[]): string | undefined;
-  /** Runs all tests if `names` is empty. Undefined if another run is not over. */
+  /** Runs all tests if `names` is empty. Returns undefined if another run is not over. */
   start(names: readonly string[], seed?: number): z.infer<typeof tests.TestRun> | undefined;
 }

@@ -47,7 +47,7 @@ export interface AuthorityFiles {
   revoke(mesh: string, id: string, known: Uint8Array): readonly Uint8Array[];
 }
 
-/** Why the process exited or failed to boot, in one line. Null if it did not, or was stopped. */
+/** Why the process exited or failed to boot, in one line. Returns null if it did not, or was stopped. */
 export function failureOf({ state, exit }: ManagedNode): string | null {
   if (state !== "exited" || exit === undefined) return null;
   return exit.signal === null ? `exited with code ${exit.code}` : `ended by ${exit.signal}`;

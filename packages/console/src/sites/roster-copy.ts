@@ -19,7 +19,10 @@ const MIN_GAP_MS = 1_000;
 const GAP_MS_PER_SITE = 5;
 /** While nothing changes, two queries are at least this many minimum gaps apart. */
 const QUIET_GAPS = 4;
-/** A keeper may learn of a member's change this much later than the console. */
+/**
+ * How long the roster is queried more often after a member has changed, because a keeper may learn of the change later
+ * than the console.
+ */
 const SPREAD_MS = 5_000;
 /** A mesh whose roster has had no keeper for this long counts as a mesh without a roster. */
 const REMEMBERED_MS = 7 * 86_400_000;

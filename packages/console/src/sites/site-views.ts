@@ -44,7 +44,7 @@ export function rosterViewOf(copy: RosterCopy, nowMs: number): RosterView {
 /** Sorts numbers by value, so that "Till 2" comes before "Till 10". */
 const collator = new Intl.Collator("en", { numeric: true });
 
-/** Within one state, sites with a label come first. */
+/** Sorts sites by state. Within one state, sites with a label come first. */
 export function byUrgency(one: SiteView, other: SiteView): number {
   return (
     SITE_STATES.indexOf(one.state) - SITE_STATES.indexOf(other.state) ||

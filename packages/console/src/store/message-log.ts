@@ -1,4 +1,4 @@
-/** The last messages, one row per client span. Owner: ConsoleModel. Bounded; the oldest row leaves first. */
+/** The last messages, one row per client span. Owner: ConsoleModel. Bounded; the oldest row is removed first. */
 import { dropOldest, parseName } from "@meshwork/protocol";
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { MessageView } from "../schemas/api-types.js";
@@ -33,7 +33,7 @@ interface Row {
  */
 const MAX_MESSAGES = 500;
 
-/** Both spans of a message have the same key. */
+/** Returns a key that the client span and the server span of a message share. */
 function keyOf({ traceId, spanId, parentSpanId, name }: IntakeSpan): string {
   return `${traceId}-${name === SPAN_MESSAGE_SENT ? spanId : (parentSpanId ?? spanId)}`;
 }
@@ -54,7 +54,7 @@ function viewOf({ sent, received, sentMs }: Row, nowMs: number): MessageView {
   return messageOf(sent, received, nowMs - sentMs);
 }
 
-/** At least one of the spans must be known. */
+/** Builds a message's view from its two spans, of which at least one must be defined. */
 function messageOf(sent: IntakeSpan | undefined, received: IntakeSpan | undefined, ageMs: number): MessageView {
   const span = (sent ?? received)!;
   // Prefer the handler's error, which is more detailed than the caller's.

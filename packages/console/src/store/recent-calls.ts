@@ -99,7 +99,7 @@ export class RateWindow {
     this.#counts[at] = (this.#counts[at] ?? 0) + 1;
   }
 
-  /** Null if counting began less than ten seconds ago. */
+  /** Returns null if counting began less than ten seconds ago. */
   perMinute(nowMs: number, countingSinceMs: number): number | null {
     this.#moveTo(nowMs);
     // The window consists of twelve whole slots and the elapsed part of the current slot.

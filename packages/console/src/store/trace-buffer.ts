@@ -1,6 +1,6 @@
 /**
- * Holds whole traces within a limit of spans and bytes, and evicts the oldest first (by first arrival). The trace store has two of them. A trace
- * leaves only by eviction.
+ * Holds whole traces within a limit of spans and bytes, and evicts the oldest first (by first arrival). The trace store
+ * has two of them. A trace is removed only by eviction.
  */
 import type { AttributeValue, IntakeSpan } from "@meshwork/telemetry";
 import type { TraceSummary } from "../schemas/api-types.js";

@@ -60,7 +60,7 @@ export class TraceStore {
   readonly #options: TraceStoreOptions;
   readonly #traffic: TraceBuffer;
   readonly #boots: TraceBuffer;
-  /** Newest boot trace by node name. An entry leaves with its trace. */
+  /** Newest boot trace by node name. An entry is removed with its trace. */
   readonly #bootOf = new Map<string, string>();
   readonly #maxSpans: number;
   readonly #maxBytes: number;

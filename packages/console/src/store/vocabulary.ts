@@ -77,9 +77,11 @@ export const selectorOf = (span: IntakeSpan) =>
   valid(span.attributes["mesh.selector"], (selector) => /^[a-z0-9-]+\.([a-z0-9-]+|\*)$/.test(selector));
 export const peerIdOf = (span: IntakeSpan) => valid(span.attributes["mesh.peer.id"], isId);
 
-/** The boot step, or the whole boot, had not finished after 5 s. */
+/** Whether the boot step, or the whole boot, had not finished after 5 s. */
 export const isStalled = (span: IntakeSpan) => span.attributes["mesh.boot.stalled"] === true;
-/** The span covers the rest of a boot after a stall. The second root span of such a boot has this attribute too. */
+/**
+ * Whether the span covers the rest of a boot after a stall. The second root span of such a boot has this attribute too.
+ */
 export const isLate = (span: IntakeSpan) => span.attributes["mesh.boot.late"] === true;
 export const brokenStepOf = (span: IntakeSpan) =>
   text(span.attributes["mesh.boot.failed_step"]) ?? text(span.attributes["mesh.boot.stalled_step"]);

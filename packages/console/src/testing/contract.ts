@@ -61,7 +61,9 @@ export class ApiContract {
     if (this.operations.length === 0) throw new Error("the document has no operation");
   }
 
-  /** A HEAD request follows the description of GET. An endpoint need not support HEAD. */
+  /**
+   * Finds the documented operation for a request. HEAD is looked up as GET, although an endpoint need not support it.
+   */
   operationOf(method: string, path: string): Operation | undefined {
     const asked = method === "HEAD" ? "GET" : method;
     const parts = path.split("/");

@@ -11,7 +11,7 @@ export function matcherOf(contains = ""): (...texts: string[]) => boolean {
   return (...texts) => wanted === "" || texts.join(" ").toLowerCase().includes(wanted);
 }
 
-/** Each row begins with its key and its text. The page is in the order of the keys. */
+/** Filters rows, sorts them by key, and returns one page. Each row begins with its key and its text. */
 export function pageByKey<Row extends readonly [key: string, text: string, ...unknown[]]>(
   rows: Iterable<Row>,
   { contains, offset = 0 }: PageQuery,

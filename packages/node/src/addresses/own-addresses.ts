@@ -35,7 +35,10 @@ export class OwnAddresses {
     return [...new Set(listed)].slice(0, MAX_ADDRESSES);
   }
 
-  /** The address to print in a seed. On a machine without a network it is the loopback address. Undefined if the node listens nowhere. */
+  /**
+   * The address to print in a seed. On a machine without a network it is the loopback address. Returns undefined if the
+   * node listens nowhere.
+   */
   forSeed(): string | undefined {
     const first = this.#advertise[0];
     if (first !== undefined && first !== BOUND) return first;

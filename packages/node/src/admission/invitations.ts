@@ -64,7 +64,7 @@ function checkLabel({ label, uses, role }: InvitationTerms): void {
 /** The answer to every unknown ticket. It never varies, so that nobody can find out a node's mesh by trying names. */
 export const UNKNOWN_TICKET = "the issuer does not know this ticket; it may have expired";
 
-/** Undefined if the secret belongs to no invitation to this mesh. Throws if its file is damaged. */
+/** Returns undefined if the secret belongs to no invitation to this mesh. Throws if its file is damaged. */
 export function findInvitation(dataDir: string, secret: Uint8Array, mesh: string): Invitation | undefined {
   const invitation = readPrivateJson(pathOf(dataDir, secret), readInvitation);
   return invitation?.mesh === mesh ? invitation : undefined;

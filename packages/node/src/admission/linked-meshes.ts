@@ -81,7 +81,7 @@ export class LinkedMeshes {
     return [...this.#byMesh.values()].reduce((sum, links) => sum + links.vouchedMeshes, 0);
   }
 
-  /** Undefined if the mesh has no authority. */
+  /** Returns undefined if the mesh has no authority. */
   of(mesh: string): MeshLinks | undefined {
     return this.#byMesh.get(mesh);
   }
@@ -122,7 +122,7 @@ export class LinkedMeshes {
     this.#onChange();
   }
 
-  /** Undefined if the peer belongs to no mesh that this node's own mesh is linked with. */
+  /** Returns undefined if the peer belongs to no mesh that this node's own mesh is linked with. */
   peerOf(id: string, hello: Hello | undefined): LinkedPeer | undefined {
     if (hello === undefined) return undefined;
     const { mesh, name, credentials: passes = [] } = hello;

@@ -115,7 +115,7 @@ export class MeshAdmissions implements Gatekeeper {
     return { provenPasses, vouchedMeshes: this.links.vouchedMeshes, rulesDocuments };
   }
 
-  /** Undefined if the mesh has no authority. */
+  /** Returns undefined if the mesh has no authority. */
   of(mesh: string): Admission | undefined {
     return this.#followed.get(mesh)?.admission;
   }
@@ -172,7 +172,10 @@ export class MeshAdmissions implements Gatekeeper {
     return this.links.of(this.#topics[0]?.mesh ?? "");
   }
 
-  /** A node whose meshes are all closed does not speak plain iroh-gossip, which has no hello and could show no pass. */
+  /**
+   * Returns the protocols that this node accepts. If all its meshes are closed, it refuses plain iroh-gossip, which has
+   * no hello and cannot present a pass.
+   */
   alpns(): readonly string[] {
     if (this.#options.isLeaf) return [];
     const isOpen = this.#topics.some(({ mesh }) => this.modeOf(mesh) !== "closed");
@@ -208,7 +211,7 @@ export class MeshAdmissions implements Gatekeeper {
     return [admission.rules ?? [], admission.revocations.pages, this.links.of(mesh)?.revocationPages() ?? []].flat();
   }
 
-  /** Undefined if the mesh has no authority. */
+  /** Returns undefined if the mesh has no authority. */
   rulesVersionOf(mesh: string): RulesVersion | undefined {
     const admission = this.of(mesh);
     return admission && this.#rulesVersionOf(admission);

@@ -1,10 +1,10 @@
 /**
  * Keeps a running node's rules and pages of revocations up to date, and saves them. New documents arrive as broadcasts.
- * A node that has missed a broadcast sees it in a peer's hello or sync, and pulls what it lacks with `mesh.rules`.
- * A linked mesh gets the revocations from `mesh revoke`, and from each member that connects to one of its nodes.
+ * A node that has missed a broadcast sees it in a peer's hello or sync, and pulls what it lacks with `mesh.rules`. A
+ * linked mesh gets the revocations from `mesh revoke`, and from each member that connects to one of its nodes.
  *
  * Owner: CharterKeeper, which ends it with `stop`. Bounds: `MAX_PULLS` running pulls, one running push for each link,
- * and `MAX_ASKED` remembered pulls and pushes, of which the oldest leaves first.
+ * and `MAX_ASKED` remembered pulls and pushes, of which the oldest is removed first.
  */
 import { textOf } from "@meshwork/events/values";
 import {

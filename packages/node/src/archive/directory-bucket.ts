@@ -84,7 +84,10 @@ export class DirectoryBucket implements OpenedBucket {
     this.#isClosed = true;
   }
 
-  /** A call to a dead network share can hang and cannot be cancelled, so an aborted request does not wait for it. */
+  /**
+   * Runs `work`, and rejects as soon as `signal` aborts. It does not wait for `work`, because a call to a dead network
+   * share can hang and cannot be cancelled.
+   */
   async #request<T>(action: string, signal: AbortSignal, work: (isMarked: boolean) => Promise<T>): Promise<T> {
     let onAbort = (): void => {};
     try {

@@ -27,7 +27,10 @@ const MAX_CONNECTIONS = 16;
 const IDLE_MS = 4_000;
 const MAX_ERROR_BYTES = 64 << 10;
 export const SLICE_BYTES = 64 << 10;
-/** Linux buffers up to this much of an upload, and does not show how the buffer drains. */
+/**
+ * How much of an upload Linux may buffer. The stall timeout allows for it, because the buffer drains without visible
+ * progress.
+ */
 const SEND_BUFFER_BYTES = 4 << 20;
 /** An uplink is expected to drain this much of the buffer within `stallMs`. With 30 s, that is 70 kbit/s. */
 const BYTES_PER_STALL = 256 << 10;

@@ -13,7 +13,7 @@ export type DiscoverySetting =
 
 export const DISCOVERY_FORMS = "mdns, pkarr:<URL>, dns:<domain>[@<ip:port>] or dht[:<host:port>+<host:port>…]";
 
-/** Undefined if the text has none of the `DISCOVERY_FORMS`. */
+/** Returns undefined if the text has none of the `DISCOVERY_FORMS`. */
 export function parseDiscovery(text: string): DiscoverySetting | undefined {
   const colon = text.indexOf(":");
   const kind = (colon < 0 ? text : text.slice(0, colon)).toLowerCase();

@@ -23,7 +23,7 @@ const OTHER_VARIABLES = `
 /** All variables that a part of this project reads. */
 export const VARIABLES: readonly string[] = [...Object.keys(NODE_VARIABLES), ...OTHER_VARIABLES.trim().split(/\s+/)];
 
-/** Returns the variable that a misspelt name probably means. Undefined if none is similar. */
+/** Returns the variable that a misspelt name probably means. Returns undefined if none is similar. */
 export const nearestVariable = (name: string): string | undefined => nearestName(name, VARIABLES);
 
 const LINK_NAME = /_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)/;

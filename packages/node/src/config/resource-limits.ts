@@ -41,7 +41,7 @@ export interface ControlGroup {
   readonly mount: string;
 }
 
-/** Finds the control group of a process. Undefined if no groups with this controller are mounted. */
+/** Finds the control group of a process. Returns undefined if no groups with this controller are mounted. */
 export function findControlGroup(
   controller: GroupController,
   pid: number | "self",
@@ -102,7 +102,7 @@ function allowedCpus(root: string): number {
     .reduce((sum, [from = 0, to = from]) => sum + to - from + 1, 0);
 }
 
-/** Undefined for `max` (version 2), for -1 (version 1) and for a missing file. */
+/** Returns undefined for `max` (version 2), for -1 (version 1) and for a missing file. */
 function positive(value: number): number | undefined {
   return Number.isFinite(value) && value > 0 ? value : undefined;
 }

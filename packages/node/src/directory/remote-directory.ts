@@ -139,7 +139,7 @@ function departedLine(
   return { ...line(entry, nowMs), state, stateAgeMs: ageAt(nowMs, sinceMs), ...(by.length > 0 && { by: accusers }) };
 }
 
-/** A departed member can have accused another, so both lists are searched for names. */
+/** Maps ids to names. Departed members are included, because they can appear as accusers. */
 function namesOf(entries: readonly DirectoryEntry[], departed: readonly Departure[]): ReadonlyMap<string, string> {
   const names = new Map(departed.map(({ entry }) => [entry.id, entry.name]));
   for (const { id, name } of entries) names.set(id, name);

@@ -12,7 +12,7 @@ const ID_DIGITS = 52;
 export const base32Id = (id: string): string => encode(id, BASE32);
 export const zBase32Id = (id: string): string => encode(id, Z_BASE32);
 
-/** Undefined if the text is not 32 bytes in base32. */
+/** Returns undefined if the text is not 32 bytes in base32. */
 export function idOfBase32(text: string): string | undefined {
   if (text.length !== ID_DIGITS) return undefined;
   const bytes = new Uint8Array(32);

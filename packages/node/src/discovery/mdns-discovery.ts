@@ -26,7 +26,10 @@ import { MdnsSocket, type MdnsSocketOptions } from "./mdns-socket.js";
 
 const FIRST_ASK_MS = 1_000;
 const MAX_ASK_MS = 60_000;
-/** RFC 6762 §6: a record is sent at most once per second, and answers to one question are spread over 20 to 120 ms. */
+/**
+ * The minimum time between two announcements. RFC 6762 §6 allows one per second, and spreads the answers to a question
+ * over 20 to 120 ms.
+ */
 const ANSWER_MS = 1_000;
 const SPREAD_MS = 100;
 const MAX_NODES = 256;

@@ -35,7 +35,7 @@ export interface NodeDiscoveryOptions extends NodeKey {
   readonly settings: readonly DiscoverySetting[];
   /** Where the node listens, as in its options. */
   readonly bind: string | undefined;
-  /** The node's own mesh first, then those that it observes. */
+  /** The node's own mesh, followed by the meshes that it observes. */
   readonly meshes: readonly TokenKey[];
   /** Whether the node may publish beyond this machine now. */
   readonly isAllowed: () => boolean;
@@ -178,7 +178,7 @@ export class NodeDiscovery {
     return Promise.any(news).catch(() => []);
   }
 
-  /** A service that fails is logged once, until it answers again. */
+  /** Looks up an id with one discovery method. A failing method is logged only once, until it works again. */
   async #ask(running: Running, id: string, signal: AbortSignal): Promise<Reach | undefined> {
     const { kind, discovery } = running;
     try {

@@ -93,7 +93,7 @@ function payloadOf({ signature, time, message }: SignedPacket): Uint8Array<Array
   return Buffer.concat([signature, timeBytes, message]);
 }
 
-/** Undefined if the bytes are too short. */
+/** Returns undefined if the bytes are too short. */
 export function packetOf(bytes: Uint8Array): SignedPacket | undefined {
   if (bytes.length <= SIGNATURE_BYTES + TIME_BYTES) return undefined;
   const view = Buffer.from(bytes);

@@ -2,7 +2,10 @@
 import { MeshError, type MeshErrorCode } from "@meshwork/protocol";
 import { readTextFile } from "../values/text-file.js";
 
-/** Undefined if the file does not exist. Throws MESH_E_AUTHORITY if it cannot be read or is not valid, because a node must not ignore it. */
+/**
+ * Returns undefined if the file does not exist. Throws MESH_E_AUTHORITY if it cannot be read or is not valid, because a
+ * node must not ignore it.
+ */
 export function readPrivateJson<T>(
   path: string,
   read: (json: Record<string, unknown>) => T,

@@ -14,7 +14,10 @@ import type { LeafParts } from "./leaf-parts.js";
 const presenceMessage = (home: string, record: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from(`meshwork leaf presence ${home}\0`), record]);
 
-/** The question holds a nonce, so an old answer does not fit a new question. */
+/**
+ * Returns the bytes that a leaf signs for a status reply. They include the question's nonce, so that an old reply
+ * cannot be replayed.
+ */
 export const statusMessage = (question: Uint8Array, answer: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from(`meshwork leaf status ${question.length}\0`), question, answer]);
 

@@ -12,7 +12,7 @@ import { getHeapStatistics } from "node:v8";
 
 const MIB = 1024 * 1024;
 const COLLECT_AFTER_BYTES = 2 * MIB;
-/** V8 begins a full collection when this much has been allocated outside the heap. */
+/** The size of an allocation outside the heap that makes V8 start a full collection. */
 const PRESSURE_BYTES = 64 * MIB;
 /**
  * No collection is triggered above this heap size, because it would take long and free only a small part of the

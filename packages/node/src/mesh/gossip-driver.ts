@@ -41,7 +41,10 @@ export interface GossipDriverOptions {
   readonly hash: Hash;
   readonly events: GossipEvents;
   readonly config: Partial<GossipConfig>;
-  /** True if the node knows that the peer died or left. Its addresses are then not learned again from peers that have not heard of it yet. */
+  /**
+   * Returns true if the node knows that the peer died or left. Its addresses are then not learned again from peers that
+   * have not heard of it yet.
+   */
   readonly isDeparted: (peerId: string) => boolean;
 }
 

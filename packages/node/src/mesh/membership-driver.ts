@@ -45,7 +45,7 @@ export interface MembershipDriverOptions {
 
 export interface MembershipDriverEvents {
   rtt(rttMs: number): void;
-  /** Another process runs under this identity and started earlier. */
+  /** Called if another process runs under this identity and started earlier. */
   duplicate(error: MeshError): void;
 }
 
@@ -149,7 +149,10 @@ export class MembershipDriver {
     this.tell(mesh, { kind: "seeds", targets: [{ id, addresses }] });
   }
 
-  /** Other implementations of iroh-gossip answer no probes. Their silence therefore means nothing, and only QUIC notices that they are gone. */
+  /**
+   * Reports a new neighbour. Other implementations of iroh-gossip are marked as foreign, because they answer no probes,
+   * and only QUIC can notice that they are gone.
+   */
   neighborUp({ mesh }: Swarm, peer: string): void {
     const foreign = this.#options.transport.peer(peer)?.alpn === ALPN_GOSSIP;
     this.tell(mesh, { kind: "neighbor-up", peer, foreign });
@@ -183,7 +186,7 @@ export class MembershipDriver {
     this.tellAll({ kind: "load-class", loadClass: next });
   }
 
-  /** True if the peer is known to have died, left or expired, and no mesh lists it. */
+  /** Returns true if the peer is known to have died, left or expired, and no mesh lists it. */
   isDeparted(peerId: string): boolean {
     const directories = [...this.#running.values()].map(({ peer }) => peer.directory);
     return (

@@ -101,7 +101,7 @@ export class SeedDialer {
     }
   }
 
-  /** The seed answered and takes part in these topics. */
+  /** Joins the topics that this node shares with a seed that has answered. */
   #found(seed: Seed, peer: PeerInfo, shared: readonly Swarm[]): void {
     const { reports, membership, gossip } = this.#options;
     reports.seedFound(peer);
@@ -113,7 +113,10 @@ export class SeedDialer {
   }
 }
 
-/** A peer on `/iroh-gossip/1` sends no hello. It is assumed to be a member of the node's own mesh. */
+/**
+ * Returns the topics that this node shares with a peer. A peer on `/iroh-gossip/1` sends no hello, and is assumed to be
+ * a member of this node's own mesh.
+ */
 function sharedTopics(topics: readonly Swarm[], peer: PeerInfo): Swarm[] {
   const hello = peer.hello;
   if (hello === undefined) return topics.filter((topic) => topic.role === "member");

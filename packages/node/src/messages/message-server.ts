@@ -9,7 +9,7 @@ import type { InboundStream } from "@meshwork/transport";
 import type { HandlerRunner } from "./handler-runner.js";
 import { RunningHandlers } from "./running-handlers.js";
 
-/** What `remainingMs()` starts from. Handlers use it as the timeout of their own requests. */
+/** The initial value of `remainingMs()` for a one-way message. Handlers use it as the timeout of their own requests. */
 const NOMINAL_DEADLINE_MS = 5_000;
 
 export class MessageServer {

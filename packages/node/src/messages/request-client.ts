@@ -243,10 +243,10 @@ interface Peer {
 }
 
 /**
- * Holds long requests back while many bytes for the same peer are under way. The peer would refuse more than it has room for
- * (running-handlers.ts).
+ * Holds long requests back while many bytes for the same peer are under way. The peer would refuse more than it has
+ * room for (running-handlers.ts).
  *
- * Owner: RequestClient. An entry leaves when its request ends, whether or not its turn came.
+ * Owner: RequestClient. An entry is removed when its request ends, whether or not its turn came.
  */
 class Uploads {
   readonly #peers = new Map<string, Peer>();

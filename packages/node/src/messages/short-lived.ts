@@ -23,7 +23,7 @@ export class ShortLived<T> {
     return this.#keys[place] === key ? this.#entries[place] : this.#others.get(key);
   }
 
-  /** The key must be free. */
+  /** Adds an entry. The key must not be in use. */
   add(key: number, entry: T): void {
     const place = key % PLACES;
     if (this.#entries[place] === undefined) {

@@ -50,8 +50,8 @@ export async function startOwnRelay(
 }
 
 /**
- * A relay makes a node reachable for everybody who knows its id, and discovery tells strangers that the node exists. Both therefore need a
- * closed mesh, unless what the node publishes stays on its machine.
+ * Throws if an open mesh would use relays, or publish itself beyond this machine. A relay makes a node reachable for
+ * everybody who knows its id, and discovery tells strangers that the node exists.
  */
 export function checkClosed({ network, mesh, bind }: ResolvedOptions, admissions: MeshAdmissions): void {
   const usesRelays = network.relay !== undefined || (network.relays?.length ?? 0) > 0;

@@ -136,10 +136,9 @@ export function summarise(profile: CpuProfile, maxFunctions = 20): ProfileSummar
 }
 
 /**
- * The share of a process's CPU time that a profile does not show: native code and system calls of the main thread, and all other threads.
- * The CPU time comes from a window without the sampler, because sampling costs an idle
- * node more CPU than its own work. This assumes that both windows had the same load.
- * Null if the process used no CPU.
+ * The share of a process's CPU time that a profile does not show: native code and system calls of the main thread, and
+ * all other threads. The CPU time comes from a window without the sampler, because sampling costs an idle node more CPU
+ * than its own work. This assumes that both windows had the same load. Returns null if the process used no CPU.
  */
 export function unseenCpuShare(
   quiet: { readonly cpuMs: number; readonly durationMs: number },

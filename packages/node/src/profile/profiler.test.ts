@@ -41,7 +41,10 @@ const orderOf = (from: string, durationMs = 300, signal = new AbortController().
   remainingMs: () => 10_000,
 });
 
-/** Recursive, without a loop: newer V8 versions can optimise a running loop before the profile begins, and then charge its time to the caller. */
+/**
+ * Burns CPU time by recursion. Newer V8 versions can optimise a running loop before the profile begins, and then charge
+ * its time to the caller.
+ */
 function burnInHere(n: number): number {
   return n < 2 ? n : burnInHere(n - 1) + burnInHere(n - 2);
 }

@@ -99,10 +99,7 @@ function framesBetween(before: NodeStats["frames"], after: NodeStats["frames"]):
   );
 }
 
-/**
- * The sampler is already running when the counters are read first, and still
- * running when they are read last. Its thread is therefore in both readings.
- */
+/** Runs `work` while the sampler runs, so that the sampler's thread appears in both readings of the counters. */
 async function whileSampling(
   work: () => Promise<ProfileWindow>,
 ): Promise<{ readonly window: ProfileWindow; readonly profile: CpuProfile }> {

@@ -94,7 +94,7 @@ export class TopicGossip {
     this.#unfollow = undefined;
   }
 
-  /** To be called after all topics were left. */
+  /** Call this after leaving all topics. */
   stop(): void {
     this.#gossip.quit();
   }
@@ -128,7 +128,7 @@ export class TopicGossip {
     this.#gossip.handle(swarm, { kind: "join", peers: [next] });
   }
 
-  /** A peer without a valid pass for a closed mesh is kept out of the topics of that mesh, too. */
+  /** Passes an event to gossip. Drops the frames of a peer that has no valid pass for the topic's mesh. */
   onTransportEvent(event: TransportEvent): void {
     if (event.kind === "gossip" && !this.#mayTakePart(event.peerId, event.topic)) return;
     this.#gossip.onTransportEvent(event);

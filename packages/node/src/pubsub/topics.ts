@@ -216,7 +216,7 @@ export class Topics {
     this.#inOwnContext(() => this.#handTo(next, key, content)).then(done, done);
   }
 
-  /** A publisher without a subscription asks this node to pass its message on. */
+  /** Broadcasts a message that another node has handed over, such as a publisher without a subscription. */
   handedOver(body: Uint8Array): void {
     const { topic, content } = decodeHandover(body);
     const key = this.#keyOf(topic);

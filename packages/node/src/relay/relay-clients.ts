@@ -66,7 +66,7 @@ export class RelayClients {
     return this.#all.size;
   }
 
-  /** Undefined if the relay does not serve this id, or is full. */
+  /** Returns undefined if the relay does not serve this id, or is full. */
   add(id: string, socket: WebSocket, connection: Socket): RelayClient | undefined {
     const standing = this.#standingOf(id);
     if (standing !== "refused") this.#limitConnectionsOf(id);
@@ -132,7 +132,7 @@ export class RelayClients {
     if (client.sentTo.size < MAX_SENT_TO) client.sentTo.add(target);
   }
 
-  /** False if the client reads too slowly. */
+  /** Returns false if the client reads too slowly. */
   #send(client: RelayClient, message: Buffer): boolean {
     if (client.socket.bufferedAmount > this.#limits.maxBufferedBytes) return false;
     this.#cork(client);

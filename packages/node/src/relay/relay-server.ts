@@ -102,7 +102,9 @@ export async function startRelay(options: RelayOptions) {
   };
 }
 
-/** iroh measures the latency of relays with `/ping`, and detects captive portals with `/generate_204`. */
+/**
+ * Answers iroh's probes. It measures a relay's latency with `/ping`, and detects captive portals with `/generate_204`.
+ */
 function answerProbe(
   url: string | undefined,
   headers: Readonly<Record<string, string | string[] | undefined>>,

@@ -62,7 +62,9 @@ export function createEvents(parts: NodeParts, links: EventsLinks): Events {
   return events;
 }
 
-/** An issuer keeps the roster without being told to, unless a rule forbids it or its record has no room for the name. */
+/**
+ * Adds the roster to an issuer's kept topics, unless a rule forbids it or the node's record has no room for the name.
+ */
 function withRoster({ options, admissions }: NodeParts, labels: OwnLabels): EventsOptions["keep"] {
   const { keep, mesh, type } = options;
   const keeps = [...keep.keys()];

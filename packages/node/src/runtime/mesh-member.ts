@@ -192,7 +192,7 @@ export class MeshMember {
     this.#membership.loadSampled(load.cpuUsedCores / cpuBudgetCores, load.rssBytes / ramBudgetBytes);
   }
 
-  /** Membership has to hear of a lost peer before gossip does. */
+  /** Passes an event to each part. Membership must learn of a lost peer before gossip does. */
   onTransportEvent(event: TransportEvent): void {
     this.#reports.onTransportEvent(event);
     this.admission.onTransportEvent(event);

@@ -33,9 +33,9 @@ const FIRST_LOOK_MS = 200;
 const RELAY_ANSWERS_MS = 2_000;
 
 export interface NetworkEvents {
-  /** Discovery has found a member of one of the node's meshes. */
+  /** Called when discovery has found a member of one of the node's meshes. */
   member(member: Member): void;
-  /** The connection to a neighbour is now direct, or goes through this relay. */
+  /** Called when the connection to a neighbour becomes direct, or moves to a relay. */
   pathChanged(peerId: string, path: NetworkPath): void;
   /** Called when the node's addresses or relay have changed, so that its record must be updated. */
   changed(): void;

@@ -269,7 +269,7 @@ export class NodeRuntime implements MeshNode {
     return this.#member.network.start();
   }
 
-  /** To be called after the last boot step. */
+  /** Call this after the last boot step. */
   ready(boot: { readonly bootMs: number; readonly bootTraceId: string }): void {
     this.bootMs = boot.bootMs;
     this.bootTraceId = boot.bootTraceId;

@@ -8,7 +8,7 @@ import type { AttachedPart, NodeRuntime } from "./node-runtime.js";
 
 export const eventsOf = (node: MeshNode): Events => (node as NodeRuntime).events;
 
-/** The part begins to close when the node does, and `node.close()` waits for it. */
+/** Attaches a part to a node. The part begins to close when the node does, and `node.close()` waits for it. */
 export const attachTo = (node: MeshNode, part: AttachedPart): void => (node as NodeRuntime).attach(part);
 
 /** Adds a package's startup time to `bootMs`, because the node is ready only once that package is. */

@@ -22,7 +22,7 @@ async function open(handler: StreamHandler) {
   return caller.openStream(server.name, "log");
 }
 
-/** What a program gets that reads the stream to its end. */
+/** Reads a stream to its end, and returns its text or its error. */
 const endOf = (stream: Parameters<typeof text>[0]) => text(stream).catch((error: unknown) => error);
 
 describe("A caller learns", () => {

@@ -1,13 +1,13 @@
 /**
- * The streams that a program pipes into a byte stream. A source often lasts longer than the function that pipes it, and then decides when the
- * byte stream ends. If a source fails, Node's `pipe` would leave the byte stream open for good.
+ * The streams that a program pipes into a byte stream. A source often lasts longer than the function that pipes it, and
+ * then decides when the byte stream ends. If a source fails, Node's `pipe` would leave the byte stream open for good.
  *
- * Owner: ByteStream. A source leaves when it ends, fails or is unpiped.
+ * Owner: ByteStream. A source is removed when it ends, fails or is unpiped.
  */
 import type { Duplex, Readable } from "node:stream";
 
 export interface SourceEvents {
-  /** A source ended too early, and the program has not replaced it. */
+  /** Called when a source has ended too early, and the program has not replaced it. */
   readonly onFailed: (error: Error) => void;
   /** Whether to catch the sources' errors. If false, an error without a listener ends the process. */
   readonly catchesErrors: boolean;

@@ -54,7 +54,7 @@ export class DirectoryAnswers {
     return views.of(peerId).hasMesh(mesh) ? this.#sample(filter) : "[]";
   }
 
-  /** A guest learns only of members that it may call. */
+  /** Answers a guest's query with only the members that the guest may call. */
   #offered(guest: LinkedPeer, filter: MemberFilter): string {
     const { links, directories, mesh } = this.#options;
     if (links.isBackboneOf(guest)) {

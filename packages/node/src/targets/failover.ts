@@ -16,7 +16,7 @@ const LOOK_MS = 250;
 
 export interface FailoverOptions<T, N extends { readonly id: string }> {
   readonly first: N;
-  /** Another node of the selection that was not tried. Undefined if there is none. */
+  /** Another node of the selection that was not tried. Returns undefined if there is none. */
   readonly next: (tried: ReadonlySet<string>) => N | undefined;
   readonly ask: (node: N, signal: AbortSignal) => Promise<T>;
   readonly isIdempotent: boolean;
@@ -34,7 +34,7 @@ const TRANSIENT: readonly string[] = [
   "MESH_E_OTHER_AUTHORITY",
 ];
 
-/** The codes of a node that did not answer. */
+/** The error codes that mean that a node did not answer. */
 const SILENCE: readonly string[] = ["MESH_E_UNREACHABLE", "MESH_E_TIMEOUT", "MESH_E_CANCELLED"];
 
 export function withFailover<T, N extends { readonly id: string }>(options: FailoverOptions<T, N>): Promise<T> {

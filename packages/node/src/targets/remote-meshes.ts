@@ -72,7 +72,7 @@ export interface RemoteMeshesOptions {
 /** A node of a linked mesh that has called this one. */
 interface Caller {
   readonly id: string;
-  /** Where its connection came from. Undefined without a direct path. */
+  /** The address from which the caller connected. Undefined without a direct path. */
   readonly address: string | undefined;
 }
 
@@ -191,7 +191,7 @@ export class RemoteMeshes {
     return true;
   }
 
-  /** Finds a node by its whole id. Undefined if no mesh has it. */
+  /** Finds a node by its whole id. Returns undefined if no mesh has it. */
   async byId(id: string): Promise<RemoteNode | undefined> {
     const contacts = this.#contacts();
     const remembered = this.#answers.byId(id);
@@ -368,7 +368,7 @@ export class RemoteMeshes {
     return all;
   }
 
-  /** Undefined if this node has not asked for the mesh yet. */
+  /** Returns undefined if this node has not asked for the mesh yet. */
   #seedsOf(mesh: string): readonly Seed[] | undefined {
     return this.#contacts().get(mesh) ?? (this.#backbone === undefined ? undefined : this.#known.get(mesh)?.homes);
   }

@@ -164,7 +164,7 @@ export class Finder implements TargetFinder {
     else await this.#remote.reach(node);
   }
 
-  /** Undefined if the target is in a mesh of this node. */
+  /** Returns undefined if the target is in a mesh of this node. */
   #elsewhere(target: Target): (MemberFilter & { readonly mesh: string }) | undefined {
     if (typeof target !== "string") {
       if (target?.id !== undefined || typeof target?.mesh !== "string") return undefined;

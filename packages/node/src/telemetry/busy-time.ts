@@ -12,7 +12,7 @@ export class BusyTime {
   readonly #startMs = performance.now();
   readonly #idleMs = performance.nodeTiming.idleTime;
 
-  /** Undefined if nobody will see the span. */
+  /** Returns undefined if nobody will see the span. */
   static during(span: Span): BusyTime | undefined {
     return span.isRecording() ? new BusyTime() : undefined;
   }

@@ -79,7 +79,7 @@ export class NodeReports {
     peerWarnings.warn("seed of another mesh", error);
   }
 
-  /** A lost contact answered again, but now belongs to another mesh. */
+  /** Reports a lost contact that answers again, but now belongs to another mesh. */
   contactMismatch(topic: Swarm, peerId: string, peer: PeerInfo | undefined): void {
     const theirs = peer?.hello?.mesh ?? "another";
     const error = new MeshError(
@@ -119,7 +119,7 @@ export class NodeReports {
     }
   }
 
-  /** The connection to a neighbour has changed between a direct path and a relay. */
+  /** Reports that the connection to a neighbour has changed between a direct path and a relay. */
   pathChanged(peerId: string, { kind, address }: NetworkPath): void {
     const name = this.#directories.byId(peerId)?.name;
     const way = kind === "direct" ? "directly" : `through the relay ${address}`;
@@ -161,7 +161,7 @@ export class NodeReports {
     warn(new MeshError("MESH_E_BAD_ADDRESS", detail));
   }
 
-  /** Another process uses the same identity and started earlier. */
+  /** Reports that another process uses the same identity and started earlier. */
   duplicateIdentity(bootNonce: string): MeshError {
     const error = new MeshError(
       "MESH_E_DUPLICATE_IDENTITY",

@@ -3,7 +3,7 @@
  */
 import { Directory, type NodeRecord, type SignedRecord, signObituary, signRecord } from "@meshwork/protocol";
 
-/** 64 hex digits. Two ids differ in their first six. */
+/** Returns an id of 64 hex digits, whose first six digits encode `number`. */
 export const idOf = (number: number): string => number.toString(16).padStart(6, "0").padEnd(64, "a");
 
 const sign = (message: Uint8Array) => new Uint8Array(64).fill(message.length & 0xff);

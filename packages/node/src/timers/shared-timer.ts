@@ -8,7 +8,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { MeshError } from "@meshwork/protocol";
 import { type Linked, LinkedList } from "../limits/linked-list.js";
 
-/** Node's timers may fire early by this much. */
+/** A limit counts as due this much before its time, because Node's timers may fire early. */
 const EARLY_MS = 1;
 /** The longest delay that Node's timers support. A timer with a longer delay fires at once. */
 export const LONGEST_TIMER_MS = 2 ** 31 - 1;
@@ -154,7 +154,7 @@ export function promiseWithin<T>(
   });
 }
 
-/** The caller finds the reason of its own signal as the error's cause. */
+/** Builds the error for a cancelled call, with the signal's reason as its cause. */
 export function cancelled(operation: string, signal: AbortSignal | undefined, mayHaveRun = false): MeshError {
   return new MeshError("MESH_E_CANCELLED", operation, { cause: signal?.reason, mayHaveRun });
 }

@@ -26,7 +26,7 @@ export function checkFunction(what: string, value: unknown): void {
   if (typeof value !== "function") throw invalid(what, value, "a function");
 }
 
-/** A selector may leave out the mesh or the type, and then matches any. */
+/** Throws if a target is invalid. A selector may leave out the mesh or the type. */
 export function checkTarget(target: Target): void {
   if (typeof target === "string") return;
   const expected = "a name, an id or { mesh, type }";

@@ -3,7 +3,7 @@ import { kindOf, toBody, toBytes } from "@meshwork/events/values";
 import type { OutgoingReply } from "../api/types.js";
 
 const EMPTY = new Uint8Array(0);
-/** Short handlers return objects of these kinds by accident, such as `() => map.set(key, value)`. */
+/** Matches the kinds of objects that short handlers return by accident, as in `() => map.set(key, value)`. */
 const RETURNED_BY_ACCIDENT = /^\[object (Object|(Async)?Function|(Weak)?(Map|Set))\]$/;
 
 /**

@@ -5,13 +5,13 @@ import { warnOnce } from "../logging/warn.js";
 /** Strips the common prefix, which would make all variables look similar. */
 const withoutPrefix = (name: string): string => name.replace(/^MESH_/, "");
 
-/** Undefined if no known name is similar. */
+/** Returns undefined if no known name is similar. */
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   const word = nearestWord(known.map(withoutPrefix), withoutPrefix(name));
   return known.find((one) => withoutPrefix(one) === word);
 }
 
-/** Lists the names that are not known, with the nearest valid one. Undefined if all are known. */
+/** Lists the names that are not known, with the nearest valid one. Returns undefined if all are known. */
 export function unknownNames(names: Iterable<string>, known: readonly string[]): string | undefined {
   const unknown = [...names].filter((name) => !known.includes(name));
   if (unknown.length === 0) return undefined;

@@ -25,7 +25,7 @@ export interface PeerOptions {
   /** The mesh of which the peer is a member. */
   readonly mesh?: string;
   readonly topics?: readonly string[];
-  /** Default: the name that follows from its mesh, type and id. */
+  /** Default: the name that follows from the peer's mesh, type and id. */
   readonly name?: string;
   readonly pass?: Uint8Array | undefined;
   /** The mesh that the pass is for. */
