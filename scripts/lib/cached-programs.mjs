@@ -11,6 +11,14 @@ import { CACHE_DIR } from "./cache-dir.mjs";
 /** This machine lacks something that the installation needs. */
 export class CannotInstall extends Error {}
 
+/**
+ * Begins a shell script that unpacks Debian packages into the directory `$1`. It defines `apt get` and `apt cache`,
+ * which keep their own package lists: a new machine has no lists, and only root may write those of the system.
+ */
+export const PRIVATE_APT = `set -eu
+cd "$1/.." && mkdir -p lists/partial cache
+apt() { tool=$1; shift; LC_ALL=C "apt-$tool" -o Dir::State::Lists="$PWD/lists" -o Dir::Cache="$PWD/cache" -o APT::Sandbox::User="$(id -un)" "$@"; }`;
+
 export const pythonIn = (directory) => join(directory, "bin", "python");
 
 /** Lets `fill` create a temporary directory, and renames it to `directory`. `programIn` returns the program's path in a directory. */

@@ -7,14 +7,11 @@ import { machine } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { CACHE_DIR } from "./cache-dir.mjs";
-import { install, run } from "./cached-programs.mjs";
+import { install, PRIVATE_APT, run } from "./cached-programs.mjs";
 
 const DUCKDB_VERSION = "2.0.1";
 
-/** apt gets lists of its own, because a new machine has none, and only root may write those of the system. */
-const UNPACK = `set -eu
-cd "$1/.." && mkdir -p lists/partial cache
-apt() { tool=$1; shift; LC_ALL=C "apt-$tool" -o Dir::State::Lists="$PWD/lists" -o Dir::Cache="$PWD/cache" -o APT::Sandbox::User="$(id -un)" "$@"; }
+const UNPACK = `${PRIVATE_APT}
 apt get update -qq
 version=$(apt cache depends postgresql | sed -n 's/.*Depends: postgresql-\\([0-9]*\\)$/\\1/p')
 wanted="postgresql-$version postgresql-client-$version pgbouncer"

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CACHE_DIR } from "../lib/cache-dir.mjs";
-import { CannotInstall, install, run } from "../lib/cached-programs.mjs";
+import { CannotInstall, install, PRIVATE_APT, run } from "../lib/cached-programs.mjs";
 import { ZIG } from "../lib/native-build.mjs";
 
 const NODE = "20.20.2";
@@ -13,12 +13,11 @@ const ARMV7_NODE = "20.11.0";
 const OLD_GLIBC = ["sysroot_linux-64=2.28=h4ee821c_9", "libstdcxx=13.3.0", "libgcc=13.3.0"];
 
 /** Node.js crashes with the musl of Debian 12, so this unpacks the musl of Debian 13 from the machine's own mirror. */
-const UNPACK_MUSL = `set -eu
-cd "$1/.." && mkdir -p lists/partial cache
+const UNPACK_MUSL = `${PRIVATE_APT}
 mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep -m1 '/debian/$')
 echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" > sources.list
-apt() { apt-get -qq -o Dir::Etc::SourceList="$PWD/sources.list" -o Dir::Etc::SourceParts=- -o Dir::State::Lists="$PWD/lists" -o Dir::Cache="$PWD/cache" -o APT::Sandbox::User="$(id -un)" "$@"; }
-apt update && apt download "musl/trixie"
+trixie() { apt get -qq -o Dir::Etc::SourceList="$PWD/sources.list" -o Dir::Etc::SourceParts=- "$@"; }
+trixie update && trixie download "musl/trixie"
 dpkg -x musl_*.deb "$1"`;
 
 /** wine 8 lacks the library from which Rust takes random numbers, so this builds one that forwards the call. */
