@@ -168,6 +168,9 @@ async function checkAll(name, directory) {
       run(process.execPath, [tsc, ...options, "typed.mts"], { cwd: directory }),
     );
   }
+  await attempt(`${name}: mesh manual finds its pages`, () =>
+    run("npx", ["--no-install", "mesh", "manual", "configuration"], { cwd: directory }),
+  );
   // The check loads the sink's code with `pg`, and connects to nothing.
   await attempt(`${name}: the sink loads`, () =>
     run("npx", ["--no-install", "mesh", "node", "--check", "--mesh", "m", "--type", "sink"], {

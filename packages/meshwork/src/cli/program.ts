@@ -30,6 +30,7 @@ import { addInvite } from "./commands/invite.js";
 import { addKey } from "./commands/key.js";
 import { addLab } from "./commands/lab.js";
 import { addLink, addUnlink } from "./commands/link.js";
+import { addManual } from "./commands/manual.js";
 import { addMembers } from "./commands/members.js";
 import { addMeshes } from "./commands/meshes.js";
 import { addNetcheck } from "./commands/netcheck.js";
@@ -59,7 +60,7 @@ const CHOOSES_NODES = ["init", "node", "archive", "up", "lab", "chaos", "soak", 
 function createProgram(context: CommandContext): Command {
   const program = new Command("mesh");
   program
-    .description("meshwork: a peer-to-peer mesh of nodes that find each other by name")
+    .description("meshwork: a peer-to-peer mesh that stores and streams events")
     .version(VERSION, "-V, --version", "print the version")
     .helpCommand("help [command]", "show help for a command")
     .configureOutput({
@@ -75,7 +76,7 @@ function createProgram(context: CommandContext): Command {
     .exitOverride()
     .addHelpText(
       "after",
-      `${examples(["mesh up", "mesh members", "mesh send mesh2.broker produce --data hello", "mesh help send"])}
+      `${examples(["mesh up", "mesh members", "mesh send mesh2.broker produce --data hello", "mesh help send", "mesh manual"])}
 Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeout
 `,
     );
@@ -118,6 +119,7 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
     addTrace,
     addProfile,
     addStatus,
+    addManual,
     addCompletion,
   ]) {
     add(program, context);

@@ -5,6 +5,9 @@ import type { MeshNode } from "@meshwork/node";
 import { runCommand } from "../cli/program.js";
 import type { Io } from "../terminal/io.js";
 
+/** This directory is as deep as that of the real bundle, so commands find the manual, but no programs to start. */
+const BUNDLE_URL = new URL("../index.ts", import.meta.url).href;
+
 export interface CommandRun {
   readonly exitCode: number;
   readonly out: string;
@@ -34,7 +37,7 @@ export async function mesh(args: readonly string[], overrides: Partial<Io> = {},
     ...overrides,
   };
   const beside = node && { node, console: () => Promise.reject(new Error("this node has no console")) };
-  const exitCode = await runCommand(args, io, import.meta.url, beside);
+  const exitCode = await runCommand(args, io, BUNDLE_URL, beside);
   return { exitCode, out, err };
 }
 
