@@ -1,117 +1,146 @@
 /**
- * Makes docs/api.md from the types that programs use. The page shows the first sentence of each comment, and editors
- * show the rest. For an option, it also shows the type, and the sentence that begins with "Default".
+ * Makes docs/api.md from the public types and their comments. It throws if a type has no section, if a member has no
+ * comment, or if the comment of an optional option has no sentence that begins with "Default".
  */
 import { readFileSync } from "node:fs";
 import ts from "typescript";
+import { code, prose, required, table } from "./markdown.mjs";
 
-/** In the order of the page. The members of an interface whose name ends with `Options` are shown as options. */
-const PARTS = [
-  ["MeshNode", "A node"],
-  ["RequestOptions", "Options of `request` and `send`", "SendOptions"],
-  ["IncomingRequest", "What a handler gets"],
-  ["Reply", "What `request` returns"],
-  ["Content", "Bodies of requests, replies and events"],
-  ["AppendOptions", "Options of `append`"],
-  ["ReadTopicOptions", "Options of `read`"],
-  ["TopicEvent", "Events of kept topics"],
-  ["WorkOptions", "Options of `work`"],
-  ["WorkEvent", "What a handler of `work` gets"],
-  ["GroupWork", "What `work` returns"],
-  ["TableOptions", "Options of `table`"],
-  ["TopicTable", "What `table` returns"],
-  ["DeriveOptions", "Options of `derive`"],
-  ["Sites", "Sites"],
-  ["SiteList", "What `sites.list` returns"],
-  ["Site", "A site"],
-  ["CompleteOptions", "Options of `complete`", "CompletenessOptions", "SitesOptions"],
-  ["Completeness", "What `complete` returns"],
-  ["MissingWriter", "A writer that is not complete"],
-  ["NodeDirectory", "The directory"],
-  ["AdmissionControl", "Closed meshes"],
+const FILES = [
+  ...["content", "site-types", "types"].map((name) => `packages/events/src/api/${name}.ts`),
+  ...["handler-types", "reporting-types", "stream-types", "topic-types", "types"].map(
+    (name) => `packages/node/src/api/${name}.ts`,
+  ),
 ];
-/** The variable that replaces an option, in the option's comment. An option with two variables has several fields, which only this page lists. */
-const VARIABLE = /\b(?:Default|as)(?:: the file in)? (MESH_[A-Z_]+)\b(?! and )/;
+const FUNCTIONS = {
+  startNode: "packages/meshwork/src/control/start-node.ts",
+  stopOnSignals: "packages/node/src/runtime/start-node.ts",
+};
+/** The types under each heading, in the order of the page. */
+const SECTIONS = {
+  "A node": ["MeshNode"],
+  "Options of `startNode`": ["NodeOptions", "KeepLimits", "TelemetryOptions", "Logger"],
+  "Options of `append`": ["AppendOptions", "AppendAllOptions"],
+  "Options of `read`": ["ReadTopicOptions"],
+  "Events of kept topics": ["TopicEvents", "TopicEvent"],
+  "Bodies of requests, replies and events": ["Content"],
+  "Options of `work`": ["WorkOptions"],
+  "What a handler of `work` gets": ["WorkHandler", "WorkEvent"],
+  "What `work` returns": ["GroupWork"],
+  "Options of `table`": ["TableOptions"],
+  "What `table` returns": ["TopicTable", "TableSetOptions"],
+  "Options of `derive`": ["DeriveOptions", "DeriveFunction", "DerivedTopic"],
+  "Options of `request` and `send`": ["Target", "SendOptions", "RequestOptions"],
+  "What a handler gets": ["Handler", "IncomingRequest", "OutgoingReply"],
+  "What `request` returns": ["Reply", "NetworkPath"],
+  "Live messages": ["TopicOptions", "TopicListener", "TopicMessage", "Subscription"],
+  "Byte streams": ["OpenStreamOptions", "StreamHandler", "IncomingStream"],
+  "The roster": ["Sites", "SitesOptions", "SiteList", "Site", "SiteState", "Expectation", "ExpectationChange"],
+  "Options of `complete`": ["CompletenessOptions", "CompleteOptions"],
+  "What `complete` returns": ["Completeness", "MissingWriter", "MissingReason", "MissingKeeper"],
+  "The directory": ["NodeDirectory", "DirectoryFilter", "RemoteDirectoryEntry", "RemoteAccuser", "CallableMesh"],
+  "Options of `joined` and `close`": ["JoinedOptions", "CloseOptions"],
+  "Closed meshes": ["AdmissionControl", "InviteOptions", "PassInfo"],
+};
+const TYPES = Object.values(SECTIONS).flat();
+const DEFAULT = /(?:^| )Default:? (.*?)\.(?= [A-Z]|$)/;
 
-const DECLARATIONS = declarationsIn([
-  "packages/events/src/api/content.ts",
-  "packages/events/src/api/site-types.ts",
-  "packages/events/src/api/types.ts",
-  "packages/node/src/api/handler-types.ts",
-  "packages/node/src/api/node-options.ts",
-  "packages/node/src/api/types.ts",
-]);
-const membersOf = (name) => DECLARATIONS.get(name).members;
-
-export function apiPage() {
-  const sections = PARTS.flatMap(([name, title, ...inherited]) => {
-    const members = [name, ...inherited].flatMap((each) => membersOf(each));
-    return ["", `## ${title}`, ...members.map(rowOf)];
-  });
+/** @param {string} nodeOptions the generated source of `NodeOptions` */
+export function apiPage(nodeOptions) {
+  const statements = [nodeOptions, ...FILES.map((file) => readFileSync(file, "utf8"))].flatMap(statementsOf);
+  const declarations = new Map(statements.filter(({ name }) => name).map((each) => [each.name.text, each]));
+  for (const name of declarations.keys()) {
+    if (!TYPES.includes(name) && !name.endsWith("Stats"))
+      throw new Error(`${name} has no section in scripts/lib/api-page.mjs`);
+  }
   return [
     "# API",
     "",
-    'What `import { startNode } from "meshwork"` offers. [Write a node](how-to/write-a-node.md) has examples, and your editor shows the whole comments.',
+    "This page is the reference of the library `meshwork`. A program calls `startNode`, and then uses the methods of the [node](#a-node) that it gets. [Write a node](how-to/write-a-node.md) has complete programs, and [Concepts](concepts.md) defines the terms.",
     "",
-    "## Options of `startNode`",
-    "[Configuration](how-to/configuration.md) has all options that a variable can replace. The others are:",
+    "A name that ends in `Ms` is a time in milliseconds. A call that fails throws a [`MeshError`](errors.md). The fields of statistics, CPU profiles, member records and signed documents are listed only in the package's type declarations.",
     "",
-    ...membersOf("NodeOptions")
-      .filter((member) => !VARIABLE.test(commentOf(member)))
-      .map(rowOf),
-    ...sections,
+    "## Functions",
     "",
+    ...Object.entries(FUNCTIONS).flatMap(([name, file]) =>
+      methodOf(
+        statementsOf(readFileSync(file, "utf8")).find((each) => each.name?.text === name),
+        "###",
+      ),
+    ),
+    ...Object.entries(SECTIONS).flatMap(([heading, names]) => [
+      `## ${heading}`,
+      "",
+      ...names.flatMap((name) => typeOf(declarations.get(name))),
+    ]),
   ];
 }
 
-/** The options of `startNode` by the variables that replace them. */
-export function optionsByVariable() {
-  const pairs = membersOf("NodeOptions").map((member) => [VARIABLE.exec(commentOf(member))?.[1], labelOf(member)]);
-  return new Map(pairs.filter(([variable]) => variable !== undefined));
+const statementsOf = (text) => [...ts.createSourceFile("api.ts", text, ts.ScriptTarget.Latest, true).statements];
+
+function typeOf(declaration) {
+  const name = declaration.name.text;
+  const comment = commentOf(declaration);
+  const head = [`### ${name}`, "", ...(comment ? [prose(comment), ""] : [])];
+  if (ts.isTypeAliasDeclaration(declaration))
+    return [...head, "```ts", declaration.getText().replace("export ", ""), "```", ""];
+  const parents = declaration.heritageClauses?.flatMap(({ types }) => types.map(linked)) ?? [];
+  const fields = declaration.members.filter(ts.isPropertySignature);
+  return [
+    ...head,
+    ...parents.flatMap((parent) => [`This type also has the members of ${parent}.`, ""]),
+    ...(/(Options|Limits)$/.test(name)
+      ? table(["Option", "Type", "Default", "Meaning"], fields.map(optionRow))
+      : table(["Field", "Type", "Meaning"], fields.map(fieldRow))),
+    ...declaration.members.filter(ts.isMethodSignature).flatMap((method) => methodOf(method, "####")),
+  ];
 }
 
-function declarationsIn(files) {
-  const found = new Map();
-  for (const file of files) {
-    const text = readFileSync(file, "utf8");
-    const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
-    for (const statement of source.statements)
-      if (ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement))
-        found.set(statement.name.text, statement);
-  }
-  return found;
+function methodOf(method, level) {
+  const name = method.name.getText();
+  const generics = method.typeParameters ? `<${method.typeParameters.map(textOf).join(", ")}>` : "";
+  const signature = `${generics}(${method.parameters.map(textOf).join(", ")}): ${textOf(method.type)}`;
+  const links = typesIn(signature).map((type) => `[${type}](#${type.toLowerCase()})`);
+  const text = prose(explanationOf(method)) + (links.length > 0 ? ` Types: ${links.join(", ")}.` : "");
+  return [`${level} ${code(name)}`, "", "```ts", name + signature, "```", "", text, ""];
 }
 
-function rowOf(member) {
-  const [first, ...others] = commentOf(member).split(/(?<=\.)\s(?=[A-Z`])/);
-  if (!member.parent.name.text.endsWith("Options")) return `- \`${labelOf(member)}\`${first && `: ${first}`}`;
-  const text = [first, ...others.filter((sentence) => /^Default\b/.test(sentence))].join(" ");
-  const required = member.questionToken ? "" : ", required";
-  return `- \`${member.name.getText()}\` (\`${typeOf(member)}\`${required})${text && `: ${text}`}`;
+function fieldRow(member) {
+  return [
+    code(member.name.getText() + (member.questionToken ? "?" : "")),
+    linked(member.type),
+    prose(explanationOf(member)),
+  ];
 }
 
-/** Returns the type on one line. Every optional member may be undefined, so the page does not repeat that. */
-function typeOf(member) {
-  if (ts.isMethodSignature(member)) return `(${member.parameters.map(textOf).join(", ")}) => ${textOf(member.type)}`;
-  const all = ts.isUnionTypeNode(member.type) ? member.type.types : [member.type];
-  const types = all.filter(({ kind }) => kind !== ts.SyntaxKind.UndefinedKeyword);
-  const [only] = types;
-  return types.length === 1 && ts.isParenthesizedTypeNode(only) ? textOf(only.type) : types.map(textOf).join(" | ");
+function optionRow(member) {
+  const text = explanationOf(member);
+  const preset = member.questionToken
+    ? required(DEFAULT.exec(text)?.[1], `The default of ${pathOf(member)}`)
+    : "required";
+  return [
+    code(member.name.getText()),
+    linked(member.type),
+    prose(preset),
+    prose(required(text.replace(DEFAULT, ""), pathOf(member))),
+  ];
 }
 
-function textOf(node) {
-  return node.getText().replace(/\s+/g, " ");
+/** Returns a type as code, with a link if it uses a type of this page. */
+function linked(type) {
+  // Every optional member may be undefined, so the page does not repeat that.
+  const text = type.parent.questionToken ? textOf(type).replace(/ \| undefined$/, "") : textOf(type);
+  const [target] = typesIn(text);
+  return target ? `[${code(text)}](#${target.toLowerCase()})` : code(text);
 }
 
-function labelOf(member) {
-  const name = member.name.getText();
-  const call = ts.isMethodSignature(member) ? member : member.type && ts.isFunctionTypeNode(member.type) && member.type;
-  if (!call) return name;
-  const parameters = call.parameters.map((each) => `${each.name.getText()}${each.questionToken ? "?" : ""}`);
-  return `${name}(${parameters.join(", ")})`;
-}
+const typesIn = (text) => [...new Set(text.match(/\w+/g))].filter((word) => TYPES.includes(word));
+const textOf = (node) => node.getText().replaceAll("readonly ", "").replaceAll(/\s+/g, " ");
+const pathOf = (member) => `${member.parent.name?.text ?? "meshwork"}.${member.name.getText()}`;
+const explanationOf = (member) => required(commentOf(member), pathOf(member));
 
-function commentOf(member) {
-  const comment = ts.getJSDocCommentsAndTags(member).find(ts.isJSDoc)?.comment ?? "";
-  return (typeof comment === "string" ? comment : ts.getTextOfJSDocComment(comment)).replace(/\s+/g, " ");
+/** Joins the lines of a comment, except for the items of a list. */
+function commentOf(node) {
+  const comment = ts.getJSDocCommentsAndTags(node).findLast(ts.isJSDoc)?.comment;
+  return (ts.getTextOfJSDocComment(comment) ?? "").replaceAll(/\n(?!- )\s*/g, " ");
 }

@@ -1,5 +1,6 @@
 /** Writes the type of the options of `startNode` from their table, with the comments that editors show. */
 import { OPTIONS, rangeOf } from "@meshwork/node/parts";
+import { required } from "./markdown.mjs";
 
 const TYPES = {
   text: "string",
@@ -24,18 +25,20 @@ export function nodeOptionsSource(options = OPTIONS) {
     " */",
     "export interface NodeOptions {",
     ...Object.entries(options).flatMap(([name, option]) => [
-      ...comment(option.about ?? aboutNumber(option)),
+      ...comment(required(option.about ?? option.text, name) + rangeOf(option) + defaultOf(option)),
       `  readonly ${name}?: ${option.type ?? TYPES[option.kind]};`,
     ]),
     "}",
   ];
 }
 
-function aboutNumber(option) {
-  const { text, variable, default: preset } = option;
-  const shown = typeof preset === "number" ? preset.toLocaleString("en-US") : preset;
-  const then = preset === undefined || preset === "none" ? "" : `, then ${shown}`;
-  return `${text}${rangeOf(option)} Default ${variable}${then}.`;
+/** An option without a variable names its default in its own text. */
+function defaultOf({ variable, type, default: preset = "none" }) {
+  if (variable === undefined) return "";
+  if (preset === "required")
+    return ` Without a ticket, the first start needs this option or its variable. Default: ${variable}.`;
+  const shown = type === "boolean" ? ["1", "true"].includes(preset) : preset.toLocaleString("en-US");
+  return ` Default: ${variable}, then ${shown}.`;
 }
 
 /** On one line if it fits. */

@@ -14,7 +14,7 @@ export const CLIENT_ERRORS = {
   MESH_E_FORBIDDEN: {
     status: 403,
     what: "this client may not do that",
-    hint: "`mesh client list` shows what it may do, and `mesh client allow` gives it more",
+    hint: "`mesh client list` shows the client's rights, and `mesh client allow` adds rights",
   },
   MESH_E_BAD_HOST: {
     status: 403,
@@ -39,12 +39,12 @@ export const CLIENT_ERRORS = {
   MESH_E_REQUEST_TOO_SLOW: {
     status: 408,
     what: "the request has not arrived in time",
-    hint: "nothing is stored, so repeat it; on a slow line, send less at once or use gzip",
+    hint: "nothing is stored, so repeat the request; on a slow connection, send less at once or use gzip",
   },
   MESH_E_ENCODING: {
     status: 415,
     what: "the node does not know the body's encoding",
-    hint: "send it as it is or with gzip, and text as UTF-8",
+    hint: "send the body uncompressed or with gzip, and encode text as UTF-8",
   },
   MESH_E_NO_SUCH_ENDPOINT: {
     status: 404,
@@ -60,17 +60,17 @@ export const CLIENT_ERRORS = {
   MESH_E_CHANGED: {
     status: 412,
     what: "the value has changed since the client read it",
-    hint: "get it again, and repeat the change with the new ETag",
+    hint: "read the value again, and repeat the change with the new ETag",
   },
   MESH_E_OTHER_REQUEST: {
     status: 422,
     what: "an earlier request with this Idempotency-Key had another body",
-    hint: "that event is stored; go on with the next one, or use another key for a different event",
+    hint: "the earlier request's event is stored; use a new Idempotency-Key for each new event",
   },
   MESH_E_NOT_HELD: {
     status: 409,
     what: "the program does not have this event any more",
-    hint: "go on with the next one; this one is done, or runs again at some program of the group",
+    hint: "go on with the next event; this event is already done, or the group will run it again",
   },
   MESH_E_RATE_LIMITED: {
     status: 429,
@@ -80,7 +80,7 @@ export const CLIENT_ERRORS = {
   MESH_E_INTERNAL: {
     status: 500,
     what: "the node had an internal error",
-    hint: "please report what its log says",
+    hint: "please report the error with the details from the node's log",
   },
 } as const satisfies Record<string, { status: number; what: string; hint: string }>;
 

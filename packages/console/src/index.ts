@@ -1,5 +1,6 @@
 /** Public API of the console package. The dashboard imports only types, from `@meshwork/console/api-types`. */
 
+export { ALERT_RULES } from "./alerts/catalogue.js";
 export { sendMessage } from "./api/send-message.js";
 export { type ConsoleOptions, type RunningConsole, startConsole } from "./console.js";
 export { METRIC_FAMILIES } from "./metrics/catalogue.js";

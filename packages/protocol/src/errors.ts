@@ -6,7 +6,7 @@ export const MESH_ERRORS = {
   MESH_E_NO_MESH: { what: "no mesh was given", hint: "pass { mesh }, --mesh or MESH_ID" },
   MESH_E_BAD_MESH: {
     what: "the mesh name is not valid",
-    hint: "use a-z, 0-9 and '-' (not first), at most 63 characters",
+    hint: "use up to 63 of the characters a-z, 0-9 and '-', and do not begin with '-'",
   },
   MESH_E_NO_TYPE: {
     what: "no node type was given",
@@ -14,19 +14,19 @@ export const MESH_ERRORS = {
   },
   MESH_E_BAD_TYPE: {
     what: "the node type is not valid",
-    hint: "use a-z, 0-9 and '-' (not first), at most 63 characters",
+    hint: "use up to 63 of the characters a-z, 0-9 and '-', and do not begin with '-'",
   },
   MESH_E_BAD_SEED: {
     what: "a seed is not valid",
-    hint: "copy it from `mesh seed`: <64 hex digits>@<host>:<port>, several with commas",
+    hint: "copy it from `mesh seed`: <64 hex digits>@<host>:<port>; separate several seeds with commas",
   },
   MESH_E_BAD_OPTION: {
     what: "an option or variable has an invalid value",
-    hint: "see docs/how-to/configuration.md",
+    hint: "see docs/how-to/configuration.md, which `mesh manual configuration` prints",
   },
   MESH_E_UNKNOWN_OPTION: {
     what: "an unknown option or variable is ignored",
-    hint: "see docs/how-to/configuration.md",
+    hint: "check its spelling in docs/how-to/configuration.md, which `mesh manual configuration` prints",
   },
   MESH_E_BAD_ARGUMENT: {
     what: "a value passed to the library is not valid",
@@ -47,15 +47,15 @@ export const MESH_ERRORS = {
   },
   MESH_E_IDENTITY_CORRUPT: {
     what: "the identity file is damaged",
-    hint: "restore a backup, or move it away to get a new identity",
+    hint: "restore the file from a backup, or move it away to give the node a new identity",
   },
   MESH_E_SECRET_KEY: {
     what: "the secret key file cannot be used",
-    hint: "`mesh key new FILE` writes a new one: 32 bytes as hex or base64",
+    hint: "the file must contain 32 bytes as hex or base64; `mesh key new FILE` writes a new key",
   },
   MESH_E_PLATFORM: {
     what: "iroh's native part cannot be loaded on this system",
-    hint: "use Linux with glibc 2.34 or musl, Windows, or macOS on Apple silicon. There, install again without `--omit=optional`",
+    hint: "`mesh manual install` lists the supported systems. On such a system, install again without `--omit=optional`",
   },
   MESH_E_PORT_TAKEN: {
     what: "the address is already in use",
@@ -71,7 +71,7 @@ export const MESH_ERRORS = {
   },
   MESH_E_UNKNOWN_MESH: {
     what: "this node does not know the mesh",
-    hint: "name one of its nodes in MESH_CONTACTS (docs/how-to/connect-meshes.md)",
+    hint: "name one of its nodes in MESH_CONTACTS; `mesh manual connect-meshes` explains the other ways",
   },
   MESH_E_AMBIGUOUS_NAME: {
     what: "several live nodes match this name",
@@ -126,31 +126,31 @@ export const MESH_ERRORS = {
   },
   MESH_E_TOPIC_FULL: {
     what: "too many events wait for a node that keeps their topic",
-    hint: "start a node with { keep: [TOPIC] }, or those in the message",
+    hint: "start the keepers that the message names, or a new node with { keep: [TOPIC] }",
   },
   MESH_E_ARCHIVE: {
     what: "the archive cannot be used",
-    hint: "check the bucket's address, its key file and the store",
+    hint: "check the bucket's address and its key file, and that the object store is running",
   },
   MESH_E_OVERTAKEN: {
     what: "events have expired before the read reached them",
-    hint: "read again to get the events that are left; read faster, or raise the topic's days",
+    hint: "read again to get the events that are left. To avoid this, read faster or keep the topic for more days",
   },
   MESH_E_UNPROVEN_EVENTS: {
     what: "the read had to leave events out",
-    hint: "restore the keeper's file topics/MESH/.passes if a pass is missing; to go on without the events, revoke their writer or replace that keeper",
+    hint: "if the writer's pass is missing, restore the keeper's file topics/MESH/.passes. To go on without the events, revoke their writer or replace that keeper",
   },
   MESH_E_LEAF: {
     what: "a leaf cannot do this",
-    hint: "a leaf appends, reads, follows tables, calls members and is called; for anything else, use a node without --leaf",
+    hint: "a leaf can append, read, use tables, and send and answer requests; for anything else, use a node without --leaf",
   },
   MESH_E_COSTLY_UPLINK: {
     what: "this leaf uses far more data than it should",
-    hint: "the message names the cause; `mesh status` on the leaf shows its bytes",
+    hint: "the message names the cause; `mesh status` on the leaf shows how much data it uses",
   },
   MESH_E_NO_ROSTER: {
     what: "the list of sites is not available",
-    hint: "issuers keep the list, and so do nodes with --keep mesh.sites or --keep '*'; start one of them",
+    hint: "start a node that keeps the list: a node with the authority's file, with --keep mesh.sites or with --keep '*'",
   },
   MESH_E_UNKNOWN_SITE: {
     what: "the site is not clear",
@@ -162,7 +162,7 @@ export const MESH_ERRORS = {
   },
   MESH_E_BROADCAST_TOO_LARGE: {
     what: "the broadcast exceeds 4,056 bytes",
-    hint: "send the data over a byte stream (openStream)",
+    hint: "the body of `publish` can have up to 3,840 bytes; send larger data with `append` or over a byte stream (openStream)",
   },
   MESH_E_MESH_MISMATCH: {
     what: "the peer belongs to another mesh",
@@ -178,7 +178,7 @@ export const MESH_ERRORS = {
   },
   MESH_E_BAD_LINK: {
     what: "the line for a link cannot be used",
-    hint: "copy all of what `mesh link` prints in the other mesh",
+    hint: "copy the whole link code that `mesh link` prints in the other mesh",
   },
   MESH_E_PASS_STALE: {
     what: "the node's pass is too old",
@@ -186,11 +186,11 @@ export const MESH_ERRORS = {
   },
   MESH_E_PASS_REVOKED: {
     what: "the authority of the mesh removed this node",
-    hint: "to return, it needs another data directory and a new ticket",
+    hint: "to join again, the node needs a new data directory and a new ticket",
   },
   MESH_E_OTHER_AUTHORITY: {
     what: "a mesh with the same name has another authority",
-    hint: "check the ticket",
+    hint: "check that the ticket and the seeds belong to the same mesh",
   },
   MESH_E_TELEMETRY: {
     what: "a collector does not take the node's telemetry",
@@ -198,7 +198,7 @@ export const MESH_ERRORS = {
   },
   MESH_E_OPEN_MESH: {
     what: "other machines can reach this node, and its mesh admits everybody",
-    hint: "see docs/how-to/close-a-mesh.md",
+    hint: "close the mesh: see docs/how-to/close-a-mesh.md, which `mesh manual close-a-mesh` prints",
   },
   MESH_E_AUTHORITY: {
     what: "the authority of a mesh cannot be used",
@@ -208,12 +208,15 @@ export const MESH_ERRORS = {
     what: "another live process uses this identity",
     hint: "give each node its own data directory",
   },
-  MESH_E_CLOSED: { what: "the node is closed", hint: "start a new one" },
+  MESH_E_CLOSED: { what: "the node is closed", hint: "start a new node; a closed node cannot be used again" },
   MESH_E_WORKER_THREAD: {
     what: "the node runs in a worker thread",
     hint: "close it before you terminate the worker, or the whole process aborts",
   },
-  MESH_E_BOOT_STALLED: { what: "a boot step did not finish in time", hint: "the boot trace names the step" },
+  MESH_E_BOOT_STALLED: {
+    what: "a boot step did not finish in time",
+    hint: "the node's boot trace (`mesh trace NAME`) shows which step it was",
+  },
   MESH_E_PROTOCOL: {
     what: "the peer violated the protocol",
     hint: "check the peer's version",
@@ -237,16 +240,16 @@ export const MESH_ERRORS = {
   },
   MESH_E_LAB_BUSY: {
     what: "too many hosts for one lab",
-    hint: "start another one; each has up to 4,000 hosts, and 200 NATs with 200 hosts each",
+    hint: "start a second lab; each lab has up to 4,000 hosts, and 200 NATs with 200 hosts each",
   },
   MESH_E_NO_SUCH_FAULT: { what: "there is no fault with this name", hint: "`mesh chaos list` lists them" },
   MESH_E_NO_SUCH_TARGET: {
     what: "no node of the lab's cluster matches the target",
-    hint: "use a name that `mesh chaos run` prints first, or a type",
+    hint: "use a node type, or one of the names that `mesh chaos run` prints when it starts",
   },
   MESH_E_AGENT: {
     what: "a node of the lab could not carry out a command",
-    hint: "the message comes from the node",
+    hint: "the message contains the node's own error",
   },
   MESH_E_NOT_CONVERGED: {
     what: "not all nodes found each other in time",

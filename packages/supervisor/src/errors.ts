@@ -9,11 +9,11 @@ export const SUPERVISOR_ERRORS = {
   },
   MESH_E_SPAWN_FAILED: {
     what: "a node process did not start",
-    hint: "the node's boot trace names the step",
+    hint: "the node's boot trace shows which step failed",
   },
   MESH_E_BOOT_TIMEOUT: {
     what: "a node process was not ready in time and was ended",
-    hint: "the node's boot trace names the step",
+    hint: "the node's boot trace shows which step took too long",
   },
   MESH_E_CANNOT_FREEZE: {
     what: "this system cannot freeze processes",
@@ -51,7 +51,7 @@ export const SUPERVISOR_ERRORS = {
   },
   MESH_E_NO_SUPERVISOR: {
     what: "the supervisor is gone",
-    hint: "nothing to do: the console ends with it",
+    hint: "nothing to do: the console stops when `mesh up` has stopped",
   },
   MESH_E_LINK_TIMEOUT: {
     what: "the other process did not answer in time",

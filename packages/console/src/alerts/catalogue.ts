@@ -42,7 +42,7 @@ export const ALERT_RULES = {
     severity: "warn",
     meaning: "The node's process uses more memory than its budget allows.",
     advice:
-      "Look at the node's collections in the Runtime tab. A collection that only grows is a leak. Otherwise raise the budget (MESH_RAM_BUDGET).",
+      "Look at the sizes of the node's internal collections in the Runtime tab. A collection that only grows is a leak. If none does, raise the budget (MESH_RAM_BUDGET).",
     unit: "bytes",
     raiseAfterMs: 10_000,
     clearAfterMs: 30_000,
@@ -60,7 +60,8 @@ export const ALERT_RULES = {
   M004: {
     title: "Busy node without peers",
     severity: "error",
-    meaning: "The node uses CPU although it has no neighbours. It may be redialling, or stuck in a loop.",
+    meaning:
+      "The node uses more than a tenth of a CPU core although it has no neighbours. It may be reconnecting all the time, or be stuck in a loop.",
     advice: "Take a profile of the node first, then restart it.",
     unit: "cores",
     raiseAfterMs: 15_000,
@@ -81,8 +82,9 @@ export const ALERT_RULES = {
     title: "One-sided links",
     severity: "warn",
     meaning:
-      "Only one end of a link has the other as its neighbour, and the mesh has not repaired this within 30 s. Messages over the link are lost.",
-    advice: "Look at this node first, because all listed links share it. If you restart it, it chooses new neighbours.",
+      "One node lists another node as its gossip neighbour, but not the other way round. Gossip messages between the two nodes are lost.",
+    advice:
+      "Look at the node that the alert names, because it is part of all listed links. If you restart it, it chooses new neighbours.",
     unit: "peers",
     raiseAfterMs: 30_000,
     clearAfterMs: 30_000,
@@ -90,7 +92,7 @@ export const ALERT_RULES = {
   M007: {
     title: "Connection storm",
     severity: "error",
-    meaning: "The node keeps opening connections. A stable node hardly opens any.",
+    meaning: "The node opens more than 30 connections a minute. A stable node opens less than one a minute.",
     advice: "Look for peers that come and go, seeds that refuse connections, and two processes with the same identity.",
     unit: "per minute",
     raiseAfterMs: 30_000,
@@ -110,7 +112,7 @@ export const ALERT_RULES = {
     title: "Record refresh late",
     severity: "warn",
     meaning:
-      "The node's record is older than twice its refresh interval. The node may be frozen, overloaded or cut off.",
+      "Each node announces its record to the mesh at regular intervals, and this node has missed two of them. It may be frozen, overloaded or cut off.",
     advice:
       "Check whether the node answers, and look at its event-loop delay. The mesh removes a node that does not refresh its record.",
     unit: "ms",
@@ -129,7 +131,7 @@ export const ALERT_RULES = {
   M011: {
     title: "Console lags",
     severity: "warn",
-    meaning: "The console's own event loop is late, so this page shows everything late.",
+    meaning: "The console's own event loop is delayed, so its page shows everything late.",
     advice: "Close browser tabs that you do not need, and look at the load of the machine.",
     unit: "ms",
     raiseAfterMs: 5_000,
@@ -150,8 +152,8 @@ export const ALERT_RULES = {
     title: "Calls fail",
     severity: "error",
     meaning:
-      "Of the newest hundred calls of this operation within five minutes, at least three and one in ten failed, or half of the last ten.",
-    advice: "The last failed call shows the error. The Traffic tab lists further ones.",
+      "At least a tenth of the operation's recent calls have failed, and at least three. Recent calls are the last hundred within five minutes. The alert is also raised if half of the last ten calls have failed.",
+    advice: "Open the last failed call to see its error. The Traffic tab lists more failed calls.",
     unit: "calls",
     raiseAfterMs: 2_000,
     clearAfterMs: 5_000,
@@ -159,8 +161,9 @@ export const ALERT_RULES = {
   M014: {
     title: "Calls are slow",
     severity: "warn",
-    meaning: "One in twenty calls of this operation takes longer than a second.",
-    advice: "The last slow call says why it was slow. The Traffic tab lists the slowest ones.",
+    meaning:
+      "At least one in twenty calls of the operation takes longer than a second. Operations with fewer than ten calls a minute are not checked.",
+    advice: "Open the last slow call to see where the time went. The Traffic tab lists the slowest calls.",
     unit: "ms",
     raiseAfterMs: 30_000,
     clearAfterMs: 5_000,
@@ -169,7 +172,7 @@ export const ALERT_RULES = {
     title: "Blocked event loop",
     severity: "warn",
     meaning:
-      "The node's event loop was late for ten seconds at a stretch, or again and again. Meanwhile the node could do nothing else.",
+      "The node's event loop was blocked for a long time, or repeatedly. Meanwhile the node could do nothing else.",
     advice: "Take a CPU profile of the node. It shows which function does not return.",
     unit: "ms",
     raiseAfterMs: 10_000,
@@ -179,7 +182,7 @@ export const ALERT_RULES = {
     title: "Full queue",
     severity: "warn",
     meaning:
-      "A queue of the node was full, or a user had used up its share of a pool, within the last minutes, so the node refused requests, or slow listeners and MQTT clients lost messages.",
+      "Within the last minutes, a queue of the node was full, or one user reached its share of a limit. The node has refused requests, or has dropped messages for slow listeners or MQTT clients.",
     advice:
       "Look for slow handlers and listeners in the Traces tab, and for MQTT clients with lost messages in the Devices tab. Start more nodes of this type if they have too much to do.",
     unit: "messages",
@@ -190,7 +193,7 @@ export const ALERT_RULES = {
     title: "Disk nearly full",
     severity: "warn",
     meaning:
-      "The disk of the node's data directory has less than 2 GiB left, or less than a fifth if it is small. Nodes that store events take no new ones when half of that is left.",
+      "The disk of the node's data directory has less than 2 GiB free. For a small disk, the limit is a fifth of its size. At half of the limit, the node stops accepting new events.",
     advice: "Free some space on the disk, or move the data directory to a larger one.",
     unit: "bytes",
     raiseAfterMs: 0,
@@ -199,7 +202,8 @@ export const ALERT_RULES = {
   M018: {
     title: "Webhook fails",
     severity: "warn",
-    meaning: "The webhook did not take the last alert, so nobody who relies on it hears of problems.",
+    meaning:
+      "The console could not deliver the last alert to the webhook, so people who rely on the webhook do not hear of problems.",
     advice: "Check the URL in MESH_ALERT_WEBHOOK and the server behind it. The alert ends with the next delivery.",
     unit: "messages",
     raiseAfterMs: 5_000,
@@ -209,9 +213,9 @@ export const ALERT_RULES = {
     title: "Events wait for a keeper",
     severity: "error",
     meaning:
-      "For ten minutes, no node that keeps the topic has taken these events, or they fill four fifths of the space for them. They are lost if the node loses its disk.",
+      "Events have waited on their writer's disk for ten minutes without reaching a keeper, or they fill four fifths of the space for waiting events. They are lost if the writer loses its disk.",
     advice:
-      "Start a node that keeps the topic (`mesh node --keep`), or look at the existing ones in the Topics tab: their disks may be full.",
+      "Start a node that keeps the topic (`mesh node --keep`). If keepers are running, check in the Topics tab whether their disks are full.",
     unit: "events",
     raiseAfterMs: 0,
     clearAfterMs: 0,
@@ -219,8 +223,8 @@ export const ALERT_RULES = {
   M020: {
     title: "Keeper is behind",
     severity: "warn",
-    meaning: "For minutes, this node lacks events that another keeper of the topic has.",
-    advice: "Look at the node's log and its disk. It needs a connection to another keeper.",
+    meaning: "This keeper lacks events that another keeper of the topic has.",
+    advice: "Check the keeper's log and its disk, and whether it can connect to another keeper.",
     unit: "events",
     raiseAfterMs: 120_000,
     clearAfterMs: 0,
@@ -229,7 +233,7 @@ export const ALERT_RULES = {
     title: "Reader will lose events",
     severity: "warn",
     meaning: "A reader of the topic is so far behind that the keeper will soon delete events that it has not read.",
-    advice: "Find the reader in the Topics tab and make it faster, or let the node keep more of the topic.",
+    advice: "Find the reader in the Topics tab and make it faster, or raise the topic's retention on the keeper.",
     unit: "readers",
     raiseAfterMs: 0,
     clearAfterMs: 0,
@@ -238,7 +242,7 @@ export const ALERT_RULES = {
     title: "Stored events are damaged",
     severity: "warn",
     meaning:
-      "The disk has damaged events of the topic, and no other node has given them again yet. A log that the node cannot open counts as one damaged file.",
+      "Files of the topic are damaged on this node's disk, and the node has not yet got their events back from another node. A log that the node cannot open counts as one damaged file.",
     advice:
       "Check the disk, and start the other keepers and writers of the topic. The alert ends when the events are back, or the node starts again.",
     unit: "files",
@@ -249,7 +253,7 @@ export const ALERT_RULES = {
     title: "Machine too busy",
     severity: "warn",
     meaning:
-      "Nodes have work to do and get no processor, so everything that they do takes longer. Their own programs may be fast.",
+      "The machine is so busy that its nodes have to wait for a processor, which slows down everything that they do. The cause may be another program.",
     advice: "Look at which processes use the machine. Stop some, or move nodes to another machine.",
     unit: "ms",
     raiseAfterMs: 10_000,
@@ -259,9 +263,9 @@ export const ALERT_RULES = {
     title: "Reader is behind",
     severity: "warn",
     meaning:
-      "For minutes, events of a topic have waited for a program that reads it. It hangs, is too slow, or is gone.",
+      "An event has waited for a reader of the topic for more than five minutes. The reading program hangs, is too slow, or has stopped.",
     advice:
-      "Look at the reader in the Topics tab, and restart it if it takes nothing. If it will not return, dismiss the alert.",
+      "Find the reader in the Topics tab, and restart its program if it makes no progress. If the reader will not return, dismiss the alert.",
     unit: "ms",
     raiseAfterMs: 0,
     clearAfterMs: 0,
@@ -270,9 +274,9 @@ export const ALERT_RULES = {
     title: "Group stands still",
     severity: "warn",
     meaning:
-      "For five minutes, events of a topic have waited for a group that has done none. While its programs run events, the alert waits for half an hour.",
+      "Events are waiting for a group, and the group has not finished any event for five minutes. While its programs are running events, the limit is half an hour.",
     advice:
-      "Start a program of the group, or restart those that hang. If nobody needs the group any more, forget it with `mesh topics TOPIC --forget GROUP`.",
+      "Start a program of the group, or restart the programs that hang. If nobody needs the group any more, remove it with `mesh topics TOPIC --forget GROUP`.",
     unit: "ms",
     raiseAfterMs: 0,
     clearAfterMs: 0,
@@ -280,7 +284,8 @@ export const ALERT_RULES = {
   M026: {
     title: "Events have failed",
     severity: "error",
-    meaning: "A group has tried these events again and again, and has set them aside with their errors.",
+    meaning:
+      "A group has used up its retries for these events, and has moved them to its dead-letter topic together with their errors.",
     advice:
       "Read the errors in the Work tab. Then retry the events there or with `mesh topics TOPIC --retry GROUP`, or dismiss the alert until further events fail.",
     unit: "events",
@@ -290,7 +295,8 @@ export const ALERT_RULES = {
   M027: {
     title: "Site is silent",
     severity: "error",
-    meaning: "The site has been out of contact for longer than it may be. Events may wait on its disk.",
+    meaning:
+      "The site has been out of contact for longer than `mesh sites expect` allows. Events may be waiting on its disk.",
     advice:
       "Check the site's power and network. If it is gone for good, retire it on the page Sites or with `mesh sites retire`.",
     unit: "sites",
@@ -312,7 +318,7 @@ export const ALERT_RULES = {
     title: "Roster is full",
     severity: "warn",
     meaning:
-      "The roster has reached its limit of sites or of memory. It lists no new sites, so nobody would miss them.",
+      "The roster, which is the list of all sites, has reached its limit of sites or of memory. New sites are not listed, so they raise no alert when they fall silent.",
     advice:
       "Retire the sites that are gone for good. Give containers a volume or a fixed key, so that a restart does not make a new site.",
     unit: "sites",
@@ -336,7 +342,7 @@ export const ALERT_RULES = {
     meaning:
       "Objects of the topic's archive are damaged or missing. Readers miss their events, and the keeper deletes no more files from its disk.",
     advice:
-      "Find the objects with `mesh archive check TOPIC`, and put them back from a copy of the bucket. Without a copy, add `--accept-loss`. The keeper notices either within five minutes.",
+      "Find the objects with `mesh archive check TOPIC`, and put them back from a copy of the bucket. If you have no copy, run the check with `--accept-loss`. In both cases, the keeper notices the change within five minutes.",
     unit: "files",
     raiseAfterMs: 0,
     clearAfterMs: 0,
@@ -345,9 +351,9 @@ export const ALERT_RULES = {
     title: "Keepers differ in their archive",
     severity: "warn",
     meaning:
-      "Another keeper archives the topic, and this keeper has no archive or another address. A live reader at this keeper can miss old events.",
+      "Another keeper archives the topic, but this keeper has no archive or a different one. A live reader at this keeper can miss old events.",
     advice:
-      "Give all keepers of the topic `--keep TOPIC=archive` and the same `--archive`. Upgrade keepers of earlier versions.",
+      "Give all keepers of the topic `--keep TOPIC=archive` and the same `--archive`. Upgrade a keeper that does not know these flags.",
     unit: "nodes",
     raiseAfterMs: 0,
     clearAfterMs: 0,

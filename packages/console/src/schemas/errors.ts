@@ -81,7 +81,7 @@ export const CONSOLE_ERRORS = {
   MESH_E_NO_SUCH_ALERT: {
     status: 404,
     what: "there is no alert with this number",
-    hint: "GET /api/alerts lists all alerts; resolved ones stay for an hour, and a new console counts from 1",
+    hint: "GET /api/alerts lists the current alerts; a resolved alert can be addressed for an hour, and a new console numbers its alerts from 1",
   },
   MESH_E_BAD_OTLP: {
     status: 400,
@@ -106,7 +106,7 @@ export const CONSOLE_ERRORS = {
   MESH_E_NO_LAUNCHER: {
     status: 503,
     what: "no launcher answers, so this console cannot control processes",
-    hint: "with `mesh console`, act on the node's host; with `mesh up`, retry",
+    hint: "`mesh console` cannot start or stop nodes, so do that on the node's machine; with `mesh up`, retry",
   },
   MESH_E_NOT_SUPERVISED: {
     status: 409,
@@ -116,17 +116,17 @@ export const CONSOLE_ERRORS = {
   MESH_E_OTHER_EVENTS: {
     status: 409,
     what: "the node has another number of events than the request confirms",
-    hint: "confirm the `events` of GET /api/nodes/{name}/data",
+    hint: "get the current number of `events` from GET /api/nodes/{name}/data, and repeat the request with it",
   },
   MESH_E_NO_AUTHORITY: {
     status: 409,
     what: "this console does not have the file of the mesh's authority",
-    hint: "start `mesh up --closed`, name the authority's file in MESH_AUTHORITY, or run `mesh invite` and `mesh revoke` where it is",
+    hint: "start `mesh up --closed`, name the authority's file in MESH_AUTHORITY, or run `mesh invite` and `mesh revoke` on the machine that has the file",
   },
   MESH_E_OWN_NODE: {
     status: 409,
     what: "the console cannot remove its own node, or all passes that it issued would become invalid",
-    hint: "use `mesh revoke` where the authority's file is",
+    hint: "run `mesh revoke` on the machine that has the authority's file",
   },
   MESH_E_PROFILES_BUSY: {
     status: 503,
@@ -141,7 +141,7 @@ export const CONSOLE_ERRORS = {
   MESH_E_NO_REPAIRS: {
     status: 409,
     what: "this console cannot change groups, tables or clients",
-    hint: "start one with `mesh console` or `mesh up`",
+    hint: "use a console that was started with `mesh console` or `mesh up`",
   },
   MESH_E_VALUE_CHANGED: {
     status: 409,
@@ -151,7 +151,7 @@ export const CONSOLE_ERRORS = {
   MESH_E_NO_RIGHT: {
     status: 409,
     what: "the console's node may not do this",
-    hint: "run the console in a keeper of the topic (`mesh console --node NAME`). A console with its own node needs the type `console` in the topic's rule, and `MESH_AUTHORITY` or a pass from `mesh admit` to change groups",
+    hint: "run the console in a keeper of the topic (`mesh console --node NAME`). A console with its own node needs the type `console` in the topic's rule. To change groups, it also needs `MESH_AUTHORITY` or a pass from `mesh admit`",
   },
   MESH_E_GROUP_RUNS: {
     status: 409,
@@ -181,12 +181,12 @@ export const CONSOLE_ERRORS = {
   MESH_E_NO_SUCH_RUN: {
     status: 404,
     what: "there is no run with this number",
-    hint: "GET /api/chaos/runs and /api/tests/runs list the last ones; a new console counts from 1",
+    hint: "GET /api/chaos/runs and /api/tests/runs list the recent runs; a new console numbers its runs from 1",
   },
   MESH_E_NO_SUCH_EVENT: {
     status: 404,
     what: "the topic does not have this event any more",
-    hint: "its keepers delete the oldest events when they reach their limits",
+    hint: "keepers delete the oldest events when a topic reaches its retention limit",
   },
   MESH_E_NO_SUCH_TEST: {
     status: 404,

@@ -3,9 +3,12 @@
  * sends, so nothing checks this type.
  */
 export interface Content<T = unknown> {
+  /** The raw bytes of the body. */
   readonly body: Uint8Array;
-  /** The body as UTF-8 text. */
+  /** Returns the body as a string, decoded from UTF-8. */
   text(): string;
-  /** The body as JSON. An empty body is null. Throws MESH_E_BAD_ARGUMENT if it is not JSON. */
+  /**
+   * Parses the body as JSON, and returns null for an empty body. Throws MESH_E_BAD_ARGUMENT if the body is not JSON.
+   */
   json<Value = T>(): Value;
 }

@@ -13,23 +13,23 @@ export type SiteState = "present" | "away" | "stopped" | "invited" | "unknown" |
 export interface Site {
   /** The id of the site's node. */
   readonly id: string;
-  /** The name of its node. */
+  /** The name of the site's node. */
   readonly name: string;
-  /** Absent if nobody has given or suggested one. */
+  /** The site's name for people, such as "Berlin, till 2". It is absent if the site has no label. */
   readonly label?: string;
-  /** The type of its node. */
+  /** The type of the site's node. */
   readonly type: string;
-  /** The version of meshwork that it ran last. Absent until the site has joined. */
+  /** The version of meshwork that the site ran last. It is absent until the site has joined. */
   readonly version?: string;
-  /** `present`, `away`, `stopped`, `invited`, `unknown` or `retired`. */
+  /** Whether the site is connected now, and if not, why. */
   readonly state: SiteState;
   /** True if the site ran as a leaf at its last contact. Absent for full members. */
   readonly isLeaf?: boolean;
-  /** The name of a leaf's home. Absent unless the leaf is present. */
+  /** The name of the keeper to which a leaf is connected. It is absent unless the leaf is present. */
   readonly home?: string;
-  /** The Unix time at which a witness first saw or admitted the site. */
+  /** The Unix time at which a keeper of the roster first saw or admitted the site. */
   readonly firstContactMs: number;
-  /** The Unix time at which a witness last saw the site. */
+  /** The Unix time at which a keeper of the roster last saw the site. */
   readonly lastContactMs: number;
   /** The site may be out of contact for this long. Absent if there is no limit. */
   readonly expectMs?: number;
@@ -37,7 +37,10 @@ export interface Site {
   readonly writes: readonly string[];
   /** The site has been out of contact for longer than `expectMs`. */
   readonly isOverdue: boolean;
-  /** Like `isOverdue`, but a keeper that has just started gives each site 15 minutes to find it. */
+  /**
+   * Like `isOverdue`, but it stays false for 15 minutes after the keeper's start, so that the site has time to
+   * reconnect.
+   */
   readonly isSilent: boolean;
 }
 
@@ -49,9 +52,9 @@ export interface Expectation {
 }
 
 export interface SiteList {
-  /** Includes the retired sites. */
+  /** All sites of the mesh, including retired sites. */
   readonly sites: readonly Site[];
-  /** The expectation of each type that has one. */
+  /** The expectations that `expectType` has set, one for each node type. */
   readonly types: readonly (Expectation & { readonly type: string })[];
   /** The name of the keeper that has answered. */
   readonly keeper: string;
@@ -64,22 +67,27 @@ export interface SiteList {
 }
 
 export interface SitesOptions {
-  /** A mesh that this node observes. Default: its own mesh. */
+  /** The mesh to ask about, which can be an observed mesh. Default: this node's mesh. */
   readonly mesh?: string | undefined;
-  /** Cancels the call with MESH_E_CANCELLED. */
+  /** Cancels the call with MESH_E_CANCELLED. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface CompletenessOptions extends SitesOptions {
-  /** The question is about all events up to this time. */
+  /** The call checks that all events up to this time have reached the keeper. */
   // biome-ignore lint/style/noRestrictedGlobals: a type reads no clock
   readonly until: Date | number;
-  /** Counts a writer that has delivered all its events and stopped cleanly, although it may have restarted offline. */
+  /**
+   * With true, a writer counts as complete if it has delivered all its events and stopped cleanly. The risk is that it
+   * has restarted offline and appended more events. Default: false.
+   */
   readonly acceptStopped?: boolean | undefined;
 }
 
 export interface CompleteOptions extends CompletenessOptions {
-  /** Gets each answer that is not complete. */
+  /**
+   * While the call waits, this function gets each intermediate answer, which names the missing writers. Default: none.
+   */
   readonly onProgress?: ((completeness: Completeness) => void) | undefined;
 }
 
@@ -89,7 +97,7 @@ export interface CompleteOptions extends CompletenessOptions {
  * - `sending`: it has answered, and some of its events have not reached the keeper yet.
  * - `clock-behind`: the time in question has not come yet on its clock.
  * - `asking`: it is a member, and has not answered for this time yet.
- * - `unknown`: its version does not know the question.
+ * - `unknown`: it runs a version that cannot answer this question.
  * - `unlisted`: it has written events, and no keeper of the roster has ever seen it.
  */
 export type MissingReason = "silent" | "stopped" | "sending" | "clock-behind" | "asking" | "unknown" | "unlisted";
@@ -97,13 +105,13 @@ export type MissingReason = "silent" | "stopped" | "sending" | "clock-behind" | 
 export interface MissingWriter {
   /** The id of the writer's node. For an unlisted writer, only the first 16 digits are known. */
   readonly id: string;
-  /** The name of its node, or those 16 digits. */
+  /** The name of the writer's node. For an unlisted writer, it is the first 16 digits of the id. */
   readonly name: string;
-  /** The label of its site. */
+  /** The label of the writer's site. */
   readonly label?: string;
-  /** `silent`, `stopped`, `sending`, `clock-behind`, `asking`, `unknown` or `unlisted`. */
+  /** Why the writer is not complete. */
   readonly reason: MissingReason;
-  /** The Unix time at which a witness last saw the writer. */
+  /** The Unix time at which a keeper of the roster last saw the writer. */
   readonly lastContactMs?: number;
   /** The keeper has all events that the writer has appended before this time. */
   readonly deliveredUntilMs?: number;
@@ -116,11 +124,14 @@ export interface MissingWriter {
 export type MissingKeeper = Pick<Site, "id" | "name" | "label" | "lastContactMs">;
 
 export interface Completeness {
-  /** The topic of the question. */
+  /** The topic that was checked. */
   readonly topic: string;
-  /** The Unix time of the question. */
+  /** The option `until`, as a Unix time in ms. */
   readonly untilMs: number;
-  /** The topic has events or a declared writer, all its writers are complete, and no keeper is missing. */
+  /**
+   * True if all writers have delivered their events up to `untilMs` and no keeper is missing. A topic with neither
+   * events nor a declared writer is never complete.
+   */
   readonly isComplete: boolean;
   /** The number of expected writers. */
   readonly writers: number;
@@ -132,7 +143,7 @@ export interface Completeness {
   readonly missingKeepers: readonly MissingKeeper[];
   /** These keepers are off, and the answer does not wait for them. A writer that only they know is not counted. */
   readonly absentKeepers: readonly MissingKeeper[];
-  /** The events that the keeper had when it answered. A read after this position finds all that came later. */
+  /** The keeper's position when it answered. A read after this position returns all events that arrived later. */
   readonly position: string;
   /** The name of the keeper that has answered. */
   readonly keeper: string;
@@ -144,15 +155,17 @@ export interface Completeness {
 export interface Sites {
   /** Resolves with all sites. Rejects with MESH_E_NO_ROSTER if no keeper of the roster answers. */
   list(options?: SitesOptions): Promise<SiteList>;
-  /** Lists a node before its first contact, if no issuer has admitted it. */
+  /**
+   * Adds a node to the roster before its first contact. A node that joins with a ticket from `mesh invite` is added
+   * automatically.
+   */
   add(id: string, type: string, options?: SitesOptions): Promise<Site>;
   /** Gives a site a label, or removes it with "". A `site` is a label, a name, or the beginning of an id. */
   label(site: string, label: string, options?: SitesOptions): Promise<Site>;
   /** Stops expecting a site until it returns. */
   retire(site: string, options?: SitesOptions): Promise<Site>;
   /**
-   * Sets `withinMs` (a number, "never", or null for the default) and the topics that the site `writes`. A field that is
-   * left out keeps its value.
+   * Sets how long a site may be out of contact, and which topics it writes. A field that you leave out keeps its value.
    */
   expect(site: string, expectation: ExpectationChange, options?: SitesOptions): Promise<Site>;
   /** Like `expect`, for all sites of a type. */
@@ -162,5 +175,6 @@ export interface Sites {
 }
 
 export interface ExpectationChange extends Pick<Expectation, "writes"> {
+  /** How long the site may be out of contact. `"never"` removes the limit, and null restores the default. */
   readonly withinMs?: Expectation["withinMs"] | null;
 }

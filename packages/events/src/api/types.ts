@@ -18,9 +18,9 @@ export interface KeepLimits {
    * to make room for them. Default: "refuse", except for the messages of an MQTT hub.
    */
   readonly whenFull?: "refuse" | "delete" | undefined;
-  /** For `@acme/*`: how many topics the linked mesh may have here. Default 100. */
+  /** With a pattern such as `@acme/*`, the linked mesh may create this many topics on the keeper. Default: 100. */
   readonly topics?: number | undefined;
-  /** For topics of linked meshes: the mesh's writers wait above this rate. Default: no limit. */
+  /** For topics of a linked mesh, the keeper slows that mesh's writers down to this rate. Default: no limit. */
   readonly eventsPerSecond?: number | undefined;
   /**
    * The keeper may delete an event once a later event has the same key. Events without a key stay. With `days`, it
@@ -37,106 +37,136 @@ export interface KeepLimits {
    * members.
    */
   readonly writers?: readonly string[] | undefined;
-  /** Like `writers`, but for reading the topic. */
+  /** Like `writers`, but for reading the topic. Default: all members. */
   readonly readers?: readonly string[] | undefined;
 }
 
 export interface AppendOptions {
-  /** The topic's mesh: the node's own (default), an observed or a linked one. */
+  /** The mesh of the topic, which can be an observed or a linked mesh. Default: this node's mesh. */
   readonly mesh?: string | undefined;
   /**
    * How many keepers besides this node must have the event on disk before the call resolves, from 0 to 3. Default 0.
    */
   readonly copies?: number | undefined;
   /**
-   * How long to wait for the copies. Default 10,000. The event arrives even if the call gives up, so do not append it
-   * again.
+   * How long the call waits for `copies`. After a timeout, the event is still stored and is delivered later, so do not
+   * append it again. Default: 10,000.
    */
   readonly timeoutMs?: number | undefined;
-  /** What the event is about, in levels such as `berlin/till-1`, up to 1,024 bytes. Readers can ask for some keys. */
+  /**
+   * The key says what the event is about, such as `berlin/till-1`, in up to 1,024 bytes. Slashes divide it into levels,
+   * by which readers can filter. Default: none.
+   */
   readonly key?: string | undefined;
   /**
-   * Up to 62 short strings that travel with the event. An event with a key, headers or an expiry also carries the trace
-   * in which it is appended.
+   * Up to 62 short strings that are stored with the event. An event with a key, headers or an expiry also carries its
+   * trace context. Default: none.
    */
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Readers leave the event out when it is older than this. Default: never. */
+  /** Readers skip the event once it is older than this. Default: never. */
   readonly expiresMs?: number | undefined;
 }
 
 export interface AppendAllOptions extends Pick<AppendOptions, "mesh" | "copies" | "timeoutMs"> {
-  /** Returns the key, headers and expiry of each event. Events without labels are stored many times as fast. */
+  /**
+   * This function returns the key, the headers and the expiry of each event. Events without any of these are stored
+   * many times as fast. Default: none.
+   */
   readonly labels?: ((event: unknown) => Pick<AppendOptions, "key" | "headers" | "expiresMs">) | undefined;
 }
 
 export interface ReadTopicOptions {
-  /** The topic's mesh: the node's own (default), an observed or a linked one. */
+  /** The mesh of the topic, which can be an observed or a linked mesh. Default: this node's mesh. */
   readonly mesh?: string | undefined;
   /**
-   * The `position` of the last event whose result is stored, or the `mark` of each writer's last event. Default: the
-   * loop begins with the first event.
+   * The read resumes after this point. Pass the `position` of the last event that you have processed, or the last
+   * `mark` of each writer. Default: the start of the topic.
    */
   readonly after?: string | readonly string[] | undefined;
   /**
-   * A name under which the mesh remembers how far `done()` has come. The next loop with this name continues there, on
-   * any node. The name has up to 32 lower-case letters, digits, `-` and `_`.
+   * The name under which the mesh stores your progress when you call `done()`. The next read with this name resumes
+   * there, on any node. The name has up to 32 lower-case letters, digits, `-` and `_`. Default: none.
    */
   readonly reader?: string | undefined;
-  /** Begin with this many of the last events. With 0, the loop begins with the first event appended after the call. */
+  /**
+   * The read begins with this many of the newest events. With 0, it returns only events that are appended after the
+   * call. Default: all events.
+   */
   readonly last?: number | undefined;
-  /** Leave out events from before this time, by the clocks of their writers. */
+  /** The read skips events from before this time, by the clocks of their writers. Default: none. */
   // biome-ignore lint/style/noRestrictedGlobals: the type reads no clock
   readonly since?: Date | number | undefined;
   /**
-   * The loop waits for further events at the end, also while no node keeps the topic. Default true. With false, the
-   * loop returns each event that the mesh had at the call once, and ends. It fails if it cannot know all these events.
+   * With true, the loop waits for new events after the stored ones, even while no keeper runs. With false, it returns
+   * the events that the mesh had at the time of the call, and ends. It then throws if it cannot be sure that it got all
+   * of them. Default: true.
    */
   readonly live?: boolean | undefined;
   /**
-   * With `live: false`: how long to wait for a keeper that may have more. Default 30,000. Each event restarts the time.
+   * With `live: false`, the read waits this long for a keeper that may have more events. Each event restarts the timer.
+   * Default: 30,000.
    */
   readonly timeoutMs?: number | undefined;
-  /** With `"disk"`, the loop reads only what this node stores or has archived, and asks no other node. */
+  /**
+   * With `"disk"`, the loop reads only what this node stores or has archived, and asks no other node. Default: it also
+   * asks keepers.
+   */
   readonly from?: "disk" | undefined;
   /**
-   * The program only looks, and does not count as a reader of the topic. Keepers remember for a week how far each
-   * reader has got.
+   * With true, keepers do not track this read, so it raises no alert when it falls behind. Otherwise they remember the
+   * reader's progress for a week. Default: false.
    */
   readonly looks?: boolean | undefined;
   /**
-   * Read only events with these keys, such as `berlin/#`. A `+` stands for one level, and a `#` at the end for all
-   * further levels.
+   * The read returns only events whose key matches this filter, such as `berlin/#`. A `+` stands for one level, and a
+   * `#` at the end for all further levels. Default: all events.
    */
   readonly key?: string | undefined;
+  /** The read stops when this signal aborts. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface TopicEvent<T = unknown> extends Content<T> {
+  /** The name of the event's topic. */
   readonly topic: string;
-  /** Undefined if the event was appended without a key. */
+  /** The key that the writer passed to `append`. It is undefined if the event has no key. */
   readonly key: string | undefined;
+  /** The headers that the writer passed to `append`. */
   readonly headers: Readonly<Record<string, string>>;
   /** Whether the event deletes its key from a table. Such an event has an empty body. */
   readonly isDeletion: boolean;
   /** The node that appended the event. Its signature proves the `id`. The name is undefined if the node is gone. */
   readonly from: { readonly id: string; readonly name: string | undefined };
-  /** Counts this writer's events from 1, across restarts. A number can repeat after a restored backup. */
+  /**
+   * The event's number among the events of its writer, from 1 and across restarts. A number can repeat after the writer
+   * was restored from a backup.
+   */
   readonly n: number;
-  /** The event's name, which never repeats. */
+  /** The unique id of the event. Use it to recognise an event that you have already processed. */
   readonly id: string;
-  /** When the event was appended, by the writer's clock. Unix time in ms. */
+  /** The Unix time in ms at which the event was appended, by the writer's clock. */
   readonly time: number;
-  /** Everything up to this event. Store it together with the event's result, and pass it as `after` after a restart. */
+  /**
+   * A cursor that covers this event and all events that the read has returned before it. Store it together with your
+   * result, and pass it as `after` to resume.
+   */
   readonly position: string;
   /** This writer's part of `position`. A program with many writers can store one mark for each writer. */
   readonly mark: string;
-  /** How many earlier events of this writer are lost or late. */
+  /**
+   * How many events of the same writer the read has skipped just before this event, because they are lost or have not
+   * arrived yet.
+   */
   readonly missed: number;
-  /** Further events are already here. A program can store its results once for all of them. */
+  /**
+   * True if the next event has already arrived. A program can then postpone its commit, and store several results at
+   * once.
+   */
   readonly more: boolean;
   /**
-   * For a named reader: this event and all before it are done. Resolves when a keeper has stored that. In a live loop,
-   * it waits for a keeper until the node closes or the loop's signal aborts, and then rejects.
+   * Acknowledges this event and all earlier events for a named `reader`. Resolves when a keeper has stored the
+   * progress. In a live read, it waits for a keeper without a time limit, and rejects if the node closes or the read's
+   * signal aborts.
    */
   done(): Promise<void>;
 }
@@ -144,18 +174,18 @@ export interface TopicEvent<T = unknown> extends Content<T> {
 /** A loop over events. */
 export interface TopicEvents<T = unknown> extends AsyncIterableIterator<TopicEvent<T>> {
   /**
-   * Returns all events that have arrived in each step of the loop, at least one. A program can store the results of a
-   * whole batch at once, with the `position` of its last event.
+   * Yields arrays instead of single events. Each array holds the events that have arrived so far, at least one. A
+   * program can store the results of a whole batch at once, with the `position` of its last event.
    */
   batches(): AsyncIterableIterator<readonly TopicEvent<T>[]>;
 }
 
 export interface TableOptions {
-  /** The topic's mesh: the node's own (default), an observed or a linked one. */
+  /** The mesh of the topic, which can be an observed or a linked mesh. Default: this node's mesh. */
   readonly mesh?: string | undefined;
   /**
-   * How long the first call on this node waits for a keeper that may have the values. Default 30,000. Later calls find
-   * the values on the disk, and wait for a silent keeper for at most 3,000.
+   * How long the node waits for a keeper when it opens the table for the first time. Later it finds the values on its
+   * disk, and waits for at most 3 seconds. Default: 30,000.
    */
   readonly timeoutMs?: number | undefined;
   /** With `"disk"`, the table begins with what this node stores, even if that is nothing. Default: it asks keepers. */
@@ -168,6 +198,7 @@ export interface TableOptions {
 
 /** The newest value of each key of a topic. The table follows the topic until it is closed. */
 export interface TopicTable<T = unknown> extends Iterable<readonly [key: string, value: T]> {
+  /** The number of keys in the table. */
   readonly size: number;
   /**
    * Whether the table has caught up with the keepers. It is false while the table has only the values on this disk,
@@ -179,46 +210,66 @@ export interface TopicTable<T = unknown> extends Iterable<readonly [key: string,
    * keys or have old values. Keep the topic with `compact` instead.
    */
   readonly hasMissedEvents: boolean;
-  /** Returns a copy of the value, as `values`, `entries` and `onChange` do. Only `set` changes the table. */
+  /**
+   * Returns a copy of the key's value, or undefined if the key does not exist. Changing the copy does not change the
+   * table.
+   */
   get(key: string): T | undefined;
+  /** Returns whether the key exists. */
   has(key: string): boolean;
-  /** The id of the event that gave the key its value. Another id means that the value was changed. */
+  /**
+   * Returns the id of the event that set the key's value. Compare two ids to see whether the value was changed in
+   * between.
+   */
   idOf(key: string): string | undefined;
+  /** Iterates over all keys. */
   keys(): IterableIterator<string>;
+  /** Iterates over copies of all values. */
   values(): IterableIterator<T>;
+  /** Iterates over all keys, each with a copy of its value. */
   entries(): IterableIterator<[key: string, value: T]>;
-  /** Resolves when the change is on this node's disk and in the table. It wins against all changes this node knows. */
+  /**
+   * Sets the value of a key. Resolves when the change is on this node's disk and in the table. The change overrides all
+   * changes of the key that this node has seen.
+   */
   set(key: string, value: T, options?: TableSetOptions): Promise<void>;
+  /** Deletes a key on every node. Resolves when the deletion is on this node's disk and in the table. */
   delete(key: string, options?: TableSetOptions): Promise<void>;
   /**
    * Calls the listener after each change by any node. The value is undefined if the key was deleted. Returns a function
    * that removes the listener.
    */
   onChange(listener: (key: string, value: T | undefined) => void): () => void;
+  /** Stops following the topic. The stored values are not deleted. */
   close(): Promise<void>;
 }
 
 /** These options mean the same as in `AppendOptions`. */
 export interface TableSetOptions {
+  /**
+   * How many keepers besides this node must have the change on disk before the call resolves, from 0 to 3. Default: 0.
+   */
   readonly copies?: number | undefined;
+  /** How long the call waits for `copies`. After a timeout, the change is still delivered later. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
+  /** Short strings that are stored with the change's event. Default: none. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
 }
 
 export interface DeriveOptions<T = unknown> {
-  /** The topic whose events the new topic is made of. */
+  /** The source topic, whose events your function gets. */
   readonly from: string;
-  /** The new topic, in the node's own mesh. */
+  /** The topic that stores the results. It belongs to this node's mesh. */
   readonly to: string;
-  /** The mesh of `from`: the node's own (default), an observed or a linked one. */
+  /** The mesh of the source topic, which can be an observed or a linked mesh. Default: this node's mesh. */
   readonly mesh?: string | undefined;
   /**
-   * Returns the key and the headers of a result, for example because those of its event name a person. It also gets
-   * events with `isDeletion`. If it returns no key for such an event, or throws, the deletion is left out.
-   * Default: the result has the key and the headers of its event.
+   * This function returns the key and the headers of a result, for example to remove personal data from them. It also
+   * gets events with `isDeletion`. If it returns no key for such an event, or throws, the deletion is left out.
+   * Default: the key and the headers of the source event.
    */
   readonly labels?: ((event: TopicEvent<T>) => Pick<AppendOptions, "key" | "headers">) | undefined;
-  /** The signal ends the derivation, as `close` does. */
+  /** The signal ends the derivation, as `close` does. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -229,7 +280,10 @@ export interface DeriveOptions<T = unknown> {
 export type DeriveFunction<T = unknown> = (event: TopicEvent<T>) => unknown;
 
 export interface DerivedTopic {
-  /** Resolves when all results so far are stored. It waits at most two seconds for a keeper that does not answer. */
+  /**
+   * Stops the derivation, and resolves when all results so far are stored. It waits at most two seconds for a keeper
+   * that does not answer.
+   */
   close(): Promise<void>;
 }
 
@@ -252,26 +306,29 @@ export interface WorkOptions {
   /** After this time, an attempt counts as failed, and the event's `signal` aborts. Default: no limit. */
   readonly timeoutMs?: number | undefined;
   /**
-   * How long the program keeps its events while its node does not answer, for example because a handler blocks the
-   * process. Default: until the mesh takes the node for dead, after about 8 s.
+   * If this node stops answering, the group waits this long before it gives the node's events to other programs. Raise
+   * it if a handler can block the process. Default: until the mesh declares the node dead, after about 8 s.
    */
   readonly graceMs?: number | undefined;
-  /** The mesh of the topic: the node's own (default), or an observed one. */
+  /** The mesh of the topic, which can be an observed mesh. Default: this node's mesh. */
   readonly mesh?: string | undefined;
 }
 
 /** An event that a program runs for its group. */
 export interface WorkEvent<T = unknown> extends Content<T> {
+  /** The name of the event's topic. */
   readonly topic: string;
+  /** The key that the writer passed to `append`. It is undefined if the event has no key. */
   readonly key: string | undefined;
+  /** The headers that the writer passed to `append`. */
   readonly headers: Readonly<Record<string, string>>;
   /** Whether the event deletes its key from a table. Its body is then empty. */
   readonly isDeletion: boolean;
   /** The node that appended the event. */
   readonly from: { readonly id: string; readonly name: string | undefined };
-  /** The id is the same each time that this event runs. */
+  /** The unique id of the event. It is the same in each attempt, so you can use it as an idempotency key. */
   readonly id: string;
-  /** When the event was appended, by the writer's clock. Unix time in ms. */
+  /** The Unix time in ms at which the event was appended, by the writer's clock. */
   readonly time: number;
   /** The first attempt has the number 1. The count may begin again if another keeper takes over. */
   readonly attempt: number;
@@ -284,10 +341,12 @@ export type WorkHandler<T = unknown> = (event: WorkEvent<T>) => unknown;
 
 /** A program's membership in a group. */
 export interface GroupWork {
+  /** The topic whose events the group processes. */
   readonly topic: string;
+  /** The name of the group. */
   readonly group: string;
-  /** The number of events that run now. */
+  /** The number of events that this program is running now. */
   readonly running: number;
-  /** Takes no further events, and waits for those that run. The other programs of the group go on. */
+  /** Stops taking events, and waits for the running handlers. The other programs of the group go on. */
   close(): Promise<void>;
 }

@@ -21,7 +21,7 @@ export function withAuthority(command: Command): Command {
     )
     .option(
       "--seed <seed>",
-      "member to reach the mesh through: <node id>@<host:port>; repeat it for several (default: those that run here, then the console's)",
+      "member to reach the mesh through: <node id>@<host:port>; repeat it for several (default: the nodes that run here, then the console's node)",
       collect,
     )
     .addOption(jsonOption());

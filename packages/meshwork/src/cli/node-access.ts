@@ -23,13 +23,13 @@ export interface NodeFlags extends AuthorityFlags {
 
 export function withNode(command: Command): Command {
   return withNodeOptions(answeredBy(command, "node"))
-    .option("--mesh <mesh>", "mesh to use (default: MESH_ID, then that of the node)")
-    .option("--seed <seed>", "without a node here: member to reach the mesh through; repeat it for several", collect)
+    .option("--mesh <mesh>", "mesh to use (default: MESH_ID, then the node's mesh)")
+    .option("--seed <seed>", "if no local node runs: member to reach the mesh through; repeat it for several", collect)
     .option(
       "--ticket <ticket>",
-      "without a node here, for a closed mesh: a line from `mesh invite --observer`; - reads standard input",
+      "if no local node runs and the mesh is closed: a ticket from `mesh invite --observer`; - reads standard input",
     )
-    .option("--authority <file>", "without a node here, for a closed mesh: the authority's file")
+    .option("--authority <file>", "if no local node runs and the mesh is closed: the authority's file")
     .addOption(jsonOption());
 }
 

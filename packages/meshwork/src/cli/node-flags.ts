@@ -32,8 +32,16 @@ export function withUplinkFlags(command: Command): Command {
   return command
     .option("--leaf", "for metered uplinks: hold one quiet connection to a keeper, and take no part in gossip")
     .option("--send-every <time>", "a leaf gathers its events for this long before it sends them, e.g. 60s", time)
-    .option("--sync-every <time>", "a leaf syncs its disk only this often; a power cut can lose that much", time)
-    .option("--keep-alive <time>", "an idle leaf sends a packet this often, for its NAT (default: 25s)", time)
+    .option(
+      "--sync-every <time>",
+      "a leaf syncs its disk only this often; a power cut can lose the events of one interval",
+      time,
+    )
+    .option(
+      "--keep-alive <time>",
+      "an idle leaf sends a packet this often, to keep its NAT port open (default: 25s)",
+      time,
+    )
     .option("--home-tag <key=value>", "a leaf prefers keepers with this tag; repeat it for several", collect)
     .option("--compress <when>", "whether events travel compressed: auto, on or off (default: auto)");
 }
@@ -42,21 +50,27 @@ export function withUplinkFlags(command: Command): Command {
 export function withArchiveFlags(command: Command): Command {
   return command
     .option("--archive <url>", "S3-compatible bucket or directory for the history of topics (default: MESH_ARCHIVE)")
-    .option("--archive-key-file <path>", "file with the key of that bucket (default: MESH_ARCHIVE_KEY_FILE)");
+    .option(
+      "--archive-key-file <path>",
+      "file with the access key of the bucket in --archive (default: MESH_ARCHIVE_KEY_FILE)",
+    );
 }
 
 export function withSettingFlags(command: Command, cwd: string): Command {
   withLog(command)
-    .option("--config <file>", "file with its settings, or off (default: MESH_CONFIG, then ./mesh.env)")
+    .option("--config <file>", "file with the node's settings, or off (default: MESH_CONFIG, then ./mesh.env)")
     .option(
       "--ticket <ticket>",
-      "line from `mesh invite`, which lets it join a closed mesh; - reads standard input (default: MESH_TICKET)",
+      "ticket from `mesh invite`, with which the node joins a closed mesh; - reads standard input (default: MESH_TICKET)",
       collect,
     )
     .option("--ticket-file <path>", "file that contains the ticket", collectPaths(cwd))
     .option("--mesh <mesh>", "mesh of the node (default: MESH_ID)")
     .option("--type <type>", "type of the node, e.g. broker (default: MESH_NODE_TYPE)")
-    .option("--label <text>", 'what people call it, e.g. "Berlin, till 2"; sets its tag `label` (default: MESH_LABEL)')
+    .option(
+      "--label <text>",
+      'what people call the node, e.g. "Berlin, till 2"; sets its tag `label` (default: MESH_LABEL)',
+    )
     .option(
       "--seed <seed>",
       "node to join through: <node id>@<host:port>, as printed by `mesh seed`; repeat it for several",
@@ -64,79 +78,90 @@ export function withSettingFlags(command: Command, cwd: string): Command {
     )
     .option(
       "--authority <file>",
-      "authority that it follows: the file, with which it can also invite others, or the public key (default: MESH_AUTHORITY, then ./<mesh>.authority)",
+      "the mesh's authority, as its public key or its file; with the file, the node can invite other nodes (default: MESH_AUTHORITY, then ./<mesh>.authority)",
     )
     .option("--no-authority", "do not use ./<mesh>.authority")
-    .option("--observe <mesh>", "another mesh whose members it lists; repeat it for several", collect)
+    .option(
+      "--observe <mesh>",
+      "another mesh that the node watches without becoming a member; repeat it for several",
+      collect,
+    )
     .option(
       "--keep <topic>",
-      "topic whose events it keeps for others, or * for all of its mesh; also with a limit: sales=30d, sales=50GB, sales=archive or prices=compact (default: MESH_KEEP); repeat it for several",
+      "topic whose events the node stores for readers, or * for all topics of its mesh; you can add a retention: sales=30d, sales=50GB, sales=archive or prices=compact (default: MESH_KEEP); repeat it for several",
       collect,
     )
-    .option(
-      "--http <ip:port>",
-      "serve programs that are no nodes at this address; see `mesh client` (default: MESH_HTTP)",
-    )
+    .option("--http <ip:port>", "serve HTTP clients at this address; see `mesh client` (default: MESH_HTTP)")
     .option(
       "--http-host <name>",
-      "host name at which they reach it, or https://… of the proxy before it; repeat it for several",
+      "host name under which HTTP clients reach the node, or the https://… origin of its TLS proxy; repeat it for several",
       collect,
     )
-    .option("--http-certificate <path>", "certificate for that address, with its chain")
-    .option("--http-key <path>", "secret key of that certificate")
+    .option("--http-certificate <path>", "PEM file with the TLS certificate for --http, including its chain")
+    .option("--http-key <path>", "PEM file with the private key for --http-certificate")
     .option(
       "--mqtt <ip:port>",
-      "serve devices at this address, over MQTT; 1883 alone is on loopback (default: MESH_MQTT)",
+      "serve MQTT clients at this address; a port alone, such as 1883, listens only on loopback (default: MESH_MQTT)",
     )
-    .option("--mqtt-certificate <path>", "certificate for that address, with its chain")
-    .option("--mqtt-key <path>", "secret key of that certificate")
-    .option("--mqtt-plain", "allow other addresses than loopback without a certificate")
-    .option("--mqtt-login", "demand a user name and password from programs on this machine too")
+    .option("--mqtt-certificate <path>", "PEM file with the TLS certificate for --mqtt, including its chain")
+    .option("--mqtt-key <path>", "PEM file with the private key for --mqtt-certificate")
+    .option("--mqtt-plain", "allow MQTT without TLS on addresses other than loopback")
+    .option("--mqtt-login", "require a user name and password even from MQTT clients on this machine")
     .option(
       "--mqtt-limit <name=value>",
-      "a limit of the hub, such as packet-bytes=16MiB; repeat it for several",
+      "change a limit of the MQTT hub, such as packet-bytes=16MiB; repeat it for several",
       collect,
     )
-    .option("--mqtt-topic <topic>", "topic that has the messages (default: MESH_MQTT_TOPIC, then devices)")
+    .option(
+      "--mqtt-topic <topic>",
+      "mesh topic in which the hub stores MQTT messages (default: MESH_MQTT_TOPIC, then devices)",
+    )
     .option(
       "--mqtt-copies <number>",
-      "keepers besides this node that must have a message before it is confirmed (default: 0)",
+      "how many other keepers must have an MQTT message before the hub acknowledges it (default: 0)",
       quantity("whole", 0, 3),
     )
     .option(
       "--mqtt-expire <filter=time>",
-      "how long messages to these MQTT topics are worth something, e.g. cmnd/#=10s; repeat it for several",
+      "let messages to these MQTT topics expire after this time, e.g. cmnd/#=10s; repeat it for several",
       collect,
     )
     .option(
       "--serve <name=url>",
-      "program beside the node that answers this call of other nodes; repeat it for several",
+      "forward requests for the named operation to this HTTP server; repeat it for several",
       collect,
     )
     .option(
       "--backbone <ticket>",
-      "make its mesh known in a backbone, with a ticket from there; - reads standard input (default: MESH_BACKBONE)",
+      "announce the node's mesh in the backbone that issued this ticket; - reads standard input (default: MESH_BACKBONE)",
     )
-    .option("--backbone-file <path>", "file that contains that ticket")
+    .option("--backbone-file <path>", "file that contains the ticket for --backbone")
     .option("--bind <ip:port>", "address to listen on (default: loopback, free ports)")
     .option(
       "--advertise <host:port>",
-      "address to publish instead of those on which it listens, for containers and port forwarding; repeat it for several",
+      "address at which other nodes reach this node, for containers and port forwarding; repeat it for several",
       collect,
     )
     .option("--relay <ip:port>", "serve as a relay here, for nodes without a direct path (default: MESH_RELAY_LISTEN)")
-    .option("--relay-url <url>", "URL at which others reach that relay (default: its published address)")
-    .option("--relays <url>", "relay to use, or off (default: those that members name); repeat it for several", collect)
+    .option("--relay-url <url>", "URL at which other nodes reach this node's relay (default: its published address)")
+    .option(
+      "--relays <url>",
+      "relay to use, or off (default: the relays that members announce); repeat it for several",
+      collect,
+    )
     .option(
       "--discovery <way>",
       "find nodes without seeds: mdns, pkarr:<URL>, dns:<domain> or dht; repeat it for several",
       collect,
     )
     .option("--health <ip:port>", "serve GET /livez and /readyz for probes at this address (default: MESH_HEALTH)")
-    .option("--secret-key-file <path>", "file with its secret key, from `mesh key new` (default: MESH_SECRET_KEY_FILE)")
+    .option(
+      "--secret-key-file <path>",
+      "file with the node's secret key, from `mesh key new` (default: MESH_SECRET_KEY_FILE)",
+    )
     .option(
       "--data-dir <path>",
-      `directory for its identity (default: the first free one of ./${DEFAULT_DATA_DIR}/<mesh>.<type>[-2…])`,
+      `directory for the node's identity and events (default: the first free one of ./${DEFAULT_DATA_DIR}/<mesh>.<type>[-2…])`,
     )
     .option("--cpu-budget <cores>", "CPU cores that count as full load (not a limit)", quantity("number", 0.01, 4_096))
     .option(
@@ -145,13 +170,18 @@ export function withSettingFlags(command: Command, cwd: string): Command {
       quantity("bytes", 2 ** 20, 2 ** 50),
     )
     .option("--inbox <dir>", "store the files that members send with `mesh cp` in this directory")
-    .option("--inbox-limit <size>", "largest file that it takes, e.g. 500MB", quantity("bytes"), DEFAULT_MAX_BYTES)
+    .option(
+      "--inbox-limit <size>",
+      "largest file that the node accepts for --inbox, e.g. 500MB",
+      quantity("bytes"),
+      DEFAULT_MAX_BYTES,
+    )
     .option("--no-demo", "do not register the demo's handlers")
     .option("--traffic", "start demo traffic at once; do not wait for the console to start it")
     .option(
       "--url <url>",
-      "URL of the console that receives its telemetry (default: MESH_CONSOLE_URL, then ./.mesh/console.json)",
+      "URL of the console that receives the node's telemetry (default: MESH_CONSOLE_URL, then ./.mesh/console.json)",
     )
-    .option("--token <token>", "token of that console");
+    .option("--token <token>", "token of the console in --url");
   return withUplinkFlags(withArchiveFlags(command)).option("--no-leaf", "turn a leaf into a full member");
 }

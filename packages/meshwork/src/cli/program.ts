@@ -53,6 +53,7 @@ import { addTest } from "./commands/test.js";
 import { addTopics } from "./commands/topics.js";
 import { addTrace } from "./commands/trace.js";
 import { addUp } from "./commands/up.js";
+import { type CommandReference, referenceOf } from "./reference.js";
 
 /** These commands choose the data directories of their nodes by themselves. */
 const CHOOSES_NODES = ["init", "node", "archive", "up", "lab", "chaos", "soak", "test"];
@@ -126,6 +127,11 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
   }
   readAsTyped(program);
   return program;
+}
+
+/** Describes all commands for the manual. No command runs, so the context needs no terminal. */
+export function commandReference(): CommandReference[] {
+  return referenceOf(createProgram({ io: { env: {}, cwd: "." } } as CommandContext));
 }
 
 /**

@@ -65,9 +65,10 @@ function switchOf(variable: string, text: string): boolean {
 export function withLog(command: Command): Command {
   return command
     .addOption(
-      new Option("--log-level <level>", "what nodes log to standard error (default: MESH_LOG_LEVEL)").choices(
-        LOG_LEVELS,
-      ),
+      new Option(
+        "--log-level <level>",
+        "least severe level that nodes log to standard error (default: MESH_LOG_LEVEL)",
+      ).choices(LOG_LEVELS),
     )
     .addOption(
       new Option("--log-format <format>", "format of the log (default: MESH_LOG_FORMAT)").choices(LOG_FORMATS),

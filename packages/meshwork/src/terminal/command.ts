@@ -61,7 +61,7 @@ const ALIAS_FLAG = "--data-dir <dir>";
 
 /** Adds `--node`, and `--data-dir` as its alias if the command does not already have that option. */
 export function withNodeOptions(command: Command): Command {
-  command.option(NODE_FLAG, "data directory of the node that answers (default: one that runs here)");
+  command.option(NODE_FLAG, "data directory of the running node to use (default: a node that runs here)");
   if (command.options.some(({ long }) => long === "--data-dir")) return command;
   return command.addOption(new Option(ALIAS_FLAG, "the same as --node").conflicts("node"));
 }

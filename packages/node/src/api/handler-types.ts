@@ -2,12 +2,13 @@
 import type { Content } from "@meshwork/events/types";
 
 export interface IncomingRequest extends Content {
+  /** The name of the operation that was called. */
   readonly operation: string;
   /**
-   * The caller. The connection proves its `id`. The `name` is undefined if this node does not know the caller yet. The `type` is set only if a
-   * pass for this node's mesh proves it, so a handler can rely on it. It is never set for a `guest`: a node of a linked mesh, whose authority can
-   * give it any type. The guest's `mesh` and `name` begin with the name that this mesh gave to the link (docs/how-to/connect-meshes.md).
-   * `guest.via` is the backbone that vouches for a mesh without a link.
+   * The caller. The connection proves its `id`. The `name` is undefined if this node does not know the caller yet. The
+   * `type` is set only if a pass of this mesh proves it, so a handler can rely on it. A caller from a linked mesh has
+   * `guest` instead of `type`, and its `mesh` and `name` begin with the name of the link. `guest.via` names the
+   * backbone that vouches for a mesh without a link. See docs/how-to/connect-meshes.md.
    */
   readonly from: {
     readonly id: string;
@@ -17,15 +18,19 @@ export interface IncomingRequest extends Content {
     readonly guest?: { readonly mesh: string; readonly type: string | undefined; readonly via?: string };
   };
   /**
-   * Aborts if the caller cancels or disconnects, its deadline passes, or this node closes and `drainMs` is over. For a one-way message, only in
-   * the last case.
+   * The signal aborts when this node closes and `drainMs` is over. For a request, it also aborts when the caller
+   * cancels, disconnects or reaches its deadline.
    */
   readonly signal: AbortSignal;
-  /** Milliseconds until the caller's deadline. A one-way message has none, and this starts at 5,000. */
+  /**
+   * Returns the time until the caller's deadline. A one-way message has no deadline, and the time then counts down from
+   * 5,000.
+   */
   remainingMs(): number;
 }
 
 export interface OutgoingReply {
+  /** The body of the reply: a string, bytes or any JSON value. */
   readonly body?: unknown;
 }
 

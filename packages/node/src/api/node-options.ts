@@ -8,194 +8,234 @@ import type { Logger, TelemetryOptions } from "./reporting-types.js";
  * docs/how-to/configuration.md lists all variables.
  */
 export interface NodeOptions {
-  /** Name of the node's mesh: lower-case letters, digits and hyphens, at most 63 characters. Required, here or as MESH_ID. */
+  /**
+   * The name of the node's mesh. It has up to 63 lower-case letters, digits and hyphens. Without a ticket, the first start needs this option or its
+   * variable. Default: MESH_ID.
+   */
   readonly mesh?: string;
-  /** What the node is, in a word of your own such as `broker`. Same characters as `mesh`. Required, here or as MESH_NODE_TYPE. */
+  /**
+   * The node's role, in a word of your choice such as `till` or `office`. It has up to 63 lower-case letters, digits and hyphens. Without a ticket,
+   * the first start needs this option or its variable. Default: MESH_NODE_TYPE.
+   */
   readonly type?: string;
-  /** Directory of the node's identity. Only one running node can use it. Default MESH_DATA_DIR, then `./.mesh/<mesh>.<type>`. */
+  /**
+   * The directory in which the node stores its identity and its events. Only one running node can use it. Default: MESH_DATA_DIR, then
+   * ./.mesh/<mesh>.<type>.
+   */
   readonly dataDir?: string;
   /**
-   * File with the node's secret key, as `mesh key new` writes it. It is only read, so it can be a mounted secret. It replaces the key in `dataDir`.
-   * Default MESH_SECRET_KEY_FILE.
+   * A file with the node's secret key, from `mesh key new`. The node uses it instead of the key in its data directory. The node only reads the file,
+   * so it can be a mounted secret. Default: MESH_SECRET_KEY_FILE, then none.
    */
   readonly secretKeyFile?: string;
   /**
-   * Address to listen on, as `ip:port`. Default MESH_BIND_ADDR, then a free port on 127.0.0.1 and one on [::1]. With the default, only programs on
-   * the same machine can reach the node.
+   * The UDP address (`ip:port`) on which the node listens for other nodes, or an IPv4 and an IPv6 address separated by a comma. Other machines cannot
+   * reach the default addresses. With a ticket for a mesh on other machines, the node listens on all addresses instead. Default: MESH_BIND_ADDR, then
+   * 127.0.0.1:0 and [::1]:0.
    */
   readonly bind?: string;
   /**
-   * Addresses to publish instead of those on which the node listens, each as `ip:port` or `host:port`. Needed behind port forwarding, for example in
-   * a container. The word `bound` adds the addresses on which it listens. At most 8. Default MESH_ADVERTISE.
+   * Up to 8 addresses (`host:port`) at which other nodes reach this node. You need them behind port forwarding, for example in a container. The word
+   * `bound` adds the addresses on which the node listens. Default: MESH_ADVERTISE, then the addresses on which it listens.
    */
   readonly advertise?: readonly string[];
   /**
-   * Nodes to join through, each as `<node id>@<ip:port>` or `<node id>@<host:port>` (see `MeshNode.seed`). At most 64. Default MESH_SEED_NODES. A
-   * host name is looked up again before each attempt.
+   * Up to 64 nodes through which this node joins, each as `<node id>@<host:port>`. `mesh seed` prints such a seed. The node looks up a host name
+   * again before each attempt. Default: MESH_SEED_NODES, then none.
    */
   readonly seeds?: readonly string[];
-  /** Other meshes to watch without becoming a member. Add seeds of these meshes to `seeds`. At most 32. Default MESH_OBSERVE. */
+  /**
+   * Up to 32 other meshes that the node watches without becoming a member. The node's seeds must include a node of each of these meshes. Default:
+   * MESH_OBSERVE, then none.
+   */
   readonly observe?: readonly string[];
   /**
-   * Other meshes to call without joining them, as `{ shop: ["<seed>"] }`. The name is of your choice. At most 64 seeds. Default MESH_CONTACTS. See
-   * docs/how-to/connect-meshes.md.
+   * Open meshes that the node can call without joining them, such as `{ shop: ["<seed>"] }`. You choose the names, and can give up to 64 seeds. See
+   * docs/how-to/connect-meshes.md. Default: MESH_CONTACTS, then none.
    */
   readonly contacts?: Readonly<Record<string, string | readonly string[]>>;
   /**
-   * Makes the node's mesh known in a backbone: a ticket for that mesh. A second node then runs beside this one. Default MESH_BACKBONE. See
-   * docs/how-to/connect-meshes.md.
+   * A ticket for a backbone, which is a mesh through which other meshes find each other. A second node then runs beside this node, and announces this
+   * mesh in the backbone. See docs/how-to/connect-meshes.md. Default: MESH_BACKBONE, then none.
    */
   readonly backbone?: string;
   /**
-   * Lets the node join a closed mesh: a line from `mesh invite`. It replaces `mesh`, `seeds` and usually `type`, and later starts need none of them
-   * if `dataDir` is given. Several tickets also open observed meshes. Default MESH_TICKET. See docs/how-to/close-a-mesh.md.
+   * A ticket from `mesh invite`, with which the node joins a closed mesh. It contains the mesh, the seeds and usually the type. A later start needs
+   * only the same data directory. Further tickets admit the node to meshes that it observes. See docs/how-to/close-a-mesh.md. Default: MESH_TICKET,
+   * then none.
    */
   readonly ticket?: string | readonly string[];
   /**
-   * The authority that the node follows: its public key (64 hex digits) or its file. With the file, the node admits itself and can invite others.
-   * Default MESH_AUTHORITY.
+   * The mesh's authority, as its public key (64 hex digits) or as the path of its file. With the file, the node admits itself and can invite other
+   * nodes. Default: MESH_AUTHORITY, then none.
    */
   readonly authority?: string | readonly string[];
   /**
-   * Serve as a relay at this address (`ip:port`), for nodes without a direct path to each other. Needs a closed mesh. Default MESH_RELAY_LISTEN. See
-   * docs/how-to/across-networks.md.
+   * The address (`ip:port`) at which the node serves as a relay for nodes that cannot reach each other directly. The mesh must be closed. See
+   * docs/how-to/across-networks.md. Default: MESH_RELAY_LISTEN, then none.
    */
   readonly relay?: string;
-  /** URL at which others reach this node's relay. Default MESH_RELAY_PUBLIC_URL, then `http://`, the first published host and the relay's port. */
+  /** The URL at which other nodes reach this node's relay. Default: MESH_RELAY_PUBLIC_URL, then http://<first published host>:<port>. */
   readonly relayUrl?: string;
-  /** URLs of relays to use, or `off`. Default MESH_RELAY_URLS, then those that the seeds and other members name. Only closed meshes use relays. */
+  /**
+   * The URLs of the relays that the node uses, or `off`. Only closed meshes use relays. Default: MESH_RELAY_URLS, then the relays that seeds and
+   * members announce.
+   */
   readonly relays?: readonly string[] | string;
   /**
-   * Certificates of your own authorities for relays and pkarr servers, as PEM texts. Default: the file in MESH_RELAY_CA_FILE. Needs the native
-   * library.
+   * Your own CA certificates as PEM strings, which the node trusts for relays and pkarr servers. This needs the native library. Default:
+   * MESH_RELAY_CA_FILE, then none.
    */
   readonly relayCertificates?: readonly string[];
   /**
-   * Ways to find nodes without seeds: `mdns`, `pkarr:<URL>`, `dns:<domain>` or `dht` (docs/how-to/discovery.md). What leaves the machine needs a
-   * closed mesh. Default MESH_DISCOVERY, then none.
+   * How the node finds other nodes without seeds: `mdns`, `pkarr:<URL>`, `dns:<domain>` or `dht`. Discovery beyond this machine needs a closed mesh.
+   * See docs/how-to/discovery.md. Default: MESH_DISCOVERY, then none.
    */
   readonly discovery?: readonly string[];
-  /** Called when the mesh refuses this node, once for each reason. The node keeps trying. By default it is reported as a process warning. */
+  /**
+   * The node calls this function when the mesh refuses it, once for each reason, and keeps trying to join. Default: the node emits a process warning.
+   */
   readonly onRefused?: (error: MeshError) => void;
-  /** Shortest time between two publications of the node's record. From 200 to 60,000. Default MESH_GOSSIP_INTERVAL_MS, then 2,000. */
+  /**
+   * The node announces changes of its record (addresses, tags, load) at most once in this time. The range is 200 to 60,000. Default:
+   * MESH_GOSSIP_INTERVAL_MS, then 2,000.
+   */
   readonly gossipIntervalMs?: number;
-  /** How long a member stays without a new record. By default, three of its refresh intervals. At least 1,000. Default MESH_STALENESS_MS. */
+  /**
+   * The node drops a member that has not renewed its record for this long. Without a value, the limit is three of that member's refresh intervals.
+   * The minimum is 1,000. Default: MESH_STALENESS_MS, then none.
+   */
   readonly stalenessMs?: number;
   /**
-   * Members to keep for each mesh. Those that never connected to this node are replaced first. From 16 to 1,000,000. Default MESH_MAX_MEMBERS, then
-   * 20,000.
+   * How many members of each mesh the node's directory holds. A full directory first drops the members that have never connected to this node. The
+   * range is 16 to 1,000,000. Default: MESH_MAX_MEMBERS, then 20,000.
    */
   readonly maxMembers?: number;
-  /** CPU that counts as full load. Default MESH_CPU_BUDGET, then the cores of the machine or container. */
+  /**
+   * The number of CPU cores that counts as full load, for example for the alert M001. It does not limit the process. Default: MESH_CPU_BUDGET, then
+   * the cores of the machine or container.
+   */
   readonly cpuBudgetCores?: number;
   /**
-   * Memory that counts as full load. The limits for peers and clients grow with it. Default MESH_RAM_BUDGET, then the memory of the machine or
-   * container.
+   * The memory use that counts as full load, for example for the alert M002. With a larger budget, the node also lets peers and clients use more
+   * memory. Default: MESH_RAM_BUDGET, then the memory of the machine or container.
    */
   readonly ramBudgetBytes?: number;
-  /** Up to 16 short pairs by which other nodes can select this one, such as `{ gpu: "yes" }`. Default MESH_TAGS. */
+  /** Up to 16 short key-value pairs by which other nodes can select this node. Default: MESH_TAGS, then none. */
   readonly tags?: Readonly<Record<string, string>>;
   /**
-   * Topics whose events this node keeps for readers, also when their writers are gone: `["sales"]`, or `{ sales: { days: 30 }, prices: { compact:
-   * true } }` with limits. `"*"` stands for all topics of its mesh. At most 64. Default MESH_KEEP, then none.
+   * Up to 64 topics whose events this node stores for readers, such as `["sales"]`. `"*"` stands for all topics of its mesh. An object also sets the
+   * retention: `{ sales: { days: 30 }, prices: { compact: true } }`. Default: MESH_KEEP, then none.
    */
   readonly keep?: readonly string[] | Readonly<Record<string, KeepLimits>>;
   /**
-   * Where the history of topics that are kept with `archive: true` goes: an S3-compatible bucket as `{ url, keyFile }`, or the path of an existing
-   * directory. Default MESH_ARCHIVE and MESH_ARCHIVE_KEY_FILE.
+   * Where the node copies the topics that it keeps with `archive: true`: an S3-compatible bucket as `{ url, keyFile }`, or the path of an existing
+   * directory. The variable for `keyFile` is MESH_ARCHIVE_KEY_FILE. Default: MESH_ARCHIVE, then none.
    */
   readonly archive?: string | { readonly url: string; readonly keyFile?: string };
-  /**
-   * In a closed mesh: the types of nodes that may keep topics, such as `["office"]`. This node gives its events to no others, and reads from no
-   * others. Default MESH_KEEPER_TYPES, then all.
-   */
+  /** In a closed mesh, the node sends its events only to keepers of these types, and reads only from them. Default: MESH_KEEPER_TYPES, then all. */
   readonly keeperTypes?: readonly string[];
   /**
-   * Makes the node a leaf: it takes no part in gossip, and holds one quiet connection to a keeper of its closed mesh. Use it on metered lines.
-   * Default MESH_LEAF. See docs/how-to/leaves.md.
+   * Runs the node as a leaf, for metered uplinks. A leaf takes no part in gossip. It holds one connection to a keeper of its closed mesh, which is
+   * called its home. See docs/how-to/leaves.md. Default: MESH_LEAF, then false.
    */
   readonly leaf?: boolean;
-  /** A leaf prefers keepers with these tags as its home. Default MESH_HOME_TAGS. */
+  /** A leaf prefers keepers with these tags as its home. Default: MESH_HOME_TAGS, then none. */
   readonly homeTags?: Readonly<Record<string, string>>;
-  /** A leaf gathers its events for this long before it sends them. From 0 to 3,600,000. Default MESH_SEND_EVERY_MS, then 0. */
+  /** A leaf gathers its events for this long before it sends them. The range is 0 to 3,600,000. Default: MESH_SEND_EVERY_MS, then 0. */
   readonly sendEveryMs?: number;
   /**
-   * An idle leaf sends a packet at this interval, so that its NAT keeps the port open. From 2,000 to 600,000. Default MESH_KEEP_ALIVE_MS, then
-   * 25,000.
+   * An idle leaf sends a packet at this interval, so that its NAT keeps the port open. The range is 2,000 to 600,000. Default: MESH_KEEP_ALIVE_MS,
+   * then 25,000.
    */
   readonly keepAliveMs?: number;
   /**
-   * A leaf syncs its events to the disk at this interval instead of at each append. A power cut can then lose the events of that interval. From 0 to
-   * 3,600,000. Default MESH_SYNC_EVERY_MS, then 0.
+   * A leaf syncs its events to the disk at this interval instead of at each append. A power cut can then lose the events of that interval. The range
+   * is 0 to 3,600,000. Default: MESH_SYNC_EVERY_MS, then 0.
    */
   readonly syncEveryMs?: number;
   /**
-   * Whether events travel compressed. With auto, they do for leaves, through relays, and if a round trip takes over 5 ms. Default MESH_COMPRESS, then
-   * auto.
+   * Whether the node compresses events on the network. With `auto`, it does so for leaves, through relays, and when a round trip takes over 5 ms.
+   * Default: MESH_COMPRESS, then auto.
    */
   readonly compress?: "auto" | "on" | "off";
   /**
-   * Serve programs that are no nodes at this address (`ip:port`), over HTTP. Each needs a token from `mesh client add`. Default MESH_HTTP. See
-   * docs/how-to/clients.md.
+   * The address (`ip:port`) at which the node serves HTTP clients. Each client needs a token from `mesh client add`. See docs/how-to/clients.md.
+   * Default: MESH_HTTP, then none.
    */
   readonly http?: string;
   /**
-   * Host names at which clients reach `http`, or the origin of the TLS proxy before it, such as `https://events.example.org`. Default
-   * MESH_HTTP_HOSTS, then only the names of loopback.
+   * The host names under which HTTP clients reach the node, besides the names of loopback. Behind a TLS proxy, give the proxy's origin, such as
+   * `https://events.example.org`. Default: MESH_HTTP_HOSTS, then none.
    */
   readonly httpHosts?: readonly string[];
-  /** Certificate for that address, with its chain (PEM). A renewed one is loaded by itself. Default MESH_HTTP_CERTIFICATE. */
+  /**
+   * A PEM file with the TLS certificate for HTTP clients, including its chain. The node loads a renewed certificate without a restart. Default:
+   * MESH_HTTP_CERTIFICATE, then none.
+   */
   readonly httpCertificate?: string;
-  /** Secret key of the certificate (PEM). Default MESH_HTTP_KEY. */
+  /** A PEM file with the private key of the HTTP certificate. Default: MESH_HTTP_KEY, then none. */
   readonly httpKey?: string;
   /**
-   * Serve devices at this address (`ip:port`), over MQTT. A port alone, such as `1883`, is only for this machine. With `http`, they can also use
-   * WebSockets there. Default MESH_MQTT. See docs/how-to/mqtt.md.
+   * The address (`ip:port`) at which the node serves MQTT clients. A port alone, such as `1883`, listens only on loopback. MQTT over WebSockets uses
+   * the node's HTTP address. See docs/how-to/mqtt.md. Default: MESH_MQTT, then none.
    */
   readonly mqtt?: string;
-  /** Certificate for `mqtt`, with its chain (PEM). A renewed one is loaded by itself. Default MESH_MQTT_CERTIFICATE. */
+  /**
+   * A PEM file with the TLS certificate for MQTT clients, including its chain. The node loads a renewed certificate without a restart. Default:
+   * MESH_MQTT_CERTIFICATE, then none.
+   */
   readonly mqttCertificate?: string;
-  /** Secret key of that certificate (PEM). Default MESH_MQTT_KEY. */
+  /** A PEM file with the private key of the MQTT certificate. Default: MESH_MQTT_KEY, then none. */
   readonly mqttKey?: string;
   /**
-   * Whether `mqtt` can be an address in a network without a certificate. Everyone there can then read passwords and messages. Default
+   * Allows MQTT without TLS on addresses other than loopback. Everyone in that network can then read passwords and messages. Default:
    * MESH_MQTT_PLAIN, then false.
    */
   readonly mqttPlain?: boolean;
-  /** Whether MQTT clients on this machine need a user name and a password too. Default MESH_MQTT_LOGIN, then false. */
+  /** Requires a user name and a password even from MQTT clients on this machine. Default: MESH_MQTT_LOGIN, then false. */
   readonly mqttLogin?: boolean;
-  /** Other limits of the hub: `{ packetBytes: "16MiB" }`. Default MESH_MQTT_LIMITS. See docs/how-to/mqtt.md. */
+  /** Changes limits of the MQTT hub, such as `{ packetBytes: "16MiB" }`. See docs/how-to/mqtt.md#limits. Default: MESH_MQTT_LIMITS, then none. */
   readonly mqttLimits?: Readonly<Record<string, number | string>>;
-  /** Topic that has the messages, for 30 days unless MESH_KEEP says otherwise. Default MESH_MQTT_TOPIC, then devices. */
+  /**
+   * The mesh topic in which the hub stores MQTT messages. They stay for 30 days, unless you keep this topic with another retention. Default:
+   * MESH_MQTT_TOPIC, then devices.
+   */
   readonly mqttTopic?: string;
-  /** Other keepers that must have a message on disk before it is confirmed. From 0 to 3. Default MESH_MQTT_COPIES, then 0. */
+  /**
+   * How many keepers besides this node must have an MQTT message on disk before the hub acknowledges it. The range is 0 to 3. Default:
+   * MESH_MQTT_COPIES, then 0.
+   */
   readonly mqttCopies?: number;
-  /** Messages that expire, so that a device which was away gets no old commands: `{ "cmnd/#": "10s" }`. Default MESH_MQTT_EXPIRE. */
+  /**
+   * Lets messages to these MQTT topics expire, so that a device that was offline gets no old commands: `{ "cmnd/#": "10s" }`. Default:
+   * MESH_MQTT_EXPIRE, then none.
+   */
   readonly mqttExpire?: Readonly<Record<string, number | string>>;
   /**
-   * Programs beside the node that answer calls of other nodes, by the name of the operation: `{ price: "http://127.0.0.1:5000/price" }`. Default
-   * MESH_SERVE. See docs/how-to/clients.md.
+   * Forwards requests for an operation to an HTTP server of yours: `{ price: "http://127.0.0.1:5000/price" }`. See
+   * docs/how-to/clients.md#answer-calls. Default: MESH_SERVE, then none.
    */
   readonly serve?: Readonly<Record<string, string>>;
-  /** How long a node that closes waits for running handlers. From 0 to 3,600,000. Default MESH_DRAIN_MS, then 10,000. */
+  /** How long the node waits for running handlers when it shuts down. The range is 0 to 3,600,000. Default: MESH_DRAIN_MS, then 10,000. */
   readonly drainMs?: number;
-  /** Gets what the node reports, and the errors of its handlers: `console`, or any logger with `debug`, `info`, `warn` and `error`. Default: none. */
+  /** The logger that receives the node's messages and the errors of its handlers, such as `console`. Default: none. */
   readonly logger?: Logger;
   /**
-   * The console that receives the node's traces and metrics (`url`, `token`), or your own OpenTelemetry SDK for its spans (`tracerProvider`). Default
-   * MESH_TELEMETRY_URL and MESH_TELEMETRY_TOKEN. A collector in OTEL_EXPORTER_OTLP_ENDPOINT receives them too.
+   * Where the node sends its traces and metrics. A collector in OTEL_EXPORTER_OTLP_ENDPOINT receives them too. Default: MESH_TELEMETRY_URL and
+   * MESH_TELEMETRY_TOKEN.
    */
   readonly telemetry?: TelemetryOptions;
   /**
-   * Which nodes may take CPU profiles of this process over the mesh: members and observers of the node's own mesh (`mesh`), or none (`off`). Default
-   * MESH_PROFILING, then `mesh` if the node listens only on loopback, otherwise `off`. See docs/security.md.
+   * With `mesh`, members and observers of the node's mesh may take CPU profiles of this process. With `off`, no node may. Default: MESH_PROFILING,
+   * then mesh if the node listens only on loopback, otherwise off.
    */
   readonly profiling?: "mesh" | "off";
-  /**
-   * Whether `mesh` commands of the same user can use this node, over a socket in its data directory. Default MESH_CONTROL, then true. See
-   * docs/operations.md.
-   */
+  /** Lets `mesh` commands of the same system user work through this node, over a socket in its data directory. Default: MESH_CONTROL, then true. */
   readonly control?: boolean;
-  /** Set this if several nodes run in this process. Their own CPU and memory use is then unknown, and absent from `stats()`. Default false. */
+  /**
+   * Set this if several nodes run in this process. `stats()` then leaves out the node's CPU and memory use, because only the totals of the process
+   * are known. Default: false.
+   */
   readonly sharedProcess?: boolean;
 }

@@ -5,9 +5,11 @@ import type { IncomingRequest } from "./handler-types.js";
 export interface IncomingStream {
   /** The name under which the peer opened the stream. */
   readonly operation: string;
-  /** What the peer sent along: text, bytes or JSON, such as the name of a file. */
+  /** The bytes of the `body` that the peer passed to `openStream`, such as the name of a file. */
   readonly body: Uint8Array;
+  /** Returns the body as a string, decoded from UTF-8. */
   text(): string;
+  /** Parses the body as JSON. */
   json<T = unknown>(): T;
   /** The peer. The connection proves its `id`. See `IncomingRequest.from`. */
   readonly from: IncomingRequest["from"];
@@ -16,16 +18,16 @@ export interface IncomingStream {
 }
 
 export interface OpenStreamOptions {
-  /** Limits only the opening. Default 5,000. */
+  /** The time limit for opening the stream. It does not apply to the open stream. Default: 5,000. */
   readonly timeoutMs?: number;
-  /** Cancels only the opening. */
+  /** The signal cancels the opening. It has no effect on the open stream. Default: none. */
   readonly signal?: AbortSignal;
-  /** For the other node's handler: text, bytes or any JSON value, such as the name of a file. */
+  /** A string, bytes or any JSON value for the other node's handler, such as the name of a file. Default: none. */
   readonly body?: unknown;
 }
 
 /**
- * Serves a byte stream. If it returns a promise, the stream ends with that, or later with what is still piped into it. Otherwise the program ends the
+ * Serves a byte stream. If the handler returns a promise, the stream ends when the promise and any piped source have finished. Otherwise the program ends the
  * stream. If the handler or a piped source fails, the peer's end fails with MESH_E_HANDLER_FAILED.
  */
 export type StreamHandler = (stream: Duplex, incoming: IncomingStream) => unknown;

@@ -2,25 +2,30 @@
 import type { Content } from "@meshwork/events/types";
 
 export interface TopicMessage extends Content {
+  /** The topic to which the message was published. */
   readonly topic: string;
-  /** The publisher. Its signature proves the `id`. Both are undefined if a program of another make sent the message. */
+  /**
+   * The publisher. Its signature proves the `id`. The id and the name are undefined if the sender is not a meshwork
+   * node.
+   */
   readonly from: { readonly id: string | undefined; readonly name: string | undefined };
   /** How many messages this subscription has lost just before this one, because its listener was too slow. */
   readonly missed: number;
 }
 
 /**
- * Gets the messages of a topic one after another. If it returns a promise, the next message waits for that. An error is reported as a process
+ * Gets the messages of a topic one after another. If it returns a promise, the next message waits for the promise. An error is reported as a process
  * warning.
  */
 export type TopicListener = (message: TopicMessage) => unknown;
 
 export interface TopicOptions {
-  /** The mesh of the topic: the node's own one (default), or one that it observes. */
+  /** The mesh of the topic, which can be an observed mesh. Default: this node's mesh. */
   readonly mesh?: string;
 }
 
 export interface Subscription {
+  /** The topic of the subscription. */
   readonly topic: string;
   /** How many messages were lost in all, because the listener was too slow. */
   readonly missed: number;

@@ -67,84 +67,102 @@ export type Target =
 
 export interface SendOptions {
   /**
-   * Time limit of the whole call, including the connection. The handler of a request sees what is left of it. Default 5,000.
-   * A one-way message only has to leave within this time.
+   * The time limit of the whole call, including the time to connect. For `send`, the message only has to leave this
+   * node within the limit. Default: 5,000.
    */
   readonly timeoutMs?: number;
-  /** Cancels the call. */
+  /** The call is cancelled when this signal aborts. Default: none. */
   readonly signal?: AbortSignal;
 }
 
 export interface RequestOptions extends SendOptions {
   /**
-   * With `idempotent`, another node of the type gets the request if the chosen one falls silent, so it may run more than once. If the chosen node
-   * has certainly not seen the request, the next one always gets it.
+   * With `idempotent`, another node of the same type gets the request if the chosen node stops answering. The request
+   * may then run more than once. Default: retry only if the chosen node has certainly not seen the request.
    */
   readonly retry?: "idempotent";
 }
 
 export interface JoinedOptions {
-  /** Default: the node's own mesh. */
+  /** The mesh whose members count. Default: this node's mesh. */
   readonly mesh?: string;
+  /** Only members of this type count. Default: all types. */
   readonly type?: string;
+  /** Only members that have all these tags count. Default: none. */
   readonly tags?: Readonly<Record<string, string>>;
-  /** How many other members must be there. Default 1. */
+  /** How many matching members the call waits for, besides this node. Default: 1. */
   readonly count?: number;
-  /** Default 30,000. */
+  /** How long the call waits before it rejects. Default: 30,000. */
   readonly timeoutMs?: number;
+  /** The call is cancelled when this signal aborts. Default: none. */
   readonly signal?: AbortSignal;
 }
 
 export interface CloseOptions {
-  /** For the node's trace. */
+  /** Why the node closes. The reason appears in the node's trace. Default: "closed". */
   readonly reason?: string;
-  /** How long to wait for running handlers. Default: the node's option. */
+  /** How long the node waits for running handlers. Default: the `drainMs` of `startNode`. */
   readonly drainMs?: number;
 }
 
 /** How a node reaches another one now. */
 export interface NetworkPath {
+  /** Whether packets travel directly or through a relay. */
   readonly kind: "direct" | "relay";
   /** The other node's `ip:port`, or the URL of the relay. */
   readonly address: string;
 }
 
 export interface Reply extends Content {
+  /** The node that answered. */
   readonly from: { readonly id: string; readonly name: string };
+  /** The time from sending the request to receiving the reply. */
   readonly roundTripMs: number;
   /** The path to the node that answered. Undefined if it is not known. */
   readonly path: NetworkPath | undefined;
-  /** Trace of the request, 32 hex digits. */
+  /** The id of the request's trace, for `mesh trace`. It has 32 hex digits. */
   readonly traceId: string;
 }
 
 export interface DirectoryFilter {
+  /** Selects only members of this mesh. */
   readonly mesh?: string;
+  /** Selects only members of this type. */
   readonly type?: string;
+  /** Selects only members that have all these tags. */
   readonly tags?: Readonly<Record<string, string>>;
 }
 
 /** A mesh that a node can call. */
 export interface CallableMesh {
-  /** The name that the node uses for it. */
+  /** The name under which this node knows the mesh. */
   readonly mesh: string;
-  /** How the node knows its members: as a member itself, as an observer, or by asking a contact, a linked mesh or a speaker in the backbone. Later versions may add ways. */
+  /**
+   * How this node reaches the mesh: as a member, as an observer, or through a contact, a link or a backbone. More
+   * values may be added.
+   */
   readonly as: "member" | "observer" | "contact" | "link" | "backbone";
-  /** Seeds that the node asks. */
+  /** The seeds that this node asks for the mesh's members. */
   readonly contacts?: readonly string[];
-  /** Time since the node last called a mesh in which it takes no part. Absent if it did not. */
+  /**
+   * The time since this node last called the mesh. It is absent before the first call, and for a mesh that the node
+   * belongs to or observes.
+   */
   readonly lastCallAgeMs?: number;
   /** What a linked mesh may call here: types of this node's mesh, such as `broker`, or single handlers, such as `broker:produce`. */
   readonly offers?: readonly string[];
-  /** Time since a node of a linked mesh last called this one. Absent if none did. */
+  /** The time since a node of the linked mesh last called this node. It is absent before the first call. */
   readonly lastGuestAgeMs?: number;
 }
 
 /** The members that this node knows, in its own mesh and in those that it observes. */
 export interface NodeDirectory {
-  /** All live members, including this node. A suspected member counts as live and has `suspectedSinceMs`. */
+  /** Returns all live members, including this node. A suspected member counts as live and has `suspectedSinceMs`. */
   entries(filter?: DirectoryFilter): readonly DirectoryEntry[];
-  /** Members that left, died or expired within the last 24 hours, newest first. At most 256 for each mesh. */
+  /**
+   * Returns the members that left, died or expired within the last 24 hours, newest first. The list has up to 256
+   * members of each mesh.
+   */
   departed(filter?: DirectoryFilter): readonly Departure[];
   /** Finds a live member by name, id, or a unique prefix of either. Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME. */
   resolve(name: string): DirectoryEntry;
@@ -160,24 +178,33 @@ export interface NodeDirectory {
 }
 
 export interface MeshNode {
-  /** Its Ed25519 public key, as 64 lower-case hex digits. */
+  /** The node's id, which is its Ed25519 public key as 64 lower-case hex digits. */
   readonly id: string;
-  /** `<mesh>.<type>.<first 6 digits of the id>` */
+  /** The node's name, in the form `<mesh>.<type>.<first 6 digits of the id>`. */
   readonly name: string;
+  /** The name of the node's mesh. */
   readonly mesh: string;
+  /** The node's role, such as `till`. */
   readonly type: string;
   /** Absolute path of the node's data directory. */
   readonly dataDir: string;
   /** Meshes that the node watches without being a member. */
   readonly observes: readonly string[];
-  /** Where other nodes can reach this one, each as `ip:port`. */
+  /** The addresses at which other nodes can reach this node, each as `ip:port`. */
   readonly addresses: readonly string[];
-  /** `<id>@<ip:port>`, or with the advertised host name. Pass it to another node in `seeds`, so that it joins through this one. */
+  /**
+   * The node's id and address, as `<id>@<host:port>`. Pass it in the `seeds` of another node, which then joins through
+   * this node.
+   */
   readonly seed: string;
-  /** From the start of the process until the node was ready. In a shared process, from the call of `startNode`. */
+  /**
+   * The time from the start of the process until the node was ready. In a shared process, it counts from the call of
+   * `startNode`.
+   */
   readonly bootMs: number;
-  /** Trace of its boot, 32 hex digits. */
+  /** The id of the trace of the node's start, for `mesh trace`. It has 32 hex digits. */
   readonly bootTraceId: string;
+  /** The members that this node knows. */
   readonly directory: NodeDirectory;
   /**
    * Registers the handler of an operation. Returns a function that removes it.
@@ -189,21 +216,25 @@ export interface MeshNode {
   /** Sends a message without a reply. Resolves when QUIC has taken it. The message arrives at most once, and may be lost. */
   send(target: Target, operation: string, body?: unknown, options?: SendOptions): Promise<void>;
   /**
-   * Sends a message to the subscribers of a topic, this node included. Each gets it at most once. Resolves when the first of
-   * them has it, or at once if there are none. `body`: text, bytes or any JSON value, at most 3,840 bytes.
+   * Sends a message to the nodes that subscribe to the topic at this moment, including this node. The message is not
+   * stored, and each subscriber gets it at most once. Resolves when the first subscriber has it, or at once if there is
+   * none. The body is a string, bytes or any JSON value, of up to 3,840 bytes.
    */
   publish(topic: string, body?: unknown, options?: TopicOptions): Promise<void>;
-  /** Calls `listener` for each new message of the topic. Topics are named like operations. */
+  /**
+   * Calls `listener` for each message that is published to the topic from now on. Topic names follow the same rules as
+   * the operation names of `handle`.
+   */
   subscribe(topic: string, listener: TopicListener, options?: TopicOptions): Subscription;
   /**
-   * Stores an event in a topic, for readers now and later. Resolves with the event's number when it is on this node's disk, also without
-   * a network. Nodes that keep the topic copy it. `body`: text, bytes or any JSON value, at most 1 MiB.
+   * Stores an event in a topic. Resolves with the event's number when the event is on this node's disk, which needs no
+   * network. The topic's keepers then copy the event. The body is a string, bytes or any JSON value, of up to 1 MiB.
    */
   append(topic: string, body?: unknown, options?: AppendOptions): Promise<number>;
   /**
-   * Stores many events in their order: a list, a generator or a stream. Resolves with how many they are when all are on this node's disk. The events
-   * of a slow stream are stored as they come. If the call fails, the error says how many are stored. An error that your own stream throws stays unchanged,
-   * and means that all events before it are stored.
+   * Stores the events of an array, a generator or a stream, in order. Resolves with their count when all are on this
+   * node's disk. The events of a slow stream are stored as they come. If the call fails, `error.stored` says how many
+   * events are stored. If your own stream throws, the call stores all earlier events and rejects with that error.
    */
   appendAll(
     topic: string,
@@ -211,21 +242,23 @@ export interface MeshNode {
     options?: AppendAllOptions,
   ): Promise<number>;
   /**
-   * Yields all events of a topic, then new ones as they arrive. Those of one writer come in order. At least one node must keep the topic.
-   * See docs/how-to/keep-events.md.
+   * Yields the stored events of a topic, and then new events as they arrive. The events of each writer come in order.
+   * At least one node must keep the topic. See docs/how-to/keep-events.md.
    */
   read<T = unknown>(topic: string, options?: ReadTopicOptions): TopicEvents<T>;
   /**
-   * The newest value of each key of a topic, the same on every node. It is there at once after a restart, also without a network. See
-   * docs/how-to/tables.md.
+   * Opens a topic as a key-value table, which holds the newest value of each key. The node stores the values on its
+   * disk, so the table also opens after a restart without a network. See docs/how-to/tables.md.
    */
   table<T = unknown>(topic: string, options?: TableOptions): Promise<TopicTable<T>>;
   /**
-   * Makes a topic of another one, with one result for each event that passes. They have one order for all writers. Each result is there once, also after a
-   * crash, as long as a keeper that has it can be reached. If the function throws, it gets the same event again. Resolves when a keeper has said how far the new topic is.
+   * Calls `result` for each event of one topic, and stores the return values in another topic. All readers see the
+   * results in the same order. Each result is stored once, even after a crash, provided that a keeper with the earlier
+   * results can be reached. If the function throws, it gets the same event again. Resolves when a keeper has said where
+   * to resume.
    */
   derive<T = unknown>(options: DeriveOptions<T>, result: DeriveFunction<T>): Promise<DerivedTopic>;
-  /** The lasting list of the mesh's sites, with their labels and last contacts. See docs/how-to/sites.md. */
+  /** The roster, which lists all sites of the mesh, including offline sites. See docs/how-to/sites.md. */
   readonly sites: Sites;
   /**
    * Waits until each writer of a topic has delivered all events that it has appended up to the time `until`. It waits
@@ -233,8 +266,9 @@ export interface MeshNode {
    */
   complete(topic: string, options: CompleteOptions): Promise<Completeness>;
   /**
-   * Takes part in a group, which hands each event of a topic to one of its programs. Events of a key come in order. Resolves when the group has taken this program
-   * in, or after five seconds if no keeper answers. It then goes on by itself.
+   * Joins a group, which hands each event of a topic to one of its programs. Events with the same key run in order.
+   * Resolves when the group has accepted this program. If no keeper answers, it resolves after five seconds and keeps
+   * trying in the background. See docs/how-to/share-work.md.
    */
   work<T = unknown>(topic: string, options: WorkOptions, handler: WorkHandler<T>): Promise<GroupWork>;
   /**
@@ -244,30 +278,33 @@ export interface MeshNode {
   openStream(target: Target, operation: string, options?: OpenStreamOptions): Promise<Duplex>;
   /** Serves the byte streams that other nodes open. Returns a function that removes the handler. */
   handleStream(operation: string, handler: StreamHandler): () => void;
-  /** The meshes that this node can call, its own first. */
+  /** Returns the meshes that this node can call, beginning with its own mesh. */
   meshes(): readonly CallableMesh[];
-  /** Resolves with the matching members once there are enough besides this node. Otherwise rejects with MESH_E_NO_CANDIDATE. */
+  /**
+   * Waits until this node knows enough other members that match the options, and resolves with them. Rejects with
+   * MESH_E_NO_CANDIDATE after the timeout.
+   */
   joined(options?: JoinedOptions): Promise<readonly DirectoryEntry[]>;
   /** Replaces the node's tags. */
   setTags(tags: Readonly<Record<string, string>>): void;
-  /** Joins through further seeds, in the background. Throws MESH_E_BAD_SEED. */
+  /** Adds seeds, through which the node joins in the background. Throws MESH_E_BAD_SEED if a seed is malformed. */
   join(seeds: readonly string[]): void;
-  /** Invites to closed meshes, and shows their rules. See docs/how-to/close-a-mesh.md. */
+  /** The methods that invite nodes to a closed mesh and show its rules. See docs/how-to/close-a-mesh.md. */
   readonly admission: AdmissionControl;
-  /** Ids of its gossip neighbours in a mesh, by default its own. */
+  /** Returns the ids of the node's gossip neighbours in a mesh, by default in its own mesh. */
   neighbors(mesh?: string): readonly string[];
-  /** The path to a connected node, by its id. Undefined without a connection. One call takes 12 µs. */
+  /** Returns the network path to the node with this id, or undefined if there is no connection to it. */
   pathTo(id: string): NetworkPath | undefined;
-  /** This node's own figures. */
+  /** Returns this node's statistics, such as its load, its traffic and its connections. */
   stats(): NodeStats;
   /**
-   * Yields another node's figures every `intervalMs` (250 to 60,000, default 1,000).
-   * Ends when the caller leaves the loop, the signal aborts or the other node disconnects.
+   * Yields another node's statistics every `intervalMs` (250 to 60,000, default 1,000). Ends when the caller leaves the
+   * loop, the signal aborts or the other node disconnects.
    */
   watchStats(target: Target, options?: { intervalMs?: number; signal?: AbortSignal }): AsyncIterableIterator<NodeStats>;
   /**
-   * Another node's own directory. It has all its live members, and as many departed ones as fit into the reply.
-   * The reply leaves out meshes that this node may not use.
+   * Asks another node for its directory. The reply has all live members, and as many departed members as fit. It leaves
+   * out meshes that this node may not use.
    */
   directoryOf(target: Target, options?: RequestOptions): Promise<readonly RemoteDirectoryEntry[]>;
   /**
@@ -293,86 +330,127 @@ export interface MeshNode {
   /** Resolves when the node has closed, for whatever reason. */
   readonly closed: Promise<void>;
   /**
-   * Why the node closed by itself. MESH_E_DUPLICATE_IDENTITY: another process runs under its identity.
-   * Undefined while the node runs, and after a call of `close`.
+   * The error that made the node close by itself, such as MESH_E_DUPLICATE_IDENTITY. It is undefined while the node
+   * runs, and after a call of `close`.
    */
   readonly failure: MeshError | undefined;
+  /** Closes the node at the end of a block that declared it with `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** `mesh` is the node's own one by default. */
+/** In all these methods, `mesh` is this node's mesh by default. */
 export interface AdmissionControl {
-  /** Nodes without a pass are admitted (`open`), admitted and marked (`ask`), or refused (`closed`). */
+  /**
+   * Returns how the mesh treats a node without a pass: it admits the node (`open`), admits and marks it (`ask`), or
+   * refuses it (`closed`).
+   */
   modeOf(mesh?: string): "open" | "ask" | "closed";
-  /** The charter that the mesh's authority signed last. Undefined if the mesh has no authority. */
+  /**
+   * Returns the newest charter, the signed document that holds the mesh's mode. Returns undefined if the mesh has no
+   * authority.
+   */
   charterOf(mesh?: string): SignedCharter | undefined;
-  /** The linked meshes, and what this one offers them. Undefined if it never had a link. */
+  /**
+   * Returns the linked meshes, and what this mesh offers to each of them. Returns undefined if the mesh never had a
+   * link.
+   */
   linksOf(mesh?: string): SignedLinks | undefined;
   /** Returns the newest rules that the authority has signed for the topics. Returns undefined if the mesh never had a rule. */
   rulesOf(mesh?: string): SignedRules | undefined;
-  /** Whether the mesh's authority has removed the node. The charter names only the first 180 removed nodes. */
+  /**
+   * Returns whether the mesh's authority has removed the node. Use this method instead of the charter, which names only
+   * the first 180 removed nodes.
+   */
   isRevoked(id: string, mesh?: string): boolean;
-  /** How many nodes the mesh's authority has removed. */
+  /** Returns how many nodes the mesh's authority has removed. */
   revokedCount(mesh?: string): number;
-  /** Whether this node may invite others. It needs the authority's file for that. */
+  /** Returns whether this node may invite other nodes, which requires the authority's file. */
   canInvite(mesh?: string): boolean;
   /** Returns a ticket for `startNode`. Throws MESH_E_AUTHORITY if this node may not invite others. */
   invite(options?: InviteOptions): string;
-  /** Applies a charter, links, rules or a page of revocations, and passes the document on. Ignores those of another authority. */
+  /**
+   * Applies a signed document (a charter, links, rules or a page of revocations), and passes it on to the other
+   * members. Ignores a document that another authority has signed.
+   */
   publish(charter: Uint8Array): void;
-  /** The valid pass of a live member, also of this node. Undefined if it has none, which a mesh in mode `open` or `ask` allows. */
+  /**
+   * Returns the valid pass of a live member or of this node. Returns undefined if the member has no pass, which the
+   * modes `open` and `ask` allow.
+   */
   passOf(id: string): PassInfo | undefined;
-  /** The other nodes that this one admitted with that node's ticket. Expired tickets are forgotten after a day. */
+  /**
+   * Returns the other nodes that this node has admitted with the same ticket as the node `id`. This node forgets a
+   * ticket one day after it has expired.
+   */
   admittedWith(id: string): readonly { readonly id: string; readonly name: string; readonly mesh: string }[];
 }
 
 export interface PassInfo {
-  /** The id of the node that signed the pass. Undefined: the authority did. */
+  /** The id of the node that signed the pass. It is undefined if the authority itself signed the pass. */
   readonly issuer: string | undefined;
-  /** Unix time in ms, by the issuer's clock. */
+  /** The Unix time at which the pass was signed, by the issuer's clock. */
   readonly issuedAtMs: number;
 }
 
 export interface InviteOptions {
+  /** The mesh that the new node may join. Default: this node's mesh. */
   readonly mesh?: string;
-  /** The only type that the ticket admits. Without it, the new node chooses its type, and handlers do not see it as proven. */
+  /**
+   * The only node type that the ticket admits. Handlers can rely on a caller's type only if its ticket named the type.
+   * Default: the new node chooses.
+   */
   readonly type?: string;
   /** How many nodes may use the ticket. Default 1. */
   readonly uses?: number;
   /** How long the ticket is valid. Default 24 h. */
   readonly forMs?: number;
-  /** The ticket is for members of other meshes, which only observe this one and call its nodes. Default false. */
+  /**
+   * With true, the ticket is for members of other meshes, which only observe this mesh and call its nodes. Default:
+   * false.
+   */
   readonly observer?: boolean;
-  /** The label under which `mesh sites` lists the node, such as "Berlin, till 2". Only for a ticket with one use. */
+  /**
+   * The label under which `mesh sites` lists the node, such as "Berlin, till 2". Only a ticket with one use can have a
+   * label. Default: none.
+   */
   readonly label?: string;
 }
 
 /** A member in another node's directory. Ages are measured by that node's clock, at the moment of its reply. */
 export interface RemoteDirectoryEntry {
+  /** The member's id. */
   readonly id: string;
+  /** The member's name. */
   readonly name: string;
+  /** The member's mesh. */
   readonly mesh: string;
+  /** The member's type. */
   readonly type: string;
+  /** The addresses that the member has announced. */
   readonly addresses: readonly string[];
-  /** URL of the member's relay. Only in answers to a filter. */
+  /** The URL of the member's relay. Only replies to filtered queries contain it. */
   readonly relayUrl?: string;
-  /** The member that serves this relay. A guest has to connect with it first. Only in answers to guests. */
+  /**
+   * The node that serves the member's relay. Only nodes of linked meshes get this field, because they have to connect
+   * to that node first.
+   */
   readonly relayNode?: { readonly id: string; readonly addresses: readonly string[] };
-  /** Only in answers to a filter. */
+  /** The member's tags. Only replies to filtered queries contain them. */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Time since that node last received the member's record. */
+  /** The time since the answering node last received the member's record. */
   readonly ageMs: number;
   /** `alive` or `suspected` for a live member; `left`, `dead` or `expired` for a departed one. Later versions may add states. */
   readonly state: string;
-  /** Time since the member entered this state. Absent in replies from older versions. */
+  /** The time since the member entered this state, if the answering node reports it. */
   readonly stateAgeMs?: number;
-  /** For a dead member, the nodes that declared it dead. The first one issued the obituary. Absent in replies from older versions. */
+  /** For a dead member, the nodes that declared it dead, beginning with the node that did so first. */
   readonly by?: readonly RemoteAccuser[];
 }
 
 export interface RemoteAccuser {
+  /** The id of a node that declared the member dead. */
   readonly id: string;
-  /** Absent if that node no longer knows the id. */
+  /** The name of that node. It is absent if the answering node no longer knows the id. */
   readonly name?: string;
 }
 

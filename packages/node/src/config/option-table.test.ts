@@ -27,7 +27,7 @@ test("from the entry of a number follow its value, its variable, its limits, its
   );
   expect(() => read({}, { MESH_PATIENCE_MS: "soon" })).toThrow("MESH_PATIENCE_MS");
   expect(variablesOf(TABLE)).toEqual({
-    MESH_PATIENCE_MS: { unit: "ms", default: "70", text: "How long to wait. From 5 to 9,000." },
+    MESH_PATIENCE_MS: { unit: "ms", default: "70", text: "How long to wait. The range is 5 to 9,000." },
   });
   expect(inheritedVariables({ ...OPTIONS, ...TABLE })).toEqual([...inheritedVariables(), "MESH_PATIENCE_MS"]);
 });

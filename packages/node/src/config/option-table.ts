@@ -19,9 +19,9 @@ export interface OptionEntry {
   readonly max?: number;
   /** Nodes get the variable of the process that starts them. */
   readonly isInherited?: true;
-  /** About the variable. */
+  /** Explains the setting. The manual adds the range and the default. */
   readonly text?: string;
-  /** About the option, for editors. Default: `text`, the range and the default. */
+  /** Explains the option, if it has no variable or another form than its variable. Otherwise `text` explains both. */
   readonly about?: string;
 }
 
@@ -31,72 +31,56 @@ export const OPTIONS = {
     variable: "MESH_ID",
     unit: "name",
     default: "required",
-    text: "Name of the node's mesh.",
-    about:
-      "Name of the node's mesh: lower-case letters, digits and hyphens, at most 63 characters. Required, here or as MESH_ID.",
+    text: "The name of the node's mesh. It has up to 63 lower-case letters, digits and hyphens.",
   },
   type: {
     kind: "name",
     variable: "MESH_NODE_TYPE",
     unit: "name",
     default: "required",
-    text: "What the node is, such as broker.",
-    about:
-      "What the node is, in a word of your own such as `broker`. Same characters as `mesh`. Required, here or as MESH_NODE_TYPE.",
+    text: "The node's role, in a word of your choice such as `till` or `office`. It has up to 63 lower-case letters, digits and hyphens.",
   },
   dataDir: {
     kind: "path",
     variable: "MESH_DATA_DIR",
     unit: "path",
     default: "./.mesh/<mesh>.<type>",
-    text: "Directory of the node's identity, for one running node.",
-    about:
-      "Directory of the node's identity. Only one running node can use it. Default MESH_DATA_DIR, then `./.mesh/<mesh>.<type>`.",
+    text: "The directory in which the node stores its identity and its events. Only one running node can use it.",
   },
   secretKeyFile: {
     kind: "path",
     variable: "MESH_SECRET_KEY_FILE",
     unit: "path",
     default: "none",
-    text: "File from `mesh key new`, such as a mounted secret. Replaces the key in the data directory.",
-    about:
-      "File with the node's secret key, as `mesh key new` writes it. It is only read, so it can be a mounted secret. It replaces the key in `dataDir`. Default MESH_SECRET_KEY_FILE.",
+    text: "A file with the node's secret key, from `mesh key new`. The node uses it instead of the key in its data directory. The node only reads the file, so it can be a mounted secret.",
   },
   bind: {
     kind: "text",
     variable: "MESH_BIND_ADDR",
     unit: "ip:port",
     default: "127.0.0.1:0 and [::1]:0",
-    text: "Address to listen on, or `IPv4,IPv6`. The default is reachable only from this machine. With a ticket for a mesh on other machines, it is all addresses.",
-    about:
-      "Address to listen on, as `ip:port`. Default MESH_BIND_ADDR, then a free port on 127.0.0.1 and one on [::1]. With the default, only programs on the same machine can reach the node.",
+    text: "The UDP address (`ip:port`) on which the node listens for other nodes, or an IPv4 and an IPv6 address separated by a comma. Other machines cannot reach the default addresses. With a ticket for a mesh on other machines, the node listens on all addresses instead.",
   },
   advertise: {
     kind: "list",
     variable: "MESH_ADVERTISE",
     unit: "host:port,…",
     default: "the addresses on which it listens",
-    text: "Addresses to publish, for containers and port forwarding. `bound` adds the default.",
-    about:
-      "Addresses to publish instead of those on which the node listens, each as `ip:port` or `host:port`. Needed behind port forwarding, for example in a container. The word `bound` adds the addresses on which it listens. At most 8. Default MESH_ADVERTISE.",
+    text: "Up to 8 addresses (`host:port`) at which other nodes reach this node. You need them behind port forwarding, for example in a container. The word `bound` adds the addresses on which the node listens.",
   },
   seeds: {
     kind: "list",
     variable: "MESH_SEED_NODES",
     unit: "<node id>@<host:port>,…",
     default: "none",
-    text: "Nodes to join through, also for observed meshes. Host names are looked up anew for each attempt.",
-    about:
-      "Nodes to join through, each as `<node id>@<ip:port>` or `<node id>@<host:port>` (see `MeshNode.seed`). At most 64. Default MESH_SEED_NODES. A host name is looked up again before each attempt.",
+    text: "Up to 64 nodes through which this node joins, each as `<node id>@<host:port>`. `mesh seed` prints such a seed. The node looks up a host name again before each attempt.",
   },
   observe: {
     kind: "names",
     variable: "MESH_OBSERVE",
     unit: "name,…",
     default: "none",
-    text: "Other meshes to watch without becoming a member.",
-    about:
-      "Other meshes to watch without becoming a member. Add seeds of these meshes to `seeds`. At most 32. Default MESH_OBSERVE.",
+    text: "Up to 32 other meshes that the node watches without becoming a member. The node's seeds must include a node of each of these meshes.",
   },
   contacts: {
     kind: "other",
@@ -104,18 +88,16 @@ export const OPTIONS = {
     variable: "MESH_CONTACTS",
     unit: "name=<seed>,…",
     default: "none",
-    text: "Open meshes to call, with some of their nodes: `shop=<seed>,<seed>,lima=<seed>`.",
+    text: "Open meshes that the node can call without joining them, each with some of its seeds: `shop=<seed>,<seed>,lima=<seed>`.",
     about:
-      'Other meshes to call without joining them, as `{ shop: ["<seed>"] }`. The name is of your choice. At most 64 seeds. Default MESH_CONTACTS. See docs/how-to/connect-meshes.md.',
+      'Open meshes that the node can call without joining them, such as `{ shop: ["<seed>"] }`. You choose the names, and can give up to 64 seeds. See docs/how-to/connect-meshes.md.',
   },
   backbone: {
     kind: "text",
     variable: "MESH_BACKBONE",
     unit: "ticket",
     default: "none",
-    text: "Makes the node's mesh known in this backbone.",
-    about:
-      "Makes the node's mesh known in a backbone: a ticket for that mesh. A second node then runs beside this one. Default MESH_BACKBONE. See docs/how-to/connect-meshes.md.",
+    text: "A ticket for a backbone, which is a mesh through which other meshes find each other. A second node then runs beside this node, and announces this mesh in the backbone. See docs/how-to/connect-meshes.md.",
   },
   ticket: {
     kind: "list",
@@ -123,9 +105,7 @@ export const OPTIONS = {
     variable: "MESH_TICKET",
     unit: "ticket,…",
     default: "none",
-    text: "Opens a closed mesh. Replaces MESH_ID, MESH_SEED_NODES and usually MESH_NODE_TYPE.",
-    about:
-      "Lets the node join a closed mesh: a line from `mesh invite`. It replaces `mesh`, `seeds` and usually `type`, and later starts need none of them if `dataDir` is given. Several tickets also open observed meshes. Default MESH_TICKET. See docs/how-to/close-a-mesh.md.",
+    text: "A ticket from `mesh invite`, with which the node joins a closed mesh. It contains the mesh, the seeds and usually the type. A later start needs only the same data directory. Further tickets admit the node to meshes that it observes. See docs/how-to/close-a-mesh.md.",
   },
   authority: {
     kind: "paths",
@@ -133,37 +113,31 @@ export const OPTIONS = {
     variable: "MESH_AUTHORITY",
     unit: "path or public key,…",
     default: "none",
-    text: "The authority that the node follows. With its file, the node admits itself and can invite others. With `off`, `mesh node` does not use `./<mesh>.authority`.",
+    text: "The mesh's authority, as its public key (64 hex digits) or as the path of its file. With the file, the node admits itself and can invite other nodes. With `off`, `mesh node` ignores the file `./<mesh>.authority`.",
     about:
-      "The authority that the node follows: its public key (64 hex digits) or its file. With the file, the node admits itself and can invite others. Default MESH_AUTHORITY.",
+      "The mesh's authority, as its public key (64 hex digits) or as the path of its file. With the file, the node admits itself and can invite other nodes.",
   },
   relay: {
     kind: "text",
     variable: "MESH_RELAY_LISTEN",
     unit: "ip:port",
     default: "none",
-    text: "Serve as a relay at this address. Needs a closed mesh.",
-    about:
-      "Serve as a relay at this address (`ip:port`), for nodes without a direct path to each other. Needs a closed mesh. Default MESH_RELAY_LISTEN. See docs/how-to/across-networks.md.",
+    text: "The address (`ip:port`) at which the node serves as a relay for nodes that cannot reach each other directly. The mesh must be closed. See docs/how-to/across-networks.md.",
   },
   relayUrl: {
     kind: "text",
     variable: "MESH_RELAY_PUBLIC_URL",
     unit: "URL",
     default: "http://<first published host>:<port>",
-    text: "URL at which others reach this node's relay.",
-    about:
-      "URL at which others reach this node's relay. Default MESH_RELAY_PUBLIC_URL, then `http://`, the first published host and the relay's port.",
+    text: "The URL at which other nodes reach this node's relay.",
   },
   relays: {
     kind: "list",
     type: "readonly string[] | string",
     variable: "MESH_RELAY_URLS",
     unit: "URL,… or off",
-    default: "those that seeds and members name",
-    text: "Relays to use. Only closed meshes use relays.",
-    about:
-      "URLs of relays to use, or `off`. Default MESH_RELAY_URLS, then those that the seeds and other members name. Only closed meshes use relays.",
+    default: "the relays that seeds and members announce",
+    text: "The URLs of the relays that the node uses, or `off`. Only closed meshes use relays.",
   },
   relayCertificates: {
     kind: "other",
@@ -171,24 +145,22 @@ export const OPTIONS = {
     variable: "MESH_RELAY_CA_FILE",
     unit: "path",
     default: "none",
-    text: "Certificates (PEM or DER; the option takes PEM texts) of your own authority for relays and pkarr servers. Needs the native library.",
+    text: "A PEM or DER file with your own CA certificates, which the node trusts for relays and pkarr servers. This needs the native library. The option takes PEM strings instead of a path.",
     about:
-      "Certificates of your own authorities for relays and pkarr servers, as PEM texts. Default: the file in MESH_RELAY_CA_FILE. Needs the native library.",
+      "Your own CA certificates as PEM strings, which the node trusts for relays and pkarr servers. This needs the native library.",
   },
   discovery: {
     kind: "list",
     variable: "MESH_DISCOVERY",
     unit: "mdns, pkarr:<URL>, dns:<domain>, dht",
     default: "none",
-    text: "Ways to find nodes without seeds. What leaves the machine needs a closed mesh.",
-    about:
-      "Ways to find nodes without seeds: `mdns`, `pkarr:<URL>`, `dns:<domain>` or `dht` (docs/how-to/discovery.md). What leaves the machine needs a closed mesh. Default MESH_DISCOVERY, then none.",
+    text: "How the node finds other nodes without seeds: `mdns`, `pkarr:<URL>`, `dns:<domain>` or `dht`. Discovery beyond this machine needs a closed mesh. See docs/how-to/discovery.md.",
   },
   onRefused: {
     kind: "other",
     type: "(error: MeshError) => void",
     about:
-      "Called when the mesh refuses this node, once for each reason. The node keeps trying. By default it is reported as a process warning.",
+      "The node calls this function when the mesh refuses it, once for each reason, and keeps trying to join. Default: the node emits a process warning.",
   },
   gossipIntervalMs: {
     kind: "number",
@@ -198,7 +170,7 @@ export const OPTIONS = {
     max: 60_000,
     default: 2_000,
     isInherited: true,
-    text: "Shortest time between two publications of the node's record.",
+    text: "The node announces changes of its record (addresses, tags, load) at most once in this time.",
   },
   stalenessMs: {
     kind: "number",
@@ -207,7 +179,7 @@ export const OPTIONS = {
     min: 1_000,
     default: "none",
     isInherited: true,
-    text: "How long a member stays without a new record. By default, three of its refresh intervals.",
+    text: "The node drops a member that has not renewed its record for this long. Without a value, the limit is three of that member's refresh intervals.",
   },
   maxMembers: {
     kind: "number",
@@ -216,7 +188,7 @@ export const OPTIONS = {
     min: 16,
     max: 1_000_000,
     default: 20_000,
-    text: "Members to keep for each mesh. Those that never connected to this node are replaced first.",
+    text: "How many members of each mesh the node's directory holds. A full directory first drops the members that have never connected to this node.",
   },
   cpuBudgetCores: {
     kind: "number",
@@ -225,7 +197,7 @@ export const OPTIONS = {
     min: 0.01,
     max: 4_096,
     default: "the cores of the machine or container",
-    text: "CPU that counts as full load.",
+    text: "The number of CPU cores that counts as full load, for example for the alert M001. It does not limit the process.",
   },
   ramBudgetBytes: {
     kind: "number",
@@ -234,7 +206,7 @@ export const OPTIONS = {
     min: 2 ** 20,
     max: 2 ** 50,
     default: "the memory of the machine or container",
-    text: "Memory that counts as full load. The limits for peers and clients grow with it.",
+    text: "The memory use that counts as full load, for example for the alert M002. With a larger budget, the node also lets peers and clients use more memory.",
   },
   tags: {
     kind: "other",
@@ -242,9 +214,7 @@ export const OPTIONS = {
     variable: "MESH_TAGS",
     unit: "key=value,…",
     default: "none",
-    text: "Up to 16 tags by which others can select this node.",
-    about:
-      'Up to 16 short pairs by which other nodes can select this one, such as `{ gpu: "yes" }`. Default MESH_TAGS.',
+    text: "Up to 16 short key-value pairs by which other nodes can select this node.",
   },
   keep: {
     kind: "other",
@@ -252,9 +222,9 @@ export const OPTIONS = {
     variable: "MESH_KEEP",
     unit: "name,…",
     default: "none",
-    text: "Up to 64 topics to [keep](keep-events.md#options), or `*` for all of the mesh. `sales=30d`, `sales=50GB` and `prices=compact` limit them. `sales=writers:till` and `sales=readers:office` name types that may use them.",
+    text: "Up to 64 topics whose events this node stores for readers, or `*` for all topics of its mesh. `sales=30d`, `sales=50GB` and `prices=compact` set the retention. `sales=writers:till` and `sales=readers:office` name the node types that may use a topic. See docs/how-to/keep-events.md.",
     about:
-      'Topics whose events this node keeps for readers, also when their writers are gone: `["sales"]`, or `{ sales: { days: 30 }, prices: { compact: true } }` with limits. `"*"` stands for all topics of its mesh. At most 64. Default MESH_KEEP, then none.',
+      'Up to 64 topics whose events this node stores for readers, such as `["sales"]`. `"*"` stands for all topics of its mesh. An object also sets the retention: `{ sales: { days: 30 }, prices: { compact: true } }`.',
   },
   archive: {
     kind: "other",
@@ -262,18 +232,16 @@ export const OPTIONS = {
     variable: "MESH_ARCHIVE",
     unit: "URL or path",
     default: "none",
-    text: "The bucket or the existing directory that holds the history of topics that are kept with `archive`.",
+    text: "The S3-compatible bucket, or the existing directory, into which the node copies the topics that it keeps with `TOPIC=archive`. See docs/how-to/archive.md.",
     about:
-      "Where the history of topics that are kept with `archive: true` goes: an S3-compatible bucket as `{ url, keyFile }`, or the path of an existing directory. Default MESH_ARCHIVE and MESH_ARCHIVE_KEY_FILE.",
+      "Where the node copies the topics that it keeps with `archive: true`: an S3-compatible bucket as `{ url, keyFile }`, or the path of an existing directory. The variable for `keyFile` is MESH_ARCHIVE_KEY_FILE.",
   },
   keeperTypes: {
     kind: "list",
     variable: "MESH_KEEPER_TYPES",
     unit: "type,…",
     default: "all",
-    text: "In a closed mesh: types whose keepers the node uses.",
-    about:
-      'In a closed mesh: the types of nodes that may keep topics, such as `["office"]`. This node gives its events to no others, and reads from no others. Default MESH_KEEPER_TYPES, then all.',
+    text: "In a closed mesh, the node sends its events only to keepers of these types, and reads only from them.",
   },
   leaf: {
     kind: "other",
@@ -281,9 +249,7 @@ export const OPTIONS = {
     variable: "MESH_LEAF",
     unit: "boolean",
     default: "false",
-    text: "Makes the node a [leaf](leaves.md), which holds one quiet connection to a keeper of its closed mesh.",
-    about:
-      "Makes the node a leaf: it takes no part in gossip, and holds one quiet connection to a keeper of its closed mesh. Use it on metered lines. Default MESH_LEAF. See docs/how-to/leaves.md.",
+    text: "Runs the node as a leaf, for metered uplinks. A leaf takes no part in gossip. It holds one connection to a keeper of its closed mesh, which is called its home. See docs/how-to/leaves.md.",
   },
   homeTags: {
     kind: "other",
@@ -327,64 +293,56 @@ export const OPTIONS = {
     unit: "auto, on or off",
     default: "auto",
     isInherited: true,
-    text: "Whether events travel compressed. With auto, they do for leaves, through relays, and if a round trip takes over 5 ms.",
+    text: "Whether the node compresses events on the network. With `auto`, it does so for leaves, through relays, and when a round trip takes over 5 ms.",
   },
   http: {
     kind: "text",
     variable: "MESH_HTTP",
     unit: "ip:port",
     default: "none",
-    text: "Serve [other programs](clients.md) here, over HTTP.",
-    about:
-      "Serve programs that are no nodes at this address (`ip:port`), over HTTP. Each needs a token from `mesh client add`. Default MESH_HTTP. See docs/how-to/clients.md.",
+    text: "The address (`ip:port`) at which the node serves HTTP clients. Each client needs a token from `mesh client add`. See docs/how-to/clients.md.",
   },
   httpHosts: {
     kind: "list",
     variable: "MESH_HTTP_HOSTS",
     unit: "name or URL,…",
     default: "none",
-    text: "Host names of that address, or the origin of its TLS proxy, such as https://events.example.org.",
-    about:
-      "Host names at which clients reach `http`, or the origin of the TLS proxy before it, such as `https://events.example.org`. Default MESH_HTTP_HOSTS, then only the names of loopback.",
+    text: "The host names under which HTTP clients reach the node, besides the names of loopback. Behind a TLS proxy, give the proxy's origin, such as `https://events.example.org`.",
   },
   httpCertificate: {
     kind: "path",
     variable: "MESH_HTTP_CERTIFICATE",
     unit: "path",
     default: "none",
-    text: "Certificate for that address, with its chain (PEM). A renewed one is loaded by itself.",
+    text: "A PEM file with the TLS certificate for HTTP clients, including its chain. The node loads a renewed certificate without a restart.",
   },
   httpKey: {
     kind: "path",
     variable: "MESH_HTTP_KEY",
     unit: "path",
     default: "none",
-    text: "Secret key of the certificate (PEM).",
+    text: "A PEM file with the private key of the HTTP certificate.",
   },
   mqtt: {
     kind: "text",
     variable: "MESH_MQTT",
     unit: "ip:port",
     default: "none",
-    text: "Serve [devices](mqtt.md) here, over MQTT. A port alone, such as 1883, is only for this machine. WebSockets use MESH_HTTP.",
-    about:
-      "Serve devices at this address (`ip:port`), over MQTT. A port alone, such as `1883`, is only for this machine. With `http`, they can also use WebSockets there. Default MESH_MQTT. See docs/how-to/mqtt.md.",
+    text: "The address (`ip:port`) at which the node serves MQTT clients. A port alone, such as `1883`, listens only on loopback. MQTT over WebSockets uses the node's HTTP address. See docs/how-to/mqtt.md.",
   },
   mqttCertificate: {
     kind: "path",
     variable: "MESH_MQTT_CERTIFICATE",
     unit: "path",
     default: "none",
-    text: "As MESH_HTTP_CERTIFICATE, for MESH_MQTT.",
-    about:
-      "Certificate for `mqtt`, with its chain (PEM). A renewed one is loaded by itself. Default MESH_MQTT_CERTIFICATE.",
+    text: "A PEM file with the TLS certificate for MQTT clients, including its chain. The node loads a renewed certificate without a restart.",
   },
   mqttKey: {
     kind: "path",
     variable: "MESH_MQTT_KEY",
     unit: "path",
     default: "none",
-    text: "Secret key of that certificate (PEM).",
+    text: "A PEM file with the private key of the MQTT certificate.",
   },
   mqttPlain: {
     kind: "other",
@@ -392,9 +350,7 @@ export const OPTIONS = {
     variable: "MESH_MQTT_PLAIN",
     unit: "0 or 1",
     default: "0",
-    text: "With 1, MESH_MQTT needs no certificate. Everyone in its network can then read passwords and messages.",
-    about:
-      "Whether `mqtt` can be an address in a network without a certificate. Everyone there can then read passwords and messages. Default MESH_MQTT_PLAIN, then false.",
+    text: "Allows MQTT without TLS on addresses other than loopback. Everyone in that network can then read passwords and messages.",
   },
   mqttLogin: {
     kind: "other",
@@ -402,9 +358,7 @@ export const OPTIONS = {
     variable: "MESH_MQTT_LOGIN",
     unit: "0 or 1",
     default: "0",
-    text: "With 1, MQTT clients on this machine need a user name and a password too.",
-    about:
-      "Whether MQTT clients on this machine need a user name and a password too. Default MESH_MQTT_LOGIN, then false.",
+    text: "Requires a user name and a password even from MQTT clients on this machine.",
   },
   mqttLimits: {
     kind: "other",
@@ -412,15 +366,15 @@ export const OPTIONS = {
     variable: "MESH_MQTT_LIMITS",
     unit: "name=value,…",
     default: "none",
-    text: "Other [limits of the hub](mqtt.md#limits): `packet-bytes=16MiB`.",
-    about: 'Other limits of the hub: `{ packetBytes: "16MiB" }`. Default MESH_MQTT_LIMITS. See docs/how-to/mqtt.md.',
+    text: "Changes limits of the MQTT hub, such as `packet-bytes=16MiB`. See docs/how-to/mqtt.md#limits.",
+    about: 'Changes limits of the MQTT hub, such as `{ packetBytes: "16MiB" }`. See docs/how-to/mqtt.md#limits.',
   },
   mqttTopic: {
     kind: "name",
     variable: "MESH_MQTT_TOPIC",
     unit: "name",
     default: "devices",
-    text: "Topic that has the messages, for 30 days unless MESH_KEEP says otherwise.",
+    text: "The mesh topic in which the hub stores MQTT messages. They stay for 30 days, unless you keep this topic with another retention.",
   },
   mqttCopies: {
     kind: "number",
@@ -429,7 +383,7 @@ export const OPTIONS = {
     min: 0,
     max: 3,
     default: 0,
-    text: "Other keepers that must have a message on disk before it is confirmed.",
+    text: "How many keepers besides this node must have an MQTT message on disk before the hub acknowledges it.",
   },
   mqttExpire: {
     kind: "other",
@@ -437,9 +391,9 @@ export const OPTIONS = {
     variable: "MESH_MQTT_EXPIRE",
     unit: "filter=time,…",
     default: "none",
-    text: "Messages that expire, such as commands: `cmnd/#=10s`.",
+    text: "Lets messages to these MQTT topics expire, so that a device that was offline gets no old commands: `cmnd/#=10s`.",
     about:
-      'Messages that expire, so that a device which was away gets no old commands: `{ "cmnd/#": "10s" }`. Default MESH_MQTT_EXPIRE.',
+      'Lets messages to these MQTT topics expire, so that a device that was offline gets no old commands: `{ "cmnd/#": "10s" }`.',
   },
   serve: {
     kind: "other",
@@ -447,9 +401,9 @@ export const OPTIONS = {
     variable: "MESH_SERVE",
     unit: "name=<URL>,…",
     default: "none",
-    text: "Programs that [answer calls](clients.md#answer-calls): `price=http://127.0.0.1:5000/price`.",
+    text: "Forwards requests for an operation to an HTTP server of yours: `price=http://127.0.0.1:5000/price`. See docs/how-to/clients.md#answer-calls.",
     about:
-      'Programs beside the node that answer calls of other nodes, by the name of the operation: `{ price: "http://127.0.0.1:5000/price" }`. Default MESH_SERVE. See docs/how-to/clients.md.',
+      'Forwards requests for an operation to an HTTP server of yours: `{ price: "http://127.0.0.1:5000/price" }`. See docs/how-to/clients.md#answer-calls.',
   },
   drainMs: {
     kind: "number",
@@ -458,19 +412,19 @@ export const OPTIONS = {
     min: 0,
     max: 3_600_000,
     default: 10_000,
-    text: "How long a node that closes waits for running handlers.",
+    text: "How long the node waits for running handlers when it shuts down.",
   },
   logger: {
     kind: "other",
     type: "Logger",
     about:
-      "Gets what the node reports, and the errors of its handlers: `console`, or any logger with `debug`, `info`, `warn` and `error`. Default: none.",
+      "The logger that receives the node's messages and the errors of its handlers, such as `console`. Default: none.",
   },
   telemetry: {
     kind: "other",
     type: "TelemetryOptions",
     about:
-      "The console that receives the node's traces and metrics (`url`, `token`), or your own OpenTelemetry SDK for its spans (`tracerProvider`). Default MESH_TELEMETRY_URL and MESH_TELEMETRY_TOKEN. A collector in OTEL_EXPORTER_OTLP_ENDPOINT receives them too.",
+      "Where the node sends its traces and metrics. A collector in OTEL_EXPORTER_OTLP_ENDPOINT receives them too. Default: MESH_TELEMETRY_URL and MESH_TELEMETRY_TOKEN.",
   },
   profiling: {
     kind: "other",
@@ -478,10 +432,8 @@ export const OPTIONS = {
     variable: "MESH_PROFILING",
     unit: "mesh or off",
     default: "mesh if the node listens only on loopback, otherwise off",
-    text: "Whether members and observers may take CPU profiles.",
+    text: "With `mesh`, members and observers of the node's mesh may take CPU profiles of this process. With `off`, no node may.",
     isInherited: true,
-    about:
-      "Which nodes may take CPU profiles of this process over the mesh: members and observers of the node's own mesh (`mesh`), or none (`off`). Default MESH_PROFILING, then `mesh` if the node listens only on loopback, otherwise `off`. See docs/security.md.",
   },
   control: {
     kind: "other",
@@ -489,15 +441,13 @@ export const OPTIONS = {
     variable: "MESH_CONTROL",
     unit: "0 or 1",
     default: "1",
-    text: "With 0, `mesh` commands cannot use this node.",
-    about:
-      "Whether `mesh` commands of the same user can use this node, over a socket in its data directory. Default MESH_CONTROL, then true. See docs/operations.md.",
+    text: "Lets `mesh` commands of the same system user work through this node, over a socket in its data directory.",
   },
   sharedProcess: {
     kind: "other",
     type: "boolean",
     about:
-      "Set this if several nodes run in this process. Their own CPU and memory use is then unknown, and absent from `stats()`. Default false.",
+      "Set this if several nodes run in this process. `stats()` then leaves out the node's CPU and memory use, because only the totals of the process are known. Default: false.",
   },
 } as const satisfies Record<string, OptionEntry>;
 
@@ -508,7 +458,7 @@ export const OTHER_VARIABLES = {
   MESH_LABEL: {
     unit: "text",
     default: "none",
-    text: "What people call the node, such as `Berlin, till 2`, in at most 64 bytes. It becomes the tag `label`.",
+    text: "A name for people, such as `Berlin, till 2`, of up to 64 bytes. The node publishes it as its tag `label`.",
   },
   MESH_ARCHIVE_KEY_FILE: {
     unit: "path",
@@ -518,69 +468,73 @@ export const OTHER_VARIABLES = {
   MESH_TELEMETRY_URL: {
     unit: "URL",
     default: "none",
-    text: "Console that receives traces and metrics. `mesh up` sets it.",
+    text: "The URL of the console that receives the node's traces and metrics. `mesh up` sets it for its nodes.",
   },
   MESH_TELEMETRY_MESH: {
     unit: "auto, always or off",
     default: "auto",
-    text: "With auto, telemetry travels over the mesh if MESH_TELEMETRY_URL does not answer.",
+    text: "Whether telemetry reaches the console over the mesh instead of HTTP. `always` uses the mesh and needs no URL. `auto` uses the mesh only when MESH_TELEMETRY_URL is set and does not answer, so it sends nothing without a URL. A leaf never sends telemetry over the mesh.",
   },
   MESH_TELEMETRY_TOKEN: {
     unit: "text",
     default: "none",
-    text: "`telemetryToken` from the `console.json` of this console.",
+    text: "The token for MESH_TELEMETRY_URL. It is the `telemetryToken` in the console's file `console.json`.",
   },
   MESH_ALLOW_OPEN: {
     unit: "1",
     default: "none",
-    text: "Use relays and discovery in an open mesh, without a warning. Anyone who knows a node's id can then reach it.",
+    text: "With 1, the node uses relays and discovery even in an open mesh, and does not warn. Anyone who knows a node's id can then reach it.",
   },
-  MESH_MDNS_ENABLE: { unit: "boolean", default: "none", text: "The same as mdns in MESH_DISCOVERY." },
-  OTEL_SDK_DISABLED: { unit: "boolean", default: "false", text: "" },
+  MESH_MDNS_ENABLE: { unit: "boolean", default: "none", text: "Has the same effect as `mdns` in MESH_DISCOVERY." },
+  OTEL_SDK_DISABLED: {
+    unit: "boolean",
+    default: "false",
+    text: "With `true`, the node exports no traces and no metrics.",
+  },
   OTEL_EXPORTER_OTLP_ENDPOINT: {
     unit: "URL",
     default: "none",
-    text: "Another OTLP/HTTP collector for traces and metrics.",
+    text: "An OTLP/HTTP collector that receives traces and metrics, in addition to the console.",
   },
   OTEL_EXPORTER_OTLP_HEADERS: {
     unit: "key=value,…",
     default: "none",
-    text: "Its headers, with special characters as in URLs (%20).",
+    text: "The HTTP headers that the node sends to the collector. Encode special characters as in a URL, such as `%20` for a space.",
   },
   OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: {
     unit: "URL",
     default: "<OTEL_EXPORTER_OTLP_ENDPOINT>/v1/traces",
-    text: "The whole URL for traces. Alone, it gets no metrics.",
+    text: "The full URL at which a collector receives traces. If you set only this endpoint, the collector gets no metrics.",
   },
   OTEL_EXPORTER_OTLP_TIMEOUT: {
     unit: "ms",
     default: "2000",
-    text: "Its time limit for a request, up to 600,000.",
+    text: "The time limit for one request to the collector, up to 600,000 ms.",
   },
   OTEL_TRACES_SAMPLER: {
     unit: "name",
     default: "parentbased_traceidratio",
-    text: "Traces to record: always_on, always_off or traceidratio. After parentbased_, the caller decides.",
+    text: "Which traces the node records: `always_on`, `always_off` or `traceidratio`. With the prefix `parentbased_`, the node follows the decision of its caller.",
   },
   OTEL_TRACES_SAMPLER_ARG: {
     unit: "share",
     default: "1",
-    text: "Share of traces for traceidratio, 0 to 1.",
+    text: "The fraction of traces that `traceidratio` records, from 0 to 1.",
   },
   OTEL_SERVICE_NAME: {
     unit: "text",
     default: "the node's type",
-    text: "",
+    text: "The service name under which a collector shows the node.",
   },
   OTEL_RESOURCE_ATTRIBUTES: {
     unit: "key=value,…",
     default: "none",
-    text: "Further attributes, but not those that identify the node.",
+    text: "Additional attributes for the node's telemetry. They cannot replace the attributes that identify the node.",
   },
   OTEL_METRIC_EXPORT_INTERVAL: {
     unit: "ms",
     default: "60000",
-    text: "Time between exports of metrics. 0 disables them.",
+    text: "The time between two exports of metrics. With 0, the node exports no metrics.",
   },
 } as const satisfies Record<string, VariableEntry>;
 
@@ -604,13 +558,13 @@ export function variablesOf(options: Readonly<Record<string, OptionEntry>>): Rec
   return Object.fromEntries(entries);
 }
 
-/** ` From 200 to 60,000.` */
+/** ` The range is 200 to 60,000.` */
 export function rangeOf({ kind, min, max, unit }: OptionEntry): string {
   // `toLocaleString` would load its tables at each start, which takes 20 ms.
   const shown = (value: number) => String(value).replace(/\B(?=(\d{3})+$)/g, ",");
   // Nobody comes near the others.
   if (kind !== "number" || min === undefined || unit === "cores" || unit === "bytes") return "";
-  return max === undefined ? ` At least ${shown(min)}.` : ` From ${shown(min)} to ${shown(max)}.`;
+  return max === undefined ? ` The minimum is ${shown(min)}.` : ` The range is ${shown(min)} to ${shown(max)}.`;
 }
 
 /** Variables that reach the nodes which a process starts. */

@@ -26,14 +26,14 @@ export function addAdmit(program: Command, context: CommandContext): void {
     .description("print a ticket for one node whose id you know; needs the authority's file, but no running node")
     .argument(
       "<node id>",
-      "64 hex digits, as `mesh key new` prints them; or the line that `mesh link` prints in another mesh",
+      "64 hex digits, as `mesh key new` prints them; or the link code that `mesh link` prints in another mesh",
     )
-    .option("--mesh <mesh>", "mesh to join (default: the one whose authority is here)")
+    .option("--mesh <mesh>", "mesh to join (default: the mesh whose authority file is found)")
     .option("--type <type>", "type of the node, e.g. broker (required for a node)")
-    .option("--observer", "the node belongs to another mesh, and only observes this one and calls its nodes")
+    .option("--observer", "the node belongs to another mesh, and only observes this mesh and calls its nodes")
     .option(
       "--seed <seed>",
-      "member to join through: <node id>@<host:port>; repeat it for several (default: those that run here)",
+      "member to join through: <node id>@<host:port>; repeat it for several (default: the nodes that run here)",
       collect,
     )
     .option(
@@ -46,8 +46,8 @@ export function addAdmit(program: Command, context: CommandContext): void {
       `
 The ticket does not expire and is worthless to any other node.
 
-With the line of another mesh, your mesh becomes its backbone: it vouches for that mesh's name and key. The command then prints a line for
-\`mesh link\` there, which is no secret.
+With the link code of another mesh, your mesh becomes its backbone: it vouches for that mesh's name and key. The command then prints a code for
+\`mesh link\` in the other mesh. This code is not a secret.
 ${examples([
   "mesh key new broker.key",
   'mesh admit "$(mesh key id broker.key)" --mesh mesh1 --type broker --seed ID@192.0.2.7:4711',

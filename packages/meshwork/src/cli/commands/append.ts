@@ -16,14 +16,14 @@ interface AppendFlags extends NodeFlags, BodyFlags, EventFlags {
 }
 
 export function addAppend(program: Command, context: CommandContext): void {
-  withNode(program.command("append").description("store events in a topic, for all who read it now or later"))
+  withNode(program.command("append").description("store events in a topic, from which readers get them now or later"))
     .argument("<topic>", "name of the topic")
     .option("--data <text>", "the event as text")
     .option("--file <path>", "file with the event; - for standard input")
-    .option("--lines", "each line of the file is an event; without --file, those of standard input")
+    .option("--lines", "store each line of --file, or of standard input, as one event")
     .option("--charset <name>", "with --lines: the text's encoding (default: UTF-8 or UTF-16)", checkedCharset)
-    .option("--key <key>", "what the event is about, such as berlin/till-1", checkedKey)
-    .option("--expires <time>", "readers leave the event out when it is so old, such as 10s", quantity("time"))
+    .option("--key <key>", "key of the event, by which readers can filter, such as berlin/till-1", checkedKey)
+    .option("--expires <time>", "readers skip the event once it is older than this, such as 10s", quantity("time"))
     .addHelpText(
       "after",
       examples([

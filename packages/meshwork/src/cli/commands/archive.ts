@@ -19,7 +19,7 @@ export function addArchive(program: Command, context: CommandContext): void {
       .argument("<topic>", "name of the topic")
       .option("--mesh <mesh>", "mesh of the topic (default: MESH_ID)")
       .option("--config <file>", "file with a keeper's settings, or off (default: MESH_CONFIG, then ./mesh.env)")
-      .option("--data-dir <path>", "data directory of a keeper, whose last start names the archive")
+      .option("--data-dir <path>", "data directory of a keeper; use the archive with which that keeper last started")
       .addOption(jsonOption())
       .addHelpText("after", NOTES + examples([example, `${example} --mesh shop --archive /mnt/history`]));
   const run = async (command: Command, topic: string, directory?: string): Promise<void> => {

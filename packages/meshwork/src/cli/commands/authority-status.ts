@@ -12,7 +12,7 @@ import { type AuthorityFlags, MODE_TEXT, withAuthority } from "../authority-opti
 
 export function addAuthorityStatus(parent: Command, context: CommandContext): void {
   withAuthority(parent.command("status").description("show the mode of a mesh, who can invite, and who has a pass"))
-    .argument("[mesh]", "name of the mesh (default: the one whose authority is here)")
+    .argument("[mesh]", "name of the mesh (default: the mesh whose authority file is found)")
     .addHelpText(
       "after",
       `

@@ -37,7 +37,7 @@ function addCreate(parent: Command, context: CommandContext): void {
     .argument("<mesh>", "name of the mesh, which may already run")
     .option(
       "--closed",
-      "admit only nodes with a pass from the start (default: admit every node, and mark those without)",
+      "admit only nodes with a pass from the start (default: admit every node, and mark the nodes without a pass)",
     )
     .addOption(jsonOption())
     .addHelpText("after", examples(["mesh authority create mesh1", "mesh authority create mesh1 --closed"]))
@@ -84,14 +84,15 @@ function addMode(
 ): void {
   const command = withAuthority(parent.command(verb).description(description)).argument(
     "[mesh]",
-    "name of the mesh (default: the one whose authority is here)",
+    "name of the mesh (default: the mesh whose authority file is found)",
   );
-  if (verb === "close") command.option("--force", "close it even if live nodes have no pass, which then have to leave");
+  if (verb === "close")
+    command.option("--force", "close the mesh even if some live nodes have no pass; these nodes are then shut out");
   command
     .addHelpText(
       "after",
       `
-The change reaches all nodes at once, without a restart. Exit code 3: it is saved in the file, but no member could be reached.
+The change reaches all nodes at once, without a restart. Exit code 3: the change is saved in the file, but no member could be reached.
 ${examples([`mesh authority ${verb} mesh1`])}`,
     )
     .action((mesh: string | undefined, flags: ModeFlags) => changeMode(context, mesh, mode, flags));

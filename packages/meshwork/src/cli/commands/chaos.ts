@@ -68,7 +68,7 @@ export function addChaos(program: Command, context: CommandContext): void {
 function withAttach(command: Command): Command {
   return command
     .option("--attach <url>", "use a running `mesh up --chaos`: URL of its console, or its data directory")
-    .option("--token <token>", "token of that console (default: MESH_CONSOLE_TOKEN, then console.json)");
+    .option("--token <token>", "token of the console in --attach (default: MESH_CONSOLE_TOKEN, then console.json)");
 }
 
 function list(context: CommandContext, json: boolean): void {

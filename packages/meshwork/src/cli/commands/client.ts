@@ -40,34 +40,54 @@ interface RightFlags {
 export function addClient(program: Command, context: CommandContext): void {
   const client = program
     .command("client")
-    .description("let programs and devices that are no nodes use this one over HTTP or MQTT");
+    .description("manage the programs and devices that use this node over HTTP or MQTT");
   const addPart = (name: string, description: string) =>
     withNodeOptions(answeredBy(client.command(name), "node").description(description)).addOption(jsonOption());
 
   const withRights = (command: Command) =>
     command
-      .argument("<name>", "what to call it, such as delivery")
-      .option("--append <topic>", "topic or table that it may change, or * for all; repeat it for several", collect)
-      .option("--read <topic>", "topic or table that it may read, or * for all; repeat it for several", collect)
+      .argument("<name>", "name of the client, such as delivery")
+      .option(
+        "--append <topic>",
+        "topic or table that the client may change, or * for all; repeat it for several",
+        collect,
+      )
+      .option("--read <topic>", "topic or table that the client may read, or * for all; repeat it for several", collect)
       .option(
         "--work <topic>",
-        "topic whose events it may share in groups, or * for all; repeat it for several",
+        "topic whose events the client may process in a group, or * for all; repeat it for several",
         collect,
       )
       .option(
         "--call <type/operation>",
-        "call that it may make, such as broker/price, or broker for all of them",
+        "operation that the client may call, such as broker/price, or broker for all operations of that type",
         collect,
       )
       .option(
         "--mqtt <filter>",
-        "MQTT topics to which it may publish and subscribe, such as home/lamp/# or home/%c/#, where %c is the client id; repeat it for several",
+        "MQTT topics to which the client may publish and subscribe, such as home/lamp/# or home/%c/#, where %c is the client id; repeat it for several",
         collect,
       )
-      .option("--mqtt-publish <filter>", "MQTT topics to which it may only publish; repeat it for several", collect)
-      .option("--mqtt-subscribe <filter>", "MQTT topics to which it may only subscribe; repeat it for several", collect)
-      .option("--mqtt-id <pattern>", "client ids that it may use, such as shelly-* (default: any)", collect)
-      .option("--origin <url>", "web page that may use its token, such as https://shop.example", collect);
+      .option(
+        "--mqtt-publish <filter>",
+        "MQTT topics to which the client may only publish; repeat it for several",
+        collect,
+      )
+      .option(
+        "--mqtt-subscribe <filter>",
+        "MQTT topics to which the client may only subscribe; repeat it for several",
+        collect,
+      )
+      .option(
+        "--mqtt-id <pattern>",
+        "MQTT client ids that the client may use, such as shelly-* (default: any)",
+        collect,
+      )
+      .option(
+        "--origin <url>",
+        "origin of a web page that may use the client's token, such as https://shop.example",
+        collect,
+      );
 
   withRights(addPart("add", "add a client, and print its token"))
     .option("--new-token", "replace the token and the password of a client that exists")
@@ -103,7 +123,7 @@ export function addClient(program: Command, context: CommandContext): void {
       context.io.err(`this is the token of ${name}; nobody can show it again\n`);
     });
 
-  withRights(addPart("allow", "let a client do more"))
+  withRights(addPart("allow", "give a client more rights"))
     .addHelpText("after", examples(["mesh client allow delivery --read prices"]))
     .action(async (name: string, flags: RightFlags) => {
       const { allowClient } = await import("@meshwork/clients");
@@ -134,8 +154,8 @@ export function addClient(program: Command, context: CommandContext): void {
     context.io.out(clients.length > 0 ? table(columns, clients, context.io.columns) : "no clients yet\n");
   });
 
-  addPart("remove", "remove a client; its token is worth nothing after a second")
-    .argument("<name>", "as `mesh client list` shows it")
+  addPart("remove", "remove a client; the node refuses its token and closes its open connections")
+    .argument("<name>", "name of the client, from `mesh client list`")
     .action(async (name: string, { json }: RightFlags) => {
       const { removeClient } = await import("@meshwork/clients");
       if (!removeClient(nodeOf(context).dataDir, name)) throw unknown(name);

@@ -20,7 +20,7 @@ export function addCompletion(program: Command, context: CommandContext): void {
   program
     .command("completion")
     .description("print a completion script for your shell")
-    .addArgument(new Argument("<shell>").choices(SHELLS))
+    .addArgument(new Argument("<shell>", "the shell that you use").choices(SHELLS))
     .addHelpText(
       "after",
       examples(["source <(mesh completion bash)", "source <(mesh completion zsh)", "mesh completion fish | source"]),

@@ -26,7 +26,7 @@ export function addConsole(program: Command, context: CommandContext): void {
       .description("start a console (page and API) for meshes that already run; Ctrl+C stops only the console")
       .option(
         "--mesh <mesh>",
-        "mesh to join; repeat it for others, which the console observes (default: MESH_ID, MESH_OBSERVE, then the meshes of a node that runs here)",
+        "mesh to join; repeat it to observe further meshes (default: MESH_ID, MESH_OBSERVE, then the meshes of a node that runs here)",
         collect,
       )
       .option(
@@ -34,11 +34,18 @@ export function addConsole(program: Command, context: CommandContext): void {
         "node to join through: <node id>@<ip:port>, as printed by `mesh seed`; give at least one for each mesh (default: MESH_SEED_NODES, then the nodes of closed meshes that run here)",
         collect,
       )
-      .option("--bind <ip:port>", "address on which its node listens; required for meshes on other hosts"),
+      .option("--bind <ip:port>", "address on which the console's node listens; required for meshes on other hosts"),
     context.io,
-  ).option("--data-dir <path>", "directory for console.json, and for its identity, port and token", DEFAULT_DATA_DIR);
+  ).option(
+    "--data-dir <path>",
+    "directory for console.json, and for the console's identity, port and token",
+    DEFAULT_DATA_DIR,
+  );
   withNodeOptions(command)
-    .option("--token <token>", "token that clients need (default: MESH_CONSOLE_TOKEN, then that of the last start)")
+    .option(
+      "--token <token>",
+      "token that clients need (default: MESH_CONSOLE_TOKEN, then the token of the last start)",
+    )
     .option("--token-file <path>", "file that contains the token")
     .addOption(jsonOption())
     .addHelpText(

@@ -16,7 +16,7 @@ import { targetOf } from "./send.js";
 const SHOW_EVERY_MS = 200;
 
 export function addCp(program: Command, context: CommandContext): void {
-  withNode(program.command("cp").description("send a file to a node that takes files"))
+  withNode(program.command("cp").description("send a file to a node that has an inbox"))
     .argument("<file>", "path of the file")
     .argument("<node:name>", "name or id of the node, a colon, and optionally another name for the file")
     .addHelpText(

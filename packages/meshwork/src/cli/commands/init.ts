@@ -31,7 +31,7 @@ export function addInit(program: Command, context: CommandContext): void {
     .option("--type <type>", "type of the node (default: office, or the ticket's type)")
     .option("--label <text>", 'what people call the node, e.g. "Berlin, till 2"')
     .option("--bind <ip:port>", "address to listen on (default for a new mesh: UDP port 4711 on all addresses)")
-    .option("--advertise <host:port>", "address at which other sites reach it; repeat it for several", collect)
+    .option("--advertise <host:port>", "address at which other sites reach the node; repeat it for several", collect)
     .option(
       "--console-port <port>",
       `port of a new mesh's console (default: ${DEFAULT_PORT})`,
@@ -44,7 +44,7 @@ export function addInit(program: Command, context: CommandContext): void {
     .addHelpText(
       "after",
       `
-For a new mesh, it creates the authority and a node that keeps all topics and invites the others. It writes the settings to mesh.env.
+For a new mesh, the command creates the authority and a node that keeps all topics and can invite other nodes. It writes the settings to mesh.env.
 It never replaces a file, and it can be repeated if it was interrupted.
 ${examples(["mesh init shop --service", "mesh invite --type till > ticket.txt", "mesh init --ticket-file ticket.txt --service"])}`,
     )

@@ -27,21 +27,21 @@ export function addInvite(program: Command, context: CommandContext): void {
   program
     .command("invite")
     .description("print a ticket: one line with which another node can join the mesh")
-    .option("--mesh <mesh>", "mesh to join (default: the one to which a node here can invite others)")
-    .option("--type <type>", "the only type that it admits, e.g. broker (default: the new node chooses)")
-    .option("--label <text>", 'how `mesh sites` and the console call the new node, e.g. "Berlin, till 2"')
-    .option("--uses <n>", "how many nodes may use it", quantity("whole", 1, MAX_USES), 1)
-    .option("--for <time>", "how long it is valid, e.g. 90m, 24h or 7d (default: 24h)", validity, DAY_MS)
-    .option("--observer", "admit members of other meshes, which only observe this one and call its nodes")
+    .option("--mesh <mesh>", "mesh to join (default: the mesh for which a local node has the authority's file)")
+    .option("--type <type>", "the only node type that the ticket admits, e.g. broker (default: the new node chooses)")
+    .option("--label <text>", 'label under which `mesh sites` and the console show the new node, e.g. "Berlin, till 2"')
+    .option("--uses <n>", "how many nodes may use the ticket", quantity("whole", 1, MAX_USES), 1)
+    .option("--for <time>", "how long the ticket is valid, e.g. 90m, 24h or 7d (default: 24h)", validity, DAY_MS)
+    .option("--observer", "admit members of other meshes, which only observe this mesh and call its nodes")
     .option("--data-dir <path>", "data directory of the node that invites (default: search below ./.mesh)")
     .option("--node <dir>", "the same as --data-dir")
     .addOption(jsonOption())
     .addHelpText(
       "after",
       `
-A node that was started with the authority's file must run on this machine. It admits the new node, so it has to be running then, too.
-The ticket is the only text on standard output. Anyone who has it can use it, so send it over a private channel. A file that gets it
-(mesh invite > FILE) becomes readable for you alone.
+A node that was started with the authority's file must run on this machine. That node must also be running when the new node joins.
+The ticket is the only text on standard output. Anyone who has it can use it, so send it over a private channel. If you redirect it to a file
+(mesh invite > FILE), the command makes the file readable only by you.
 ${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --mesh mesh1 --uses 20 --for 7d", "mesh invite --type broker | mesh node --ticket -"])}`,
     )
     .action((flags: InviteFlags) => {

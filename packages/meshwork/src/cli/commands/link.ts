@@ -32,20 +32,20 @@ interface LinkFlags extends AuthorityFlags {
 
 export function addLink(program: Command, context: CommandContext): void {
   withAuthority(program.command("link").description("let the nodes of two closed meshes call each other"))
-    .argument("[line]", "what `mesh link` prints in the other mesh, or the name of a link that exists")
-    .option("--mesh <mesh>", "your mesh (default: the one whose authority is here)")
+    .argument("[line]", "the link code that `mesh link` prints in the other mesh, or the name of an existing link")
+    .option("--mesh <mesh>", "your mesh (default: the mesh whose authority file is found)")
     .option(
       "--offer <type,...>",
       "what the other mesh may use: types of your nodes, single handlers of them, such as broker:produce, or topics to read, such as topic:toys (default: nothing)",
     )
-    .option("--as <name>", "what your mesh calls the other one (default: its own name)")
+    .option("--as <name>", "name under which your mesh knows the other mesh (default: its own name)")
     .addHelpText(
       "after",
       `
-Without a line, the command prints that of your mesh, which the other operator needs, and lists the links. The line contains no secret, and is
-the only text on standard output. Running nodes learn of a change at once. A type opens all handlers of its nodes, and the topics that these keep
+Without an argument, the command lists the links and prints your mesh's link code, which the other operator needs. The code contains no secret, and is
+the only text on standard output. Running nodes learn of a change at once. In --offer, a type opens all handlers of its nodes, and the topics that these nodes keep
 for the other mesh. TYPE:OPERATION opens one handler, and TYPE:mesh.topic only the topics. topic:NAME lets the other
-mesh read a topic of yours. Nodes of earlier versions then open nothing. Exit code 3: it is saved, but no member could be reached.
+mesh read a topic of yours. Exit code 3: the change is saved, but no member could be reached.
 ${examples(["mesh link", "mesh link 'lima:…' --offer registry", "mesh link lima --offer registry,broker:produce,topic:toys"])}`,
     )
     .action((text: string | undefined, flags: LinkFlags) => link(context, text, flags));
@@ -53,8 +53,8 @@ ${examples(["mesh link", "mesh link 'lima:…' --offer registry", "mesh link lim
 
 export function addUnlink(program: Command, context: CommandContext): void {
   withAuthority(program.command("unlink").description("end the link with another mesh, in both directions"))
-    .argument("<name>", "what your mesh calls the other one")
-    .option("--mesh <mesh>", "your mesh (default: the one whose authority is here)")
+    .argument("<name>", "name under which your mesh knows the other mesh")
+    .option("--mesh <mesh>", "your mesh (default: the mesh whose authority file is found)")
     .addHelpText("after", examples(["mesh unlink lima"]))
     .action((name: string, flags: LinkFlags) => {
       return change(context, flags, (links) => {

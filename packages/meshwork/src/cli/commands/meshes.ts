@@ -28,7 +28,9 @@ const COLUMNS: readonly Column<CallableMesh>[] = [
 export function addMeshes(program: Command, context: CommandContext): void {
   withNodeOptions(
     answeredBy(
-      program.command("meshes").description("list the meshes that a node can call, and when it last did"),
+      program
+        .command("meshes")
+        .description("list the meshes that a node can call, and when it last called each of them"),
       "node",
     ),
   )
@@ -36,9 +38,9 @@ export function addMeshes(program: Command, context: CommandContext): void {
     .addHelpText(
       "after",
       `
-A node can call its own mesh (member), those that it observes (observer), those of which it has a contact (MESH_CONTACTS), and those with which
-its mesh has a link (\`mesh link\`). Through a backbone it can call further ones; the list has those that it has called. MAY CALL has the types of
-nodes here that a linked mesh may call, and LAST GUEST when one of its nodes last called this node.
+A node can call its own mesh (member), meshes that it observes (observer), meshes in MESH_CONTACTS (contact), and meshes with which
+its mesh has a link (\`mesh link\`). Through a backbone it can call further meshes, which are listed after the first call. Column MAY CALL shows the types of
+your nodes that a linked mesh may call. Column LAST GUEST shows when that mesh last called this node.
 ${examples(["mesh meshes", "mesh meshes --node .mesh/office.desk --json"])}`,
     )
     .action(({ json }: { readonly json?: boolean }) => {

@@ -31,9 +31,20 @@ interface NetcheckOptions extends Pick<NodeFlags, "seed" | "ticket" | "json"> {
 export function addNetcheck(program: Command, context: CommandContext): void {
   withNodeOptions(answeredBy(program.command("netcheck"), "node"))
     .description("show what this machine's network allows: UDP, its public address, and the relays")
-    .option("--seed <seed>", "member to ask (default: those that a node here knows); repeat it for several", collect)
-    .option("--ticket <ticket>", "ask the members that a ticket names; it stays unused; - reads standard input")
-    .option("--relay <url>", "relay to test, besides those that the members name; repeat it for several", collect)
+    .option(
+      "--seed <seed>",
+      "member to ask (default: the members that a local node knows); repeat it for several",
+      collect,
+    )
+    .option(
+      "--ticket <ticket>",
+      "ask the members that this ticket names, without using up the ticket; - reads standard input",
+    )
+    .option(
+      "--relay <url>",
+      "relay to test, besides the relays that the members announce; repeat it for several",
+      collect,
+    )
     .addOption(jsonOption())
     .addHelpText("after", examples(["mesh netcheck", "mesh netcheck --ticket - < ticket.txt"]))
     .action(async (options: NetcheckOptions) => {

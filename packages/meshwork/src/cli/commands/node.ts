@@ -17,7 +17,7 @@ export function addNode(program: Command, context: CommandContext): void {
       "after",
       `
 Each setting has a variable, which can also be a line of mesh.env, such as MESH_KEEP=sales=30d. Flags win over variables, and variables over the file.
-Without flags, it starts the node again that ran here before, with the flags of its last start. A leaf stays a leaf until --no-leaf.
+Without flags, the command restarts the node that last ran in this directory, with the flags of its last start. A leaf stays a leaf until --no-leaf.
 ${examples([
   'mesh node --mesh mesh1 --type broker --seed "$(mesh seed)"',
   "mesh node --ticket-file ticket.txt",

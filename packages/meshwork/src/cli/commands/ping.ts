@@ -18,7 +18,7 @@ export function addPing(program: Command, context: CommandContext): void {
     program.command("ping").description("measure round trips to a node and show whether its path is direct or relayed"),
   )
     .argument("<name>", "full name, node id or a unique prefix of either; <mesh>.<type> for any node of that type")
-    .option("-c, --count <times>", "how often", quantity("whole", 1, 10_000), 5)
+    .option("-c, --count <times>", "number of pings", quantity("whole", 1, 10_000), 5)
     .option(
       "-i, --interval <ms>",
       "time between two pings, in milliseconds or such as 2s",

@@ -24,10 +24,14 @@ interface ReadFlags extends NodeFlags {
 }
 
 export function addRead(program: Command, context: CommandContext): void {
-  withNode(program.command("read").description("print the events that a topic has kept"))
+  withNode(program.command("read").description("print the stored events of a topic"))
     .argument("<topic>", "name of the topic")
-    .option("-n, --last <events>", "only so many of the last events", quantity("whole", 0, Number.MAX_SAFE_INTEGER))
-    .option("--since <time>", "only events of this time, such as 10m", quantity("time"))
+    .option(
+      "-n, --last <events>",
+      "print only this many of the newest events",
+      quantity("whole", 0, Number.MAX_SAFE_INTEGER),
+    )
+    .option("--since <time>", "only events of this last period, such as 10m", quantity("time"))
     .option(
       "--after <position>",
       "only events after this position, which --json prints; repeat it to add marks",
@@ -35,7 +39,10 @@ export function addRead(program: Command, context: CommandContext): void {
     )
     .option("--positions", "with --json: print the position with each event, even if many writers make it long")
     .option("-f, --follow", "keep printing new events until Ctrl+C")
-    .option("--key <filter>", "only events with these keys: + stands for one level, # at the end for all that follow")
+    .option(
+      "--key <filter>",
+      "only events with these keys: + stands for one level, # at the end for all further levels",
+    )
     .addHelpText(
       "after",
       examples([

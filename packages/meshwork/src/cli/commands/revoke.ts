@@ -21,9 +21,12 @@ export function addRevoke(program: Command, context: CommandContext): void {
   withAuthority(program.command("revoke").description("remove a node from its mesh for good"))
     .argument(
       "<name>",
-      "node to remove: its name, its label, or its id; or the line of a mesh that this one admitted as its backbone",
+      "node to remove: its name, its label, or its id; in a backbone, also the link code of an admitted mesh",
     )
-    .option("--mesh <mesh>", "its mesh (default: the one in its name, or the one whose authority is here)")
+    .option(
+      "--mesh <mesh>",
+      "the node's mesh (default: the mesh in its name, or the mesh whose authority file is found)",
+    )
     .option("-y, --yes", "do not ask for confirmation")
     .addHelpText(
       "after",

@@ -51,23 +51,25 @@ const MAX_NAMED = 10;
 
 export function addRules(program: Command, context: CommandContext): void {
   withAuthority(
-    program.command("rules").description("show or sign who may write, read and keep a topic, and for how long"),
+    program
+      .command("rules")
+      .description("show or change the rules of a topic: who may write, read and keep it, and its retention"),
   )
     .argument("[topic]", "a topic, a pattern such as 'logs.*', or '*' (default: show all rules)")
-    .option("--mesh <mesh>", "the mesh (default: the one whose authority is here)")
+    .option("--mesh <mesh>", "the mesh (default: the mesh whose authority file is found)")
     .option("--writers <type,...>", "only nodes of these types may append; '' allows all types")
     .option("--readers <type,...>", "only nodes of these types may read; '' allows all types")
     .option(
       "--keepers <type,...>",
-      "only nodes of these types may keep it, and they may also append and read; '' allows all types",
+      "only nodes of these types may keep the topic, and they may also append and read; '' allows all types",
     )
     .option(
       "--days <days>",
-      "every node deletes events that are this much older than the newest one; 'forever' keeps them",
+      "every node deletes events that are this many days older than the topic's newest event; 'forever' keeps them",
       (text) => (toName(text) === "forever" ? Number.POSITIVE_INFINITY : readDays(text)),
     )
     .option("--mqtt", "MQTT hubs use the topic, so the rule also covers their retained messages and sessions")
-    .option("--no-mqtt", "take --mqtt back")
+    .option("--no-mqtt", "undo --mqtt")
     .option("--delete", "delete the topic's events on every node, and refuse its name until --clear")
     .option("--clear", "remove the rule")
     .option("-y, --yes", "do not ask for confirmation")
@@ -76,7 +78,7 @@ export function addRules(program: Command, context: CommandContext): void {
       `
 The mesh's authority signs the rules, and every node enforces them, also offline. The longest match applies: sales, then logs.*, then *.
 A flag changes only its own part of a rule. A new rule begins as a copy of the pattern that covered its topic. Lists of types need a closed mesh.
-Before it signs, the command names the members that lose a right, and on a terminal it asks. Afterwards it names the members that lack the rules.
+Before it signs, the command names the members that lose a right, and on a terminal it asks for confirmation. Afterwards it names the members that lack the rules.
 Exit code 3: no member could be reached, and a change is only saved beside the authority's file.
 ${examples([
   "mesh rules",

@@ -18,7 +18,7 @@ export function addSink(program: Command, context: CommandContext): void {
     .addHelpText(
       "after",
       `
-The position is stored with the rows, so the sink resumes after any stop, and a second sink is a spare.
+The position is stored with the rows, so the sink resumes after any stop, and a second sink for the same table waits as a standby.
 To run it as a service, put MESH_SINK and MESH_SINK_URL into the node's mesh.env.
 ${examples([
   "mesh sink sales postgres://db/shop --table sales --password-file db.key",

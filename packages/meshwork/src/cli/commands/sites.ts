@@ -20,7 +20,7 @@ interface ExpectFlags extends NodeFlags {
 export function addSites(program: Command, context: CommandContext): void {
   const sites = program
     .command("sites")
-    .description("list all sites of a mesh, also those that are off, and say how often they are expected");
+    .description("list all sites of a mesh, including offline sites, and set how long they may be silent");
   const addPart = (name: string, description: string, lines: readonly string[], isDefault = false) =>
     withNode(sites.command(name, { isDefault }).description(description)).addHelpText("after", examples(lines));
   sites.addHelpText("after", examples(["mesh sites", "mesh sites label 053f94 Paris", "mesh sites expect Paris 3d"]));
@@ -28,7 +28,7 @@ export function addSites(program: Command, context: CommandContext): void {
   addPart("list", "list the sites with their state and last contact", ["mesh sites", "mesh sites --missing"], true)
     .option("--type <type>", "only sites of this type")
     .option("--missing", "only sites that are not present")
-    .option("--all", "also retired sites")
+    .option("--all", "also list retired sites")
     .action((flags: NodeFlags & ListFlags) =>
       useNode(context, flags, async (node, mesh) => {
         await untilHome(node);
@@ -63,7 +63,7 @@ export function addSites(program: Command, context: CommandContext): void {
       }),
     );
 
-  addPart("expect", "say how long a site may be silent, and which topics it writes", [
+  addPart("expect", "set how long a site may be silent, and which topics it writes", [
     "mesh sites expect Paris 3d",
     "mesh sites expect --type till 14h --writes sales",
     "mesh sites expect Laptop never",
@@ -71,8 +71,12 @@ export function addSites(program: Command, context: CommandContext): void {
     .argument("[site]", `${SITE}; leave it out with --type`)
     .argument("[time]", "a time such as 14h or 3d, never, or default")
     .option("--type <type>", "for all sites of this type that have no time of their own")
-    .option("--writes <topic>", "a topic that is not complete without these sites; repeat it for several", collect)
-    .option("--no-writes", "remove these topics")
+    .option(
+      "--writes <topic>",
+      "topic that these sites write, so that `mesh topics --until` waits for them; repeat it for several",
+      collect,
+    )
+    .option("--no-writes", "clear the list of topics that --writes has set")
     .action((first: string | undefined, second: string | undefined, flags: ExpectFlags) => {
       const { type } = flags;
       const writes = flags.writes === false ? [] : flags.writes;
@@ -83,7 +87,7 @@ export function addSites(program: Command, context: CommandContext): void {
       return useNode(context, flags, (node, mesh) => expectOf(context, node, { ...flags, mesh }, whom, change));
     });
 
-  addPart("retire", "stop expecting sites; one that returns is listed again", ["mesh sites retire Paris"])
+  addPart("retire", "stop expecting sites; a site that returns is listed again", ["mesh sites retire Paris"])
     .argument("<site...>", SITE)
     .action((given: string[], flags: NodeFlags) =>
       useNode(context, flags, async (node, mesh) => {

@@ -22,7 +22,12 @@ export function addSoak(program: Command, context: CommandContext): void {
       "run a separate cluster under faults, churn and traffic for a long time, and report leaks and lasting damage",
     )
     .addOption(
-      spanOption("--duration <time>", "duration of the faults, without warm-up and final quiet", 3_600_000, "1h"),
+      spanOption(
+        "--duration <time>",
+        "how long to inject faults; the warm-up and the quiet period at the end are extra",
+        3_600_000,
+        "1h",
+      ),
     )
     .option(
       "--seed <n>",

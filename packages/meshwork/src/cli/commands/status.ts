@@ -9,7 +9,9 @@ import { showLeaf } from "./leaf-status.js";
 
 export function addStatus(program: Command, context: CommandContext): void {
   withConsole(
-    program.command("status").description("show a summary of the cluster, or the home and the bytes of a leaf"),
+    program
+      .command("status")
+      .description("show a summary of the cluster, or on a leaf its home keeper and its data usage"),
   )
     .addHelpText(
       "after",

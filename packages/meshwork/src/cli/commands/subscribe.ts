@@ -9,7 +9,7 @@ import { type NodeFlags, useNode, withNode } from "../node-access.js";
 export function addSubscribe(program: Command, context: CommandContext): void {
   withNode(program.command("subscribe").description("print the messages of a topic as they come, until Ctrl+C"))
     .argument("<topic>", "name of the topic")
-    .option("-c, --count <messages>", "end after so many messages", quantity("whole", 1, 1_000_000))
+    .option("-c, --count <messages>", "exit after this many messages", quantity("whole", 1, 1_000_000))
     .addHelpText("after", examples(["mesh subscribe prices", "mesh subscribe prices --count 1 --json"]))
     .action(async (topic: string, flags: NodeFlags & { readonly count?: number }) => {
       const { io } = context;

@@ -27,17 +27,26 @@ export function addTopics(program: Command, context: CommandContext): void {
     .description("list the topics of a mesh, and which nodes keep or subscribe to them");
   addTopicsCheck(topics, context);
   withNode(topics)
-    .argument("[topic]", "show how far its keepers, groups and named readers are, and which events no keeper has yet")
+    .argument(
+      "[topic]",
+      "show the progress of this topic's keepers, groups and named readers, and the events that have not reached a keeper",
+    )
     .option("--failed <group>", "list the events that have failed in this group, with their ids and errors")
-    .option("--retry <group>", "run the events again that have failed in this group")
-    .option("--discard <group>", "give up the events that have failed in this group")
+    .option("--retry <group>", "run this group's failed events again")
+    .option("--discard <group>", "discard this group's failed events without running them again")
     .option("--event <id>", "with --retry or --discard: only this event")
     .option("--rewind <group>", "move this group or named reader to the time of --since")
     .option("--since <time>", "with --rewind: a date such as 2026-12-22, or a time such as 2h")
-    .option("--forget <group>", "let this group or named reader begin anew")
-    .option("--until <time>", "tell whether all writers have delivered their events up to 18:00, yesterday or a date")
-    .option("--wait", "with --until: wait until they have")
-    .option("--accept-stopped", "with --until: count writers that have delivered everything and stopped cleanly")
+    .option("--forget <group>", "delete the progress of this group or named reader, so that it starts over")
+    .option(
+      "--until <time>",
+      "tell whether all writers have delivered their events up to this time, such as 18:00, yesterday or a date",
+    )
+    .option("--wait", "with --until: wait until all writers have delivered")
+    .option(
+      "--accept-stopped",
+      "with --until: count a writer as complete if it has delivered everything and stopped cleanly",
+    )
     .addHelpText(
       "after",
       examples([

@@ -12,14 +12,14 @@ import { withLog, withServer } from "../server-options.js";
 export function addUp(program: Command, context: CommandContext): void {
   withServer(
     withLog(program.command("up"))
-      .description("start a cluster and its console; Ctrl+C stops everything")
+      .description("start a demo cluster and its console on this machine; Ctrl+C stops everything")
       .option("--mesh <name>", `name of a mesh; repeat it for several (default: ${DEFAULT_MESHES.join(" ")})`, collect)
       .option("--types <type=count,…>", "number of nodes of each type, in each mesh", DEFAULT_TYPES),
     context.io,
   )
     .option(
       "--data-dir <path>",
-      "directory for console.json and the data of the nodes. Gateways and brokers store events, so their directories in <path>/nodes stay for the next start, with their keys. Delete them to begin anew",
+      "directory for console.json and the data of the nodes. Gateways and brokers store events, so their directories in <path>/nodes stay for the next start, with their keys. Delete them to start from scratch",
       DEFAULT_DATA_DIR,
     )
     .option("--bind <ip>", "address on which the nodes listen (default: loopback, which only this machine can reach)")

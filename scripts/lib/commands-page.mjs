@@ -1,0 +1,64 @@
+/** Makes docs/commands.md from the help texts of the `mesh` command. */
+import { code, prose, required, sentence, table, underHeadings } from "./markdown.mjs";
+
+const HEADINGS = {
+  "Run nodes": /^mesh (init|node|console|up|key|seed)\b/,
+  "Events and tables": /^mesh (append|read|table|topics|sink|archive)\b/,
+  "Requests and live messages": /^mesh (send|publish|subscribe|cp)\b/,
+  "Access control": /^mesh (authority|invite|admit|revoke|rules|link|unlink|client)\b/,
+  "Inspect a mesh": /^mesh (status|members|sites|meshes|events|describe|ping|netcheck|trace|profile)\b/,
+  "Test a mesh": /^mesh (lab|chaos|soak|test)\b/,
+  Help: /^mesh (manual|completion)\b/,
+};
+
+/** @param {import("../../packages/meshwork/src/cli/reference.js").CommandReference[]} reference */
+export function commandsPage([, ...commands]) {
+  const byName = new Map(commands.map((command) => [command.name, command]));
+  const sections = underHeadings(HEADINGS, byName.keys());
+  const link = (name) => `[${name.slice("mesh ".length)}](#${name.replaceAll(" ", "-")})`;
+  const overview = sections.map(([heading, names]) => [
+    heading,
+    names
+      .filter((name) => name.split(" ").length === 2)
+      .map(link)
+      .join(", "),
+  ]);
+  return [
+    "# Commands",
+    "",
+    "This page lists every command of `mesh` with its arguments and flags. `mesh help COMMAND` prints the same text in a terminal, and `mesh --version` prints the version. The [tour](tour.md) shows the main commands with their output, and [Concepts](concepts.md) defines the terms.",
+    "",
+    ...table(["Task", "Commands"], overview),
+    "Most commands work through a node or a console that already runs on the same machine. If several nodes run there, choose one by passing its data directory to `--node`.",
+    "",
+    "In a usage line, `<name>` is required and `[name]` is optional. Times and sizes can have a unit, such as `90s` or `64MB`. In the examples, replace names, addresses and files with your own.",
+    "",
+    "A command exits with 0 on success, 1 on failure, 2 for wrong usage, 3 if it reaches no console or node, and 4 after a timeout. [Errors](errors.md) explains the error codes.",
+    "",
+    ...sections.flatMap(([heading, names]) => [
+      `## ${heading}`,
+      "",
+      ...names.flatMap((name) => entryOf(byName.get(name))),
+    ]),
+  ];
+}
+
+function entryOf({ name, usage, text, parameters, epilogue }) {
+  const rows = parameters.map((each) => [code(each.term), prose(required(each.text, `${name} ${each.term}`))]);
+  const examples = [...epilogue.matchAll(/^ {2}\$ (.*)$/gm)].map(([, line]) => `  ${line}`);
+  const remarks = epilogue.replaceAll(/^(Examples:| {2}\$ .*)$/gm, "").trim();
+  return [
+    `### ${name}`,
+    "",
+    prose(sentence(required(text, name))),
+    "",
+    "```text",
+    `Usage: ${usage}`,
+    ...(examples.length > 0 ? ["", "Examples:", ...examples] : []),
+    "```",
+    "",
+    ...table(["Argument or flag", "Meaning"], rows),
+    // The help indents a list of terms, and aligns their explanations.
+    ...(remarks ? [prose(remarks.replaceAll(/^ {2}(\S+) {2,}/gm, "- `$1`: ")), ""] : []),
+  ];
+}
