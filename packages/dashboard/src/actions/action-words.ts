@@ -19,4 +19,4 @@ export const WHAT_IT_DOES: Readonly<Record<NodeActionKind, string>> = {
 };
 
 export const STOP_OF_ENDED =
-  "The process of this node has already ended. If the node need not return, stop it: its alert then ends. Its identity and events stay on disk, and you can start it again.";
+  "The process of this node has already ended. If you no longer need the node, stop it to end its alert. Its identity and events stay on disk, and you can start it again.";

@@ -83,7 +83,7 @@ export function ClusterActions({ cluster }: { readonly cluster: ClusterSummary }
     return (
       <span
         className="badge"
-        title="The console was started with --read-only, or its token only reads: this page shows the cluster but cannot change it"
+        title="The console was started with --read-only, or its token is read-only: this page shows the cluster but cannot change it"
         data-testid="read-only"
       >
         read-only

@@ -24,7 +24,7 @@ export function AddClientDialog({ onAdded, onClose }: { readonly onAdded: () => 
     return (
       <Modal title={`The token of ${name}`} onClose={onClose} testId="client-token">
         <p>
-          Copy the token now, because nobody can show it again. An HTTP client sends it as a bearer token. An MQTT
+          Copy the token now, because it cannot be shown again. An HTTP client sends it as a bearer token. An MQTT
           client logs in as <bdi className="mono">{name}</bdi>, with the token as its password.
         </p>
         <div className="form-grid">

@@ -73,7 +73,7 @@ export function RetainedSection({ title, hubs, version }: RetainedSectionProps) 
           isHarmful
           repair={async (api) => {
             await api.act("DELETE /api/retained", { query: { ...hubs, name: asked } }, PATIENT);
-            return `The retained message of ${asked} was deleted. The hubs follow within some seconds.`;
+            return `The retained message of ${asked} was deleted. The hubs apply the deletion within a few seconds.`;
           }}
           {...handlers}
         >

@@ -32,7 +32,7 @@ const HEADS = [
   num("A minute", "Changes within the last five minutes"),
   num("Writers"),
   num("Keepers"),
-  num("Stored", "By the keeper that has most"),
+  num("Stored", "Reported by the keeper with the most events"),
   "State",
 ];
 

@@ -21,8 +21,8 @@ export function RewindDialog({ group: { mesh, topic, name, kind, programs }, ...
   return (
     <RepairDialog title={`Rewind ${name}`} verb="Rewind" isHarmful isReady={sinceMs >= 0} repair={repair} {...handlers}>
       <p>
-        The {kind} gets all events of <bdi>{topic}</bdi> from this time on, also those that it has done already. It
-        skips earlier events that it has not done yet.
+        The {kind} gets all events of <bdi>{topic}</bdi> from this time on, including those that it has already handled.
+        It skips earlier events that it has not handled yet.
       </p>
       <p className={programs > 0 ? "warn" : "muted"}>
         {programs > 0

@@ -17,13 +17,13 @@ const HEADS = [
   { text: "May be silent", about: "The console raises an alert when the site has been out of contact for longer" },
   "Version",
   num(
-    "Events that wait",
+    "Unsent events",
     "Events at the site that no keeper has yet. Only a site that is present can tell. Leaves are not asked, to spare their data plans",
   ),
 ];
 
 const STATES: Readonly<Record<SiteView["state"], readonly [tone: string, meaning: string]>> = {
-  silent: ["tone-bad", "The site has been out of contact for longer than it may be"],
+  silent: ["tone-bad", "The site has been out of contact for longer than allowed"],
   unknown: ["tone-warn", "No keeper of the roster answers, or the keeper has just started"],
   away: ["tone-warn", "The site has died, or is cut off"],
   stopped: ["", "The site has shut down cleanly"],
@@ -113,7 +113,7 @@ function SiteRow({ site, receivedAtMs, isOnMap, onEdit }: SiteRowProps) {
       </td>
       <td data-label="may be silent">{state === "retired" ? UNKNOWN : silenceText(expectMs)}</td>
       <td data-label="version">{version ?? UNKNOWN}</td>
-      <td className={waiting ? "num warn" : "num"} data-label="events that wait" data-testid="site-waiting">
+      <td className={waiting ? "num warn" : "num"} data-label="unsent events" data-testid="site-waiting">
         {waiting === null ? <span className="muted">{site.isLeaf ? "not asked" : "unknown"}</span> : countText(waiting)}
       </td>
       {onEdit !== null && (

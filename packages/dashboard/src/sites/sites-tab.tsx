@@ -128,8 +128,8 @@ function MissingRosters({ rosters }: { readonly rosters: readonly RosterView[] }
   if (meshes.length === 0) return null;
   return (
     <Empty title={`${meshes.join(", ")} ${meshes.length === 1 ? "has" : "have"} no roster`}>
-      A roster lists every site, also one that is switched off, and lets the console miss it. Start one node of the mesh
-      with <code>mesh node --keep mesh.sites</code> to get one. The nodes that run now are on{" "}
+      A roster lists every site, even one that is switched off, so the console can report missing sites. Start one node
+      of the mesh with <code>mesh node --keep mesh.sites</code> to get one. The nodes that run now are on{" "}
       <a href={routeHash("topology")}>the map</a>.
     </Empty>
   );

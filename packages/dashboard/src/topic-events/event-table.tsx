@@ -72,7 +72,7 @@ export function EventTable({ mesh, topic, events, receivedAtMs }: EventTableProp
               <td
                 className="num"
                 data-label="no."
-                title={missed > 0 ? `${missed} events before are missing` : undefined}
+                title={missed > 0 ? `${missed} earlier events are missing` : undefined}
               >
                 {countText(n)}
               </td>

@@ -20,9 +20,9 @@ const HEADS = [
   num("Done"),
   num("Running"),
   num("Waiting"),
-  num("Oldest", "How long the oldest event has waited that is not done"),
+  num("Oldest", "How long the oldest unfinished event has waited"),
   num("Failed", "Events that were set aside after their last attempt"),
-  num("Programs", "Those that take part now"),
+  num("Programs", "Programs that are in the group now"),
   "State",
 ];
 /**

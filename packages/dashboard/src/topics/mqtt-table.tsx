@@ -16,10 +16,10 @@ type Client = Clients["clients"][number];
 const HEADS = [
   { text: "Client", about: "Its id, and the user name if it has logged in" },
   "Node",
-  { text: "State", about: "The session of a client that is away waits for it" },
+  { text: "State", about: "The hub keeps the session of a disconnected client until it returns" },
   num("Published", "Messages of its last connection"),
   { text: "Newest", about: "The MQTT topic of its newest message" },
-  { text: "Receives", about: "Whether it takes what it has subscribed to" },
+  { text: "Receives", about: "Whether the client keeps up with its subscriptions" },
 ];
 
 /** Combines the MQTT clients of all meshes and topics. */
@@ -58,7 +58,7 @@ export function othersText({ connected, away, clients }: Clients): string {
     [away - clients.filter(({ awayMs }) => awayMs !== null).length, "away"],
   ] as const;
   const texts = others.flatMap(([count, state]) => (count > 0 ? [`${countText(count)} more ${state}`] : []));
-  return texts.length === 0 ? "" : `And ${texts.join(", ")}. The table has those with most to tell.`;
+  return texts.length === 0 ? "" : `And ${texts.join(", ")}. The table shows the most notable clients.`;
 }
 
 export function MqttClients({ all }: { readonly all: Clients }) {

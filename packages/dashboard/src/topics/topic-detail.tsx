@@ -20,7 +20,7 @@ const READERS = [
   "Reader",
   "Reads from",
   num("Behind", "Events that its program has not taken yet"),
-  num("Oldest", "How long the oldest of them has been there"),
+  num("Oldest", "How long the oldest unread event has waited"),
   { text: "Last week", about: "How many events it was behind" },
   "State",
 ];

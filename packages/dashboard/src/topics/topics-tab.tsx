@@ -37,11 +37,11 @@ export function TopicsTab({ item }: TabProps) {
 
 const HEADS = [
   "Topic",
-  num("Events", "Since the topic began, also those that were deleted"),
+  num("Events", "All events since the topic began, including deleted events"),
   num("A minute", "New events within the last five minutes"),
   num("Writers"),
   num("Keepers", "Nodes that store the events of all writers"),
-  num("Stored", "By the keeper that has most"),
+  num("Stored", "Reported by the keeper with the most events"),
   num("Readers", "Groups, named readers, and nodes that have read within the last week"),
   "State",
 ];

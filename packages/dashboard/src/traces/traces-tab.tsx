@@ -166,7 +166,7 @@ const ADVICE: Readonly<Record<SlowReason["kind"], string>> = {
   event_loop: "Move long calculations into a worker thread, or split them.",
   queue: "Start more nodes of this type, or send less at a time.",
   handler: "Look at the files, databases and timers that the handler waits for.",
-  on_the_way: "Look at the path between the nodes. The node may also have been busy with something that is no handler.",
+  on_the_way: "Look at the path between the nodes. The node may also have been busy with work outside its handlers.",
   other_node: "",
   unknown: "",
 };

@@ -104,7 +104,7 @@ export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
       )}
       {row?.failedTopic != null && (
         <p className="muted">
-          The whole events are in the topic{" "}
+          The full events are in the topic{" "}
           <a href={routeHash("topics", topicKey({ mesh: group.mesh, topic: row.failedTopic }))}>{row.failedTopic}</a>.
         </p>
       )}
