@@ -32,7 +32,7 @@ const STORED = { isBytes: true, within: { pool: "stored", bytes: 1 } } as const;
 
 // biome-ignore format: a table
 const TABLE = {
-  memory: { what: "bytes on their way: bodies, unfinished messages and unread answers", isBytes: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 8, least: 2 * MIB },
+  memory: { what: "bytes in transit: bodies, unfinished messages and unread answers", isBytes: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 8, least: 2 * MIB },
   readAhead: { what: "bytes that were read from the disk for readers", perUser: 40 * MIB, total: 256 * MIB, partOfMemory: 1 / 16, ...IN_MEMORY },
   archiveObjects: { what: "memory of objects on their way to or from an archive (further ones wait)", isBytes: true, perUser: 64 * MIB, total: 256 * MIB, partOfMemory: 1 / 8 },
   readEvents: { what: "memory of events that were decoded for readers", perUser: 16 * MIB, total: 128 * MIB, partOfMemory: 1 / 32, ...IN_MEMORY },
@@ -42,10 +42,10 @@ const TABLE = {
   stored: { what: "memory of topics, tables, sessions, retained messages, readers and idempotency keys", isBytes: true, total: 4 * GIB, partOfMemory: 1 / 4, least: MIB },
 
   topics: { what: "topics with events on this disk", perUser: 1_000, total: 2_000, within: { pool: "stored", bytes: 32 * KIB } },
-  companionTopics: { what: "topics that belong to another one, such as those of failed events", perUser: 1_000, total: 2_000, within: { pool: "stored", bytes: 32 * KIB } },
-  topicFigures: { what: "questions for the figures of topics that are being answered (further ones wait)", perUser: 2, total: 64 },
-  rosterRequests: { what: "requests to the roster that are being answered (further ones wait)", perUser: 2, total: 256 },
-  completenessRequests: { what: "questions whether a topic is complete that are being answered (further ones wait)", perUser: 32, total: 256 },
+  companionTopics: { what: "companion topics, such as a group's topic of failed events", perUser: 1_000, total: 2_000, within: { pool: "stored", bytes: 32 * KIB } },
+  topicFigures: { what: "running queries for topic statistics (further ones wait)", perUser: 2, total: 64 },
+  rosterRequests: { what: "running requests to the roster (further ones wait)", perUser: 2, total: 256 },
+  completenessRequests: { what: "running checks of whether a topic is complete (further ones wait)", perUser: 32, total: 256 },
   rosterRecords: { what: "memory of records and last watermarks that nodes have added to the roster", perUser: 32 * MIB, total: 128 * MIB, ...STORED },
   topicOpenings: { what: "topics that are being opened for other nodes (further ones wait)", perUser: 16, total: 512 },
   archiveSearches: { what: "searches in an archive for topics without events, in the last 10 s (further ones wait)", perUser: 100, total: 1_000 },
@@ -61,7 +61,7 @@ const TABLE = {
   topicStreams: { what: "streams for the events and groups of kept topics", perUser: 1_024, total: 16_384, ...each(24 * KIB) },
   streamBuffers: { what: "large buffers of streams (further streams get small buffers)", isBytes: true, isOptional: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 32 },
   unread: { what: "bytes that have arrived on a node's streams and wait to be read (beyond them, its newest streams end)", isBytes: true, total: GIB, partOfMemory: 1 / 8, least: 2 * MIB },
-  unreadWindows: { what: "room that QUIC keeps for unread streams (further ones hold their connection back)", isBytes: true, isOptional: true, perUser: 64 * MIB, total: GIB, partOfMemory: 1 / 16 },
+  unreadWindows: { what: "QUIC receive windows of unread streams (further unread streams slow their connection down)", isBytes: true, isOptional: true, perUser: 64 * MIB, total: GIB, partOfMemory: 1 / 16 },
   readBuffers: { what: "large chunks that were read from streams (further reads are small)", isBytes: true, isOptional: true, perUser: 16 * MIB, total: 256 * MIB, partOfMemory: 1 / 32 },
   statsStreams: { what: "subscriptions to statistics", perUser: 16, total: 128 },
   telemetryBatches: { what: "batches of telemetry", perUser: 2, total: 32 },
@@ -86,11 +86,11 @@ const TABLE = {
   mqttSharedSubscriptions: { what: "shared subscriptions", total: 200 },
   mqttLargePackets: { what: "bytes of large MQTT packets that are arriving (further ones wait for a few seconds)", isBytes: true, perUser: 12 * MIB, total: 256 * MIB, partOfMemory: 1 / 64 },
   mqttLargeJobs: { what: "bytes of large messages that are being loaded for shared subscriptions", perUser: 16 * MIB, total: 192 * MIB, partOfMemory: 1 / 64, ...IN_MEMORY },
-  mqttSessions: { what: "lasting MQTT sessions", perUser: 1_000, total: 200_000, within: { pool: "stored", bytes: 4 * KIB } },
+  mqttSessions: { what: "persistent MQTT sessions", perUser: 1_000, total: 200_000, within: { pool: "stored", bytes: 4 * KIB } },
   mqttSessionBytes: { what: "bytes of stored MQTT sessions", total: 256 * MIB, ...STORED },
   mqttRetained: { what: "retained messages", total: 200_000, within: { pool: "stored", bytes: 900 } },
   mqttRetainedBytes: { what: "bytes of retained messages", total: 256 * MIB, ...STORED },
-  mqttMailboxes: { what: "memory that spares absent MQTT clients a read of the log", isBytes: true, isOptional: true, total: 192 * MIB, partOfMemory: 1 / 32 },
+  mqttMailboxes: { what: "memory that caches messages for offline MQTT clients", isBytes: true, isOptional: true, total: 192 * MIB, partOfMemory: 1 / 32 },
 } as const satisfies Record<string, PoolLimits>;
 
 export type PoolName = keyof typeof TABLE;
