@@ -9,7 +9,7 @@ test("other addresses than loopback need a certificate or a proxy that has one",
   expect(behindProxy).toMatchObject({ hosts: ["https://events.example"] });
   const tls = { httpCertificate: "chain.pem", httpKey: "key.pem" };
   expect(httpAddress({ http: "192.0.2.7:7400", ...tls })).toMatchObject({ hosts: ["192.0.2.7"] });
-  expect(() => httpAddress({ http: "127.0.0.1:7400", httpKey: "key.pem" })).toThrow("belong together");
+  expect(() => httpAddress({ http: "127.0.0.1:7400", httpKey: "key.pem" })).toThrow("must be given together");
 });
 
 test.each(["shop:7400", "127.0.0.1", "74000"])("the address %s is refused with a reason", (http) => {

@@ -33,7 +33,7 @@ export function listenAddress(option: "http" | "mqtt", text: string): { readonly
 export function tlsFiles(option: "http" | "mqtt", certificate?: string, key?: string): TlsFiles | undefined {
   if (certificate !== undefined && key !== undefined) return { certificate, key };
   if (certificate === key) return undefined;
-  throw bad(`--${option}-certificate and --${option}-key belong together`);
+  throw bad(`--${option}-certificate and --${option}-key must be given together`);
 }
 
 /** Whether a local or remote IP address is a loopback address. */

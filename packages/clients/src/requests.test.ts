@@ -308,7 +308,7 @@ test.for([
 test("an address with letters that are not encoded gets an explanation", async () => {
   const socket = connect(port, "127.0.0.1");
   socket.write(Buffer.from("GET /topics/orders?key=R\u00f6sli HTTP/1.1\r\nHost: localhost\r\n\r\n", "latin1"));
-  expect(await text(socket)).toContain("encode other letters");
+  expect(await text(socket)).toContain("percent-encode special characters");
 });
 
 test("a body above the limit is refused, and the next request still works", async () => {

@@ -33,7 +33,7 @@ test("what expires is the same as a text and as an object", () => {
 
 test.each([
   [{ mqtt: "home:1883" }, "--mqtt (MESH_MQTT)"],
-  [{ mqtt: "1883", mqttKey: "key.pem" }, "belong together"],
+  [{ mqtt: "1883", mqttKey: "key.pem" }, "must be given together"],
   [{ mqtt: "1883", mqttPlain: "perhaps" }, "--mqtt-plain"],
   [{ mqtt: "1883", mqttExpire: "door=10" }, "door=10"],
   [{ mqtt: "1883", mqttTopic: "a/b" }, "--mqtt-topic"],

@@ -472,7 +472,7 @@ export class TopicReader<T> {
     const [keeper, error] = [...failed][0] ?? (state === undefined ? [] : [state.keeper, state.error]);
     const { isKnown } = this.#options.mesh();
     if (keeper !== undefined) {
-      const why = `a keeper may have events of ${topic} that others lack, but does not give them: ${(error as Error)?.message ?? error}`;
+      const why = `a keeper may have events of ${topic} that others lack, but does not send them: ${(error as Error)?.message ?? error}`;
       return new MeshError("MESH_E_TIMEOUT", `${why}; ${hint}`);
     }
     // A leaf's list may also be empty because the leaf omits a keeper for a while after a failed dial.

@@ -39,7 +39,7 @@ export class ProcessTable {
     if (active + count > this.#maxNodes) {
       throw new SupervisorError(
         "MESH_E_POOL_FULL",
-        `${active} of ${this.#maxNodes} places are taken, and ${count} more ${count === 1 ? "is" : "are"} needed`,
+        `${active} of ${this.#maxNodes} node slots are taken, and ${count} more ${count === 1 ? "is" : "are"} needed`,
       );
     }
   }

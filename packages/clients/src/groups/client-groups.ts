@@ -134,7 +134,7 @@ export class ClientGroups {
     // An empty `error` parameter also reports a failure.
     const error = query.get("error")?.trim().slice(0, MAX_ERROR_CHARS);
     const isBack = switchIn(query, "back") ?? false;
-    if (isBack && error !== undefined) throw invalid("an event has failed, or comes back untried, but not both");
+    if (isBack && error !== undefined) throw invalid("report an event as failed or as untried, but not both");
     const { id, attempt } = await givenIn(exchange);
     const held = this.#held.get(`${name} ${id}`);
     if (!isBack && error === undefined) {

@@ -104,7 +104,7 @@ export function answerMalformed(error: NodeJS.ErrnoException, socket: Duplex): v
     return void socket.pause().once("finish", () => socket.destroy());
   }
   const isLarge = error.code === "HPE_HEADER_OVERFLOW";
-  const detail = isLarge ? "the headers are too large" : "it is no HTTP; encode other letters than a-z in the address";
+  const detail = isLarge ? "the headers are too large" : "it is no HTTP; percent-encode special characters in the URL";
   answerSocket(socket, new ClientError("MESH_E_INVALID_INPUT", detail), isLarge ? 431 : 400);
 }
 

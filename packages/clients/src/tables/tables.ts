@@ -218,7 +218,7 @@ export class ClientTables {
 async function sendAll(table: TopicTable, { response, query, share, onWritten }: Exchange): Promise<void> {
   const filter = textIn(query, "key");
   if (filter !== undefined && !isKeyFilter(filter))
-    throw new ClientError("MESH_E_INVALID_INPUT", `${JSON.stringify(filter.slice(0, 200))} is no filter for keys`);
+    throw new ClientError("MESH_E_INVALID_INPUT", `${JSON.stringify(filter.slice(0, 200))} is not a valid key filter`);
   const isWanted = filter === undefined ? () => true : keyMatcher(filter);
   const entries = textsOf(table).entries(share);
   if (!share.makeRoom()) throw noRoom(share);
@@ -271,6 +271,6 @@ function jsonIn(body: Buffer): string {
   const hint =
     text.trim() === ""
       ? "the body is empty; DELETE removes a key"
-      : `${JSON.stringify(text.slice(0, 60))} is no JSON; a text needs quotes`;
+      : `${JSON.stringify(text.slice(0, 60))} is not JSON; a string needs quotes`;
   throw new ClientError("MESH_E_INVALID_INPUT", hint);
 }

@@ -142,7 +142,8 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     const body = await exchange.body();
     const areLines = LINES.test(mediaTypeIn(request));
     // Refuse an empty body. It is probably a mistake, and a stored event cannot be taken back.
-    if (body.length === 0) throw new ClientError("MESH_E_INVALID_INPUT", "the body is empty; it is the event");
+    if (body.length === 0)
+      throw new ClientError("MESH_E_INVALID_INPUT", "the body is empty; send the event as the body");
     const lines = areLines ? await linesOf(body, exchange.untilDone()) : [body];
     const claiming = topic.claim(wanted.account);
     if (claiming !== undefined) await claiming;
@@ -172,7 +173,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       key: { about: "What the event is about, such as berlin/till-1." },
       copies: { about: "How many keepers besides this node must have it, from 0 to 3.", type: "integer" },
       timeout: { about: "How long to wait for the copies, such as 10s." },
-      expires: { about: "Readers leave the event out when it is so old, such as 10s." },
+      expires: { about: "Readers skip the event once it is older than this, such as 10s." },
       mesh: { about: "The mesh of the topic. Default: the node's own one." },
     },
     headers: {

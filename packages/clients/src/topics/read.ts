@@ -41,7 +41,7 @@ const EVENT = {
     },
     text: { type: "string" },
     bytes: { type: "integer", description: "The size of the event." },
-    base64: { type: "string", description: "The event itself if it is no text." },
+    base64: { type: "string", description: "The event itself if it is not text." },
     position: { type: "string", description: "Everything up to this event. Only the last event of a group has it." },
     mark: { type: "string", description: "For named readers: everything of this writer up to this event." },
     attempt: { type: "integer", description: "For groups: 1 the first time that this event runs." },
@@ -168,7 +168,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       path: "/topics/{topic}",
       name: "read",
       about:
-        "All events of a topic, one JSON line for each, and then live ones. An empty line each 15 s tells that the connection lives. With `Accept: text/event-stream`, the same as server-sent events.",
+        "All events of a topic, one JSON line for each, and then live ones. An empty line every 15 s shows that the connection is alive. With `Accept: text/event-stream`, the same as server-sent events.",
       query: {
         reader: { about: "A name under which the mesh remembers how far this client has read." },
         marks: {
@@ -176,7 +176,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
           type: "boolean",
         },
         after: { about: "The `position` of the last event that the program has handled." },
-        last: { about: "Begin with so many of the last events.", type: "integer" },
+        last: { about: "Begin with this many of the newest events.", type: "integer" },
         since: { about: "Only events since then: 10m, 2026-12-24, 2026-12-24T08:00:00Z, or Unix time in s or ms." },
         key: {
           about:
@@ -206,7 +206,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       method: "POST",
       path: "/topics/{topic}/read",
       name: "readAfter",
-      about: "The same, with the position in the body, because that of many writers is too long for a URL.",
+      about:
+        "The same, with the position in the body, because a position that covers many writers is too long for a URL.",
       query: {
         live: { about: "With 0, the answer ends with the newest event.", type: "boolean" },
         key: { about: "Only events with these keys." },

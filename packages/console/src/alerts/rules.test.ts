@@ -114,7 +114,7 @@ test("M006 names the other ends of the links, never the node itself", () => {
   expect(judge(factsOf({ nodes })).find(({ code }) => code === "M006")).toMatchObject({
     node: "m.t.a1",
     cause:
-      "the node has neighbours that do not have it: m.t.b2; the node is a neighbour of nodes that it does not have: m.t.c3, m.t.d4",
+      "the node has neighbours that do not list it: m.t.b2; the node is a neighbour of nodes that it does not list: m.t.c3, m.t.d4",
   });
 });
 

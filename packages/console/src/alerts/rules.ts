@@ -215,8 +215,8 @@ function died({ id, name, mesh, forMs, isDeclared, process, by }: DeathFacts): V
 /** Says which end of the node's one-sided links lacks the other. */
 function ghosts({ holds, heldBy }: NodeFacts["oneSidedTo"]): string {
   const parts = [
-    ...(holds.length > 0 ? [`the node has neighbours that do not have it: ${listOf(holds)}`] : []),
-    ...(heldBy.length > 0 ? [`the node is a neighbour of nodes that it does not have: ${listOf(heldBy)}`] : []),
+    ...(holds.length > 0 ? [`the node has neighbours that do not list it: ${listOf(holds)}`] : []),
+    ...(heldBy.length > 0 ? [`the node is a neighbour of nodes that it does not list: ${listOf(heldBy)}`] : []),
   ];
   return parts.join("; ");
 }

@@ -57,7 +57,7 @@ interface Finding {
 
 const SUSPECTED_ADVICE = "Other nodes are checking. The mesh decides within seconds whether the node is alive.";
 const UNCHECKED_ADVICE =
-  "Look whether the keeper is overloaded, is cut off from the console, or has more topics or groups than it can report.";
+  "Check whether the keeper is overloaded, is cut off from the console, or has more topics or groups than it can report.";
 const ALONE_ADVICE = "This node reaches no other node, so check its own connection first.";
 /** The alerts that a node also raises when it is cut off, because it then cannot reach the keepers. */
 const OF_LOST_KEEPERS: ReadonlySet<string> = new Set<AlertCode>(["M019", "M028"]);

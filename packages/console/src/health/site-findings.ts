@@ -11,7 +11,7 @@ import type { OverdueSite, RosterFacts } from "../sites/roster-facts.js";
 
 /** The maximum number of sites that a finding names. The Sites page lists all sites. */
 const MAX_NAMES = 3;
-const UNKNOWN_ADVICE = "Start a node that keeps the roster, or look why it does not answer.";
+const UNKNOWN_ADVICE = "Start a node that keeps the roster, or find out why it does not answer.";
 const UNCHECKED_ADVICE = "The roster's keeper has just started, and gives each site 15 minutes to find it.";
 
 export interface SiteFinding {

@@ -180,7 +180,7 @@ function countPointsJson(text: string): number {
     // A metric has its points in the field of its kind: `gauge`, `sum`, `histogram` and others.
     if (name === "dataPoints" && Array.isArray(value)) points += value.length;
     if (name === "resourceMetrics" && !(Array.isArray(value) && value.every((item) => typeof item === "object")))
-      throw new Error("resourceMetrics is no list of objects");
+      throw new Error("resourceMetrics is not a list of objects");
     return value;
   });
   if (typeof request !== "object" || request === null || Array.isArray(request)) throw new Error("it is no object");

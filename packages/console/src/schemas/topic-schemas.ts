@@ -288,7 +288,7 @@ export const topicActivity = get(
   TopicActivity,
   "What happened with a topic within the last week",
   {
-    description: "As the keeper says that has watched it for longest.",
+    description: "Reported by the keeper that has watched the topic longest.",
     request: { query: z.strictObject(topic) },
     ...fails("MESH_E_NO_CANDIDATE"),
   },

@@ -75,7 +75,7 @@ test.each<[string, Call, string, string]>([
     "refuses because it has too much to do",
     { ...produce, at: [0, 2], ran: [1, 2], sent: { "mesh.outcome": "overloaded" } },
     "queue",
-    "no node had a place for produce",
+    "no node had a free slot for produce",
   ],
   ["had to wait for its turn", { ...produce, received: { "mesh.queued_ms": 700 } }, "queue", "produce waited 700 ms"],
 ])("a call is slow or fails if its handler %s", (_, slow, kind, text) => {

@@ -69,7 +69,7 @@ function reasonOfCall(
   if (received !== undefined && (outsideMs < durationMs / 2 || outcomeOf(received) === "overloaded"))
     return reasonOfWork(received, below(received));
   if (outcomeOf(sent) === "overloaded")
-    return said("queue", peerNameOf(sent), `no node had a place for ${operation}: ${sent.statusMessage}`);
+    return said("queue", peerNameOf(sent), `no node had a free slot for ${operation}: ${sent.statusMessage}`);
   if (durationMs < SLOW_MS) return undefined;
   const caller = nodeOf(sent) ?? "the caller";
   const busyMs = loopBusyMsOf(sent) ?? 0;

@@ -116,7 +116,10 @@ export class ArchiveRead implements OwedEvents {
     const isUnnoticed = (events: Position) =>
       this.#options.key === undefined ? lacksUnnoticed(position, events) : !position.contains(events);
     if (this.#promised !== undefined && isUnnoticed(this.#promised.sharedWith(view.expired)))
-      throw new MeshError("MESH_E_OVERTAKEN", `the archive of ${context.key} has deleted them because of its days`);
+      throw new MeshError(
+        "MESH_E_OVERTAKEN",
+        `the archive of ${context.key} has deleted them because they passed its age limit`,
+      );
     if (view.losses.length === 0) return;
     const lost = [context.log.deleted.without(view.uploaded), ...view.losses.map(({ events }) => events)];
     // The events of a damaged last object are lost if the disk has nothing left to upload.

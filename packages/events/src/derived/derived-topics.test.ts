@@ -225,7 +225,7 @@ test("derive refuses invalid arguments, and a signal or a closing node ends a ca
     const result = () => undefined;
     const derived = await office.derive({ from: "sales", to: "toys" }, result);
     await expect(office.derive({ from: "sales", to: "toys" }, result)).rejects.toThrow("already derives shop/toys");
-    await expect(office.derive({ from: "toys", to: "toys" }, result)).rejects.toThrow("of itself");
+    await expect(office.derive({ from: "toys", to: "toys" }, result)).rejects.toThrow("derived from itself");
     await expect(office.derive({ from: "sales", to: "other" }, undefined as never)).rejects.toThrow("a function");
     expect(office.events.sizes()).toMatchObject({ derivedTopics: 1 });
     await derived.close();

@@ -60,7 +60,7 @@ export class DerivedTopics {
     const to = topics.get(options.to);
     checkWritable(to);
     for (const { key } of [from, to]) topics.removals.check(key);
-    if (from.key === to.key) throw new MeshError("MESH_E_BAD_OPTION", `${to.key} cannot be made of itself`);
+    if (from.key === to.key) throw new MeshError("MESH_E_BAD_OPTION", `${to.key} cannot be derived from itself`);
     if (!hasRoomForLease(to))
       throw new MeshError("MESH_E_BAD_OPTION", `the name ${options.to} is too long for a derived topic`);
     topics.rights.checkOwn(to.key, "writers");

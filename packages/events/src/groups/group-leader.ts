@@ -459,7 +459,7 @@ export class GroupLeader {
   }
 
   #stopAll(): void {
-    this.#end.abort(new MeshError("MESH_E_CLOSED", "this keeper hands out the group's work no more"));
+    this.#end.abort(new MeshError("MESH_E_CLOSED", "this keeper no longer leads the group"));
     for (const cancel of this.#timers) cancel();
     this.#timers.clear();
     this.#options.share.close();

@@ -84,7 +84,7 @@ async function* batchesOf(
   if (after !== undefined || since !== undefined || (last !== undefined && last !== 0))
     throw new MeshError(
       "MESH_E_BAD_OPTION",
-      "a named reader begins where it was, and a new one with the first event, or with last: 0 at the next one",
+      "a named reader resumes at its stored position; a new reader begins with the first event, or with the next event if you pass last: 0",
     );
   const query = checkedQuery(topics.host, options);
   const forgetSignal = onAbort(query.signal, (reason) => end.abort(reason));

@@ -140,7 +140,7 @@ export class RosterClient {
         try {
           const result = await this.#askKeeper(id, request, signal);
           if (isAnswer(result)) return result;
-          failures.push(`${name}: its answer has another form`);
+          failures.push(`${name}: its answer has an unexpected format`);
         } catch (error) {
           const { code, detail, message } = error as MeshError;
           if (FINAL_CODES.includes(code)) throw error;

@@ -152,7 +152,7 @@ function parkedPositionIn(
 type Fields = Readonly<Record<string, unknown>>;
 
 function checked<T>(value: unknown, isValid: boolean): T {
-  if (!isValid) throw new TypeError("a field of the record has another form");
+  if (!isValid) throw new TypeError("a field of the record has an unexpected format");
   return value as T;
 }
 

@@ -124,7 +124,7 @@ function jsonOf(body: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder().decode(body));
   } catch (error) {
-    throw new MeshError("MESH_E_BAD_ARGUMENT", `the body is no JSON (${textOf(error)})`, { cause: error });
+    throw new MeshError("MESH_E_BAD_ARGUMENT", `the body is not JSON (${textOf(error)})`, { cause: error });
   }
 }
 

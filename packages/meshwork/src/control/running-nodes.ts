@@ -132,7 +132,7 @@ function doubtAbout(
 ): string | undefined {
   const running = listOf(found.map(describeRunning));
   if (passed !== undefined)
-    return `the node in ${passed} does not answer, and this command does not change ${running} by chance`;
+    return `the node in ${passed} does not answer, and this command does not change ${running} unless you name it`;
   const choices = new Set(found.map(({ greeting }) => (changes === "node" ? greeting.dataDir : greeting.mesh)));
   return kind === "elsewhere" && choices.size > 1
     ? `no node runs below ${DEFAULT_DATA_DIR}, but several elsewhere: ${running}`

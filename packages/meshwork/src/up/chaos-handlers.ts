@@ -180,7 +180,7 @@ export function chaosHandlers(launcher: LauncherChaos) {
     chaos: async (params: unknown) => {
       const { call, args } = (params ?? {}) as Partial<ChaosOperations["chaos"]["params"]>;
       if (call === undefined || !Object.hasOwn(launcher, call) || !Array.isArray(args))
-        throw badOption(`${JSON.stringify(call)} is no operation of chaos`);
+        throw badOption(`${JSON.stringify(call)} is not a chaos operation`);
       // Return null instead of undefined, because the process channel needs a value.
       return (
         (await (launcher[call as keyof LauncherChaos] as (...args: unknown[]) => Promise<unknown>)(...args)) ?? null

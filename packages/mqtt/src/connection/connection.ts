@@ -268,7 +268,7 @@ export class Connection implements SessionClient {
       case "auth":
         throw new PacketError(Reason.protocolError, "the client has named no authentication method");
       default:
-        throw new PacketError(Reason.protocolError, "a server gets no such packet");
+        throw new PacketError(Reason.protocolError, "a client must not send this type of packet");
     }
   }
 
@@ -277,7 +277,7 @@ export class Connection implements SessionClient {
     const { version, cleanStart, properties, keepAliveSeconds, will, isBridge = false } = connect;
     const given = connect.clientId || newClientId();
     if (properties.authenticationMethod !== undefined)
-      throw new PacketError(Reason.badAuthenticationMethod, "only user name and password are known");
+      throw new PacketError(Reason.badAuthenticationMethod, "the hub supports only login by user name and password");
     const access = login(connect, given);
     if (will !== undefined && (isReserved(will.topic) || !access.mayPublish(will.topic)))
       throw new PacketError(Reason.notAuthorized, `the client may not publish its will to ${shown(will.topic)}`);
@@ -387,7 +387,7 @@ export class Connection implements SessionClient {
     const expirySeconds = properties?.sessionExpiryInterval;
     if (expirySeconds !== undefined) {
       if (!session.isLasting && expirySeconds > 0)
-        throw new PacketError(Reason.protocolError, "a session that ends with its connection cannot last");
+        throw new PacketError(Reason.protocolError, "DISCONNECT cannot set a session expiry if CONNECT set none");
       session.expirySeconds = Math.min(expirySeconds, this.#longestSeconds);
     }
     this.#hasSaidGoodbye = reason !== Reason.disconnectWithWill;

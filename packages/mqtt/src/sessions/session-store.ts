@@ -194,7 +194,8 @@ export class SessionStore {
     // Expired sessions count until somebody needs their room.
     this.#values.sweep();
     if (lacksBytes()) throw noRoom(share, "mqttSessionBytes", bytes);
-    if (lacksSlot()) throw new LimitError(Reason.quotaExceeded, "its user has too many lasting sessions", "sessions");
+    if (lacksSlot())
+      throw new LimitError(Reason.quotaExceeded, "its user has too many persistent sessions", "sessions");
   }
 
   /** Calls `done` when the record is on the disk. The parts that have changed are written before it. */

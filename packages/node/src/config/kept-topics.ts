@@ -29,7 +29,7 @@ export function keptTopics(keep: NonNullable<NodeOptions["keep"]> | string): Rea
   const names = typeof keep === "string" ? keep.split(",") : keep;
   const entries = isList(names) ? fromTexts(names) : Object.entries(names);
   for (const [name, limits] of entries) {
-    if (typeof name !== "string" || !isKeepName(name)) throw bad(`${describe(name)} is no name of a topic`);
+    if (typeof name !== "string" || !isKeepName(name)) throw bad(`${describe(name)} is not a valid topic name`);
     if (typeof limits !== "object" || limits === null)
       throw bad(`${name} is ${describe(limits)}; it must be an object such as { days: 30 }`);
     warnOfUnknown(`keep.${name}`, Object.keys(limits), LIMITS);

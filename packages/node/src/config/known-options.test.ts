@@ -52,7 +52,7 @@ test("obvious forms of texts and lists are accepted, and others are named in the
   });
   for (const [options, text] of [
     [{ mesh: 42 }, "mesh is 42; it must be text"],
-    [{ seeds: [1] }, "seeds is [ 1 ]; it must be a list of texts"],
+    [{ seeds: [1] }, "seeds is [ 1 ]; it must be a list of strings"],
     [null, "the options are null"],
   ] as const) {
     expect(() => loose(options as object)).toThrow(

@@ -52,7 +52,7 @@ function listOption(name: string, value: unknown, split: (text: string) => strin
   const items: unknown = typeof value === "string" ? split(value) : value;
   if (Array.isArray(items) && items.every((item) => typeof item === "string"))
     return items.filter((item) => item !== "");
-  throw new MeshError("MESH_E_BAD_OPTION", `${name} is ${describe(value)}; it must be a list of texts`);
+  throw new MeshError("MESH_E_BAD_OPTION", `${name} is ${describe(value)}; it must be a list of strings`);
 }
 
 type Numbers<Table> = {

@@ -63,7 +63,7 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "unproven-events": {
       const { topic, keeper, writer, lacks } = notice;
-      const of = lacks === "right" ? "and its type is none of the writers" : `and no ${lacks} of that node`;
+      const of = lacks === "right" ? "and its type is not an allowed writer" : `and no ${lacks} of that node`;
       const why = `${keeper} has events of ${topic} by ${writer} ${of}; they are left out`;
       const error = new MeshError("MESH_E_NOT_ADMITTED", why);
       return void peerWarnings.warnOnce("unproven events", `${name} ${topic} ${writer}`, error);
@@ -95,7 +95,7 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "copied-machine": {
       const { topic, writer } = notice;
-      const why = `${node.directories.byId(writer)?.name ?? writer}: its machine was copied or set back while it ran, and events of ${topic} since then may be lost`;
+      const why = `${node.directories.byId(writer)?.name ?? writer}: its machine was cloned or restored from a snapshot while it ran, and events of ${topic} since then may be lost`;
       const error = new MeshError("MESH_E_DUPLICATE_IDENTITY", why);
       return void peerWarnings.warnOnce("copied machine", `${name} ${topic} ${writer}`, error);
     }
@@ -114,7 +114,7 @@ export function showNotice(node: Reporter, notice: Notice): void {
     case "unsent-events": {
       const { topic, count } = notice;
       const what = count === 1 ? "1 event" : `${count} events`;
-      const why = `no running keeper has ${what} of ${topic} by this node yet; a node that starts again with ${dataDir} gives them`;
+      const why = `no running keeper has ${what} of ${topic} by this node yet; a node that starts again with ${dataDir} sends them`;
       return void warnOnce(`unsent ${name} ${topic}`, new MeshError("MESH_E_NO_CANDIDATE", why));
     }
     case "copies-not-passed-on": {

@@ -74,7 +74,7 @@ export class Leaf {
 
   start(seeds: readonly Seed[]): void {
     if (this.#parts.transport.binding === "npm")
-      this.#warnOfCost("library", "without the native library, it idles on over 200 MB a month");
+      this.#warnOfCost("library", "without the native library, it uses over 200 MB a month while idle");
     this.#withFile(() => this.#file.restore(this.#choice));
     const hasRunBefore = this.#choice.ids.length > 0;
     if (hasRunBefore)
@@ -194,7 +194,7 @@ export class Leaf {
     if (!peer?.isQuiet)
       this.#warnOfCost(
         "earlier",
-        `its home ${peer?.hello?.name} is an earlier version, so it idles on up to 440 MB a month, and is neither listed nor called; upgrade a keeper`,
+        `its home ${peer?.hello?.name} is an earlier version, so it uses up to 440 MB a month while idle, and is neither listed nor called; upgrade a keeper`,
       );
   }
 
@@ -226,7 +226,7 @@ export class Leaf {
     log("info", this.#parts.name, () => `this leaf has lost its home (${event.reason})`);
     this.#replacements = wasReplaced ? this.#replacements + 1 : 0;
     if (this.#replacements === SUSPICIOUS_REPLACEMENTS) {
-      const why = `the home of ${this.#parts.name} keeps replacing its connection; another box may run a copy of its disk`;
+      const why = `the home of ${this.#parts.name} keeps replacing its connection; another machine may run a copy of its disk`;
       warnOnce("cloned leaf", new MeshError("MESH_E_DUPLICATE_IDENTITY", why));
     }
     this.#lost(event.peerId, wasReplaced);

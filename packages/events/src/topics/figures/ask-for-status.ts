@@ -62,7 +62,7 @@ export async function askForStatus(node: Requester, members: readonly DirectoryE
     try {
       const reply = await node.request(id, TOPIC_OPERATIONS.status, body, { timeoutMs: ANSWER_MS });
       const status = reply.json<TopicStatus>();
-      if (!isStatus(status)) throw new TypeError("the answer has another form");
+      if (!isStatus(status)) throw new TypeError("the answer has an unexpected format");
       answers.push({ name, status, position: positionFromText(status.position) });
     } catch {
       // The member does not answer, answers something else, or has a version without kept topics.

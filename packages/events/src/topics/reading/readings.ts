@@ -24,7 +24,7 @@ import { type EventReading, isExpired, type ReadEvent } from "./read-event.js";
 const DEFAULT_TIMEOUT_MS = 30_000;
 const MAX_REMEMBERED = 100;
 const LOOP_LEFT = new MeshError("MESH_E_CANCELLED", "the loop has ended");
-const CLIENT_LEFT = new MeshError("MESH_E_CANCELLED", "the HTTP client has left for which a stream read the topic");
+const CLIENT_LEFT = new MeshError("MESH_E_CANCELLED", "the HTTP client that was reading the topic has disconnected");
 
 export interface ReadingsOptions {
   readonly host: EventsHost;

@@ -76,7 +76,8 @@ ${examples([
       }
       io.out(`${ticket}\n`);
       if (seeds.length === 0) io.err("it names no member to join through: start the node with --seed, too\n");
-      if (role === "member") io.err(`to miss it before its first contact: mesh sites add ${id} --type ${type}\n`);
+      if (role === "member")
+        io.err(`to list it as a site before its first contact: mesh sites add ${id} --type ${type}\n`);
     });
 }
 

@@ -120,7 +120,7 @@ export function addClient(program: Command, context: CommandContext): void {
       const needsToken = [given.append, given.read, given.work, given.call].flat().length > 0;
       if (password !== undefined && !needsToken) return context.io.err(`${name} can log in with this password\n`);
       context.io.out(`${token}\n`);
-      context.io.err(`this is the token of ${name}; nobody can show it again\n`);
+      context.io.err(`this is the token of ${name}; it cannot be shown again\n`);
     });
 
   withRights(addPart("allow", "give a client more rights"))

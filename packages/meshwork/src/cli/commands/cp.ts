@@ -27,7 +27,7 @@ ${examples(["mesh cp video.mp4 239dc9:", "mesh cp notes.txt home.drop.239dc9:mon
     )
     .action(async (path: string, target: string, flags: NodeFlags) => {
       const at = target.indexOf(":");
-      if (at < 1) throw usage(`"${target}" is no target; write the node and a colon, such as 239dc9:`);
+      if (at < 1) throw usage(`"${target}" is not a valid target; write the node and a colon, such as 239dc9:`);
       const file = resolve(context.io.cwd, path);
       const size = sizeOf(file);
       const name = target.slice(at + 1) || basename(file);

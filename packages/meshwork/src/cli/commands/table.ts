@@ -83,7 +83,7 @@ function checkJson(text: string): void {
   try {
     JSON.parse(text);
   } catch {
-    throw usage(`--set ${text.slice(0, 100)}: this is no JSON; a text needs quotes: --set '"${text.slice(0, 20)}"'`);
+    throw usage(`--set ${text.slice(0, 100)}: this is not JSON; a string needs quotes: --set '"${text.slice(0, 20)}"'`);
   }
 }
 
