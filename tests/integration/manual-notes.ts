@@ -61,7 +61,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     skipped: [
       [
         "needs three NATS servers, which tests/integration/bridge.test.ts has",
-        "npm install ./meshwork-0.1.0.tgz @nats-io/transport-node @nats-io/jetstream",
+        "npm install ./meshwork-0.5.0.tgz @nats-io/transport-node @nats-io/jetstream",
         "export MESH_ID=shop MESH_SEED_NODES=<seed> NATS_SERVERS=10.0.0.1:4222,10.0.0.2:4222,10.0.0.3:4222",
         "read -rs NATS_TOKEN && export NATS_TOKEN",
         "node bridge.mjs to-stream sales SALES",
@@ -132,13 +132,13 @@ export const NOTES: Readonly<Record<string, Notes>> = {
         'kubectl create configmap mesh1 --from-literal=seeds="$id@mesh1-seed:4711"',
         "kubectl apply -f deploy/kubernetes.yaml",
         "kubectl get pods",
-        'kubectl run console --image=meshwork:0.1.0 --command -- mesh console --mesh mesh1 --seed "$id@mesh1-seed:4711" --port 7080',
+        'kubectl run console --image=meshwork:0.5.0 --command -- mesh console --mesh mesh1 --seed "$id@mesh1-seed:4711" --port 7080',
         "kubectl exec console -- cat .mesh/console.json",
         "kubectl port-forward pod/console 7080",
       ],
       [
         "needs systemd, and changes the machine",
-        "npm install --global ./meshwork-0.1.0.tgz",
+        "npm install --global ./meshwork-0.5.0.tgz",
         "cp deploy/meshwork@.service /etc/systemd/system/",
         "install -d -m 700 /etc/meshwork",
         "printf 'MESH_ID=mesh1\\nMESH_NODE_TYPE=broker\\nMESH_BIND_ADDR=192.0.2.10:4711\\n' > /etc/meshwork/broker.env",
@@ -163,7 +163,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     skipped: [
       [
         "the suite `install`",
-        "npm install ./meshwork-0.1.0.tgz",
+        "npm install ./meshwork-0.5.0.tgz",
         "npm install git+ssh://git@example.com/meshwork.git",
         "npm run pack",
       ],
