@@ -223,9 +223,17 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   },
   "docs/monitoring/README.md": { before: CLUSTER },
   "docs/operations.md": { meanwhile: [/node\.dead/, "kill -9 $(mesh describe NAME --json | jq .process.pid)"] },
+  "docs/production.md": {
+    skipped: [
+      [
+        "needs four machines with systemd, a bucket and a database",
+        ...commandsOf("docs/production.md").map(({ text }) => text),
+      ],
+    ],
+  },
   "docs/releasing.md": {
     before: CHECKOUT,
-    skipped: [["publishes a version", "git tag v0.2.0 && git push origin v0.2.0"]],
+    skipped: [["publishes a version", "git tag v0.5.0 && git push origin v0.5.0"]],
   },
   "docs/simulation.md": {
     before: CHECKOUT,
