@@ -25,13 +25,19 @@ interface SessionsQuery extends Pick<ReadQuery, "from" | "timeoutMs" | "signal" 
   readonly except?: string;
 }
 
+interface SharedFilter {
+  readonly filter: string;
+  /** The longest expiry interval among the sessions that have the filter. */
+  readonly expirySeconds: number;
+}
+
 /** Resolves with the shared subscriptions of all sessions, by group name. Rejects if other hubs do not answer. */
 export async function sharedFilters(
   events: Pick<Events, "clock" | "topic">,
   topic: string,
   { mesh, except, ...query }: SessionsQuery,
-): Promise<ReadonlyMap<string, string>> {
-  const sessions = new LatestValues<ChangeStamp & { readonly filters: readonly string[] }>({
+): Promise<ReadonlyMap<string, SharedFilter>> {
+  const sessions = new LatestValues<ChangeStamp & { readonly filters: readonly SharedFilter[] }>({
     isDeletion: () => false,
     bytesOf: () => 0,
     maxTombstones: 0,
@@ -43,10 +49,16 @@ export async function sharedFilters(
       // Accept a session only from the hub that its key names, because other nodes can append events with any key.
       if (!key?.startsWith(`${from.id}/`) || from.id === except) continue;
       const record = labels === undefined || isExpired(labels, events.clock) ? undefined : readSession(labels.body);
-      const filters = (record?.subscriptions ?? []).map(({ filter }) => filter);
-      sessions.apply(key, { changedAtMs, id, filters: filters.filter((filter) => parseShared(filter) !== undefined) });
+      const filters =
+        record?.subscriptions.map(({ filter }) => ({ filter, expirySeconds: record.expirySeconds })) ?? [];
+      sessions.apply(key, {
+        changedAtMs,
+        id,
+        filters: filters.filter(({ filter }) => parseShared(filter) !== undefined),
+      });
     }
   }
   const filters = [...sessions.values.values()].flatMap((session) => session.filters);
-  return new Map(filters.map((filter) => [groupOf(filter), filter]));
+  filters.sort((one, other) => one.expirySeconds - other.expirySeconds);
+  return new Map(filters.map((each) => [groupOf(each.filter), each]));
 }

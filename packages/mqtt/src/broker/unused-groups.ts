@@ -14,10 +14,10 @@ import { isSharedGroup, sharedFilters } from "./shared-groups.js";
  */
 const UNUSED_MS = 100_000;
 /**
- * A group that is idle for this long is deleted even if a stored session still names it. With the default
- * `session-days`, that session has expired, and its hub has never come back.
+ * The sessions of a hub that never comes back are never marked as ended. So a group is also deleted once it has been
+ * idle for longer than this time, and for longer than the expiry interval of each session that names it.
  */
-const LONGEST_MS = 31 * 86_400_000;
+const ABANDONED_MS = 31 * 86_400_000;
 const ANSWER_MS = 5_000;
 
 export interface UnusedGroupsOptions {
@@ -43,8 +43,11 @@ export class UnusedGroups {
     const idle = (await groups.idle(topic)).filter(({ name, idleMs }) => isSharedGroup(name) && idleMs >= unusedMs);
     if (idle.length === 0) return;
     const used = await sharedFilters(events, topic.name, { timeoutMs: ANSWER_MS, signal: this.#end.signal });
-    for (const { name, idleMs } of idle)
-      if (!this.#end.signal.aborted && (!used.has(name) || idleMs > LONGEST_MS)) await groups.forget(topic, name);
+    for (const { name, idleMs } of idle) {
+      const use = used.get(name);
+      const isUnused = use === undefined || idleMs > Math.max(ABANDONED_MS, use.expirySeconds * 1_000);
+      if (isUnused && !this.#end.signal.aborted) await groups.forget(topic, name);
+    }
   }
 
   close(): void {

@@ -51,8 +51,8 @@ export async function withFilters(
   if (!groups.some(({ name }) => name.startsWith("mqtt-"))) return groups;
   const { sharedFilters } = await import("@meshwork/mqtt");
   const options = { mesh, timeoutMs: FILTERS_MS };
-  const filters = await sharedFilters(eventsOf(node), topic, options).catch(() => new Map<string, string>());
-  return groups.map((group) => ({ ...group, ...defined({ filter: filters.get(group.name) }) }));
+  const filters = await sharedFilters(eventsOf(node), topic, options).catch(() => undefined);
+  return groups.map((group) => ({ ...group, ...defined({ filter: filters?.get(group.name)?.filter }) }));
 }
 
 /** Merges the reports of several keepers into the newest figures of each group, sorted by name. */
