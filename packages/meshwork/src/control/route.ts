@@ -28,7 +28,7 @@ const CONNECT_MS = 2_000;
 const ONLY_READS = ["members", "meshes", "events", "describe", "status", "seed", "trace", "topics", "read"];
 const CHANGING = ["append", "publish"];
 /** Flags with which `mesh table` and `mesh topics` change data. */
-const CHANGING_FLAGS = ["set", "delete", "retry", "forget"];
+const CHANGING_FLAGS = ["set", "delete", "retry", "discard", "rewind", "forget"];
 /** The commands that can also use the topics of a linked mesh. */
 const OF_TOPICS = ["read", "append", "table", "sink"];
 
