@@ -16,11 +16,14 @@ const MIB = 2 ** 20;
 const MAX_TURN_MS = 50;
 const ONLY = new RegExp(process.env.SHARES_ONLY ?? "");
 const EFFORT: Effort = { ms: 350, bytes: 128 * MIB, connections: 600 };
-/** The node goes on working for a moment after the last byte. */
+/** How long to wait after the last byte, because the node is still processing the input. */
 const WORK_MS = 60;
 const FLOOD_ATTEMPTS = 5;
 const RETURN_MS = 10_000;
-/** What has arrived before the end of a connection still counts. `RETURN_MS` begins when the node has worked it off. */
+/**
+ * The pools that hold input that the node still processes after its connection has ended. `RETURN_MS` begins when they
+ * are empty.
+ */
 const BACKLOGS = ["pool.time", "pool.diskQueue", "pool.mqttDeliveries", "pool.passwordChecks"];
 /** The caches of Node and of the node may grow by this much. */
 const CACHES_BYTES = 10 * MIB;
@@ -35,14 +38,20 @@ const OTHER_BYTES: readonly PoolName[] = [
   "streamBuffers",
   "mqttMailboxes",
 ];
-/** A node remembers who was there, with up to this many entries in a collection. Pools have to return exactly. */
+/**
+ * The number of entries about departed users that a collection may keep. Pools must return exactly to their initial
+ * size.
+ */
 const REMEMBERED = 3;
 /** These sizes count refusals, the roster, or the last broadcasts, users, clients, groups and indexes, each up to a cap. */
 const COUNTS =
   /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|httpAppended|groupsKnown|topicIndexBytes|timeAccounts|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
 
 interface RowBasis {
-  /** Such as `stream sync`, `broadcast obituary`, `mesh.ping`, `GET /tables/{topic}` or `MQTT subscribe`. */
+  /**
+   * The name of the entrance, such as `stream sync`, `broadcast obituary`, `mesh.ping`, `GET /tables/{topic}` or `MQTT
+   * subscribe`.
+   */
   readonly entrance: string;
   readonly needs?: readonly Parameters<Stand["prepare"]>[0][];
   /** Matches the sizes that may stay higher after the user has gone, because the user has stored something. */
@@ -53,7 +62,7 @@ interface RowBasis {
   readonly refusals?: (stand: Stand) => Promise<string[]>;
 }
 
-/** `right` is the weakest right that gets in. A stranger has none. */
+/** `right` is the weakest right that can use the entrance. A stranger has no rights. */
 export type Row = RowBasis &
   (
     | { readonly right: "member" | "guest"; readonly inputs: (peer: GreedyPeer, stand: Stand) => readonly Input[] }
@@ -98,7 +107,8 @@ export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
       if (!ONLY.test(`${input.name}, ${way}`)) continue;
       const flood = () => failuresOfFlood(stand, start, `${input.name}, ${way}`, () => wiresOf(input, way, reconnect));
       let found = await flood();
-      // Code that runs for the first time is slow, and so is a turn in which the system has to find new memory.
+      // Retry if only the time check failed. Code is slow on its first run, and so is a turn in which the system has to
+      // allocate new memory.
       if (found.length > 0 && found.every(({ check }) => check === "time")) found = await flood();
       failures.push(...found);
     }
@@ -109,13 +119,16 @@ export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
   return [...failures, ...(await leftovers(stand, start, row.lasts))];
 }
 
-/** While the backlog of the last input fills the user's share, the next input would only be refused. */
+/**
+ * Waits until the node has processed most of the last input. While that backlog fills the user's share, the next input
+ * would only be refused.
+ */
 async function workedOff(stand: Stand): Promise<void> {
   for (const endMs = performance.now() + RETURN_MS; performance.now() < endMs; await sleep(50))
     if ((await stand.call<Measurement["sizes"]>("sizes"))["pool.memory"]! < smallShareOf("memory") / 4) return;
 }
 
-/** A flood that opens nothing would pass every check, so its user connects again. */
+/** Runs a flood, and reconnects if it opened no connection, because such a flood would pass every check. */
 async function wiresOf(input: Input, way: string, reconnect: () => Promise<unknown>): Promise<Wire[]> {
   for (let attempt = 0; attempt < FLOOD_ATTEMPTS; attempt++) {
     const wires = await FLOODS[way]!(input, EFFORT);
@@ -168,9 +181,13 @@ async function leftovers(stand: Stand, start: Measurement, lasts: RegExp | undef
   const refusals = await stand.ordinary.refusals();
   for (let left = 20; left > 0 && grownIn(await stand.call("sizes")).length > 0; left--) await sleep(50);
   const end = await stand.measure();
-  const found: string[] = grownIn(end.sizes).map(
-    ([name, size]) => `${name} is ${size} instead of ${start.sizes[name]}`,
-  );
+  // The node's own periodic work, such as a query of the roster, can fill a collection at the moment of the measurement.
+  let grown = grownIn(end.sizes);
+  for (const endMs = performance.now() + RETURN_MS; grown.length > 0 && performance.now() < endMs; ) {
+    await sleep(50);
+    grown = grownIn(await stand.call("sizes"));
+  }
+  const found: string[] = grown.map(([name, size]) => `${name} is ${size} instead of ${start.sizes[name]}`);
   const allowed = CACHES_BYTES + 1.1 * otherBytes(end, start);
   if (end.bytes - start.bytes > allowed) found.push(`${mib(end.bytes - start.bytes)} stay instead of ${mib(allowed)}`);
   const failures: Failure[] = found.map((what) => ({ check: "leftovers", what }));

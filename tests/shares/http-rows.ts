@@ -27,7 +27,10 @@ function bytesOf(token: string | undefined, [target, body, headers = {}]: Reques
   return Buffer.concat([Buffer.from(`${target} HTTP/1.1\r\n${lines.join("")}\r\n`), Buffer.from(body ?? "")]);
 }
 
-/** `isSingle`: the answer does not end, so further requests would only wait behind it. */
+/**
+ * Builds the inputs for these requests. Set `isSingle` if the answer never ends, because further requests would only
+ * wait behind it.
+ */
 function inputsOf(
   { token, address }: Partial<GreedyClient>,
   { ports }: Stand,

@@ -7,7 +7,7 @@ import { type MeshNode, startNode } from "meshwork";
 import { generate, type Packet, parser } from "mqtt-packet";
 import { eventually } from "../kit/wait.mjs";
 
-/** This limit only tells a request that hangs from one that is slow. */
+/** The timeout of a request. It is generous, because it only has to tell a hanging request from a slow one. */
 const UNANSWERED_MS = 30_000;
 const V5 = { protocolVersion: 5 };
 

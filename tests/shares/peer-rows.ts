@@ -27,7 +27,7 @@ const NOTHING = encodePosition(new Position());
 const LARGEST_BODY = Buffer.alloc(MIB, "x");
 const hexOf = (bytes: number) => randomBytes(bytes).toString("hex");
 
-/** What stays of a topic that a peer has begun. */
+/** Matches the sizes that stay higher after a peer has created a topic. */
 export const TOPICS = /^(topicLogs|topicTenants|pool\.(topics|companionTopics|stored)|topicReaders|topicHandOvers)$/;
 /** A keeper leads a few groups for a minute after their last member has left, and remembers all of them. */
 export const GROUPS = /^(groups(Led|Known)|group(Events|Bytes)|pool\.(groups|groupJobs|overhead)|topicReadings)$/;

@@ -42,7 +42,7 @@ export interface GreedyClient {
   readonly address: string;
 }
 
-/** A node that has a pass and does not keep to the protocol's manners. */
+/** A node that has a valid pass, but ignores the protocol's limits. */
 export interface GreedyPeer {
   readonly id: string;
   readonly isGuest: boolean;

@@ -33,7 +33,10 @@ function look() {
 }
 setInterval(look, LOOK_MS);
 
-/** Compiled code grows with the paths that have run, and not with what a user sends. */
+/**
+ * Returns the size of compiled code. The measurement leaves it out, because it grows with the code paths that have run,
+ * and not with what a user sends.
+ */
 function codeBytes() {
   const code = getHeapCodeStatistics();
   return code.code_and_metadata_size + code.bytecode_and_metadata_size;

@@ -10,7 +10,10 @@ export interface Wire {
   close(): void;
 }
 
-/** `isRead`: whether the user reads the answers. Resolves with undefined if the node takes no further connection. */
+/**
+ * Opens a connection. `isRead` says whether the user reads the answers. Resolves with undefined if the node accepts no
+ * further connection.
+ */
 export type Open = (isRead: boolean) => Promise<Wire | undefined>;
 
 /** Each greedy user has an address of its own, as it would have on a network. */
