@@ -8,7 +8,9 @@ import { VirtualClock } from "./testing/virtual-clock.js";
 
 const EVERY_MS = 60_000;
 
-/** Each process has its own clock, so the timers of a crashed process never fire. */
+/**
+ * Opens a log as a new process would. Each call creates its own clock, so the timers of a crashed process never fire.
+ */
 async function start(disk: SimulatedDisk, maxFileBytes = 1_000_000) {
   const clock = new VirtualClock();
   const failures: unknown[] = [];

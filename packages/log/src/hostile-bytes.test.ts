@@ -128,7 +128,10 @@ test("a log with damaged files opens, never reads a wrong event, and takes new o
   }
 });
 
-/** Counts steps along lineages instead of measuring time, because a slow machine must not fail a test. */
+/**
+ * Returns how often `work` looks up the predecessor of an incarnation. Tests count these steps instead of measuring
+ * time, because a slow machine must not fail a test.
+ */
 function stepsOf(work: () => void): number {
   const original = Incarnations.prototype.originOf;
   let steps = 0;
@@ -155,7 +158,7 @@ test("whatever a position of a stranger says, a log compares it with few steps",
       const random = new Random(seed);
       const nameOf = (index: number) => index.toString(16).padStart(12, "0");
       const hostile = new Position();
-      // The position has one long lineage, and many branches that fork from it at random points.
+      // The position has one long chain of incarnations, and many branches that fork from it at random points.
       for (let index = 0; index <= lineLength; index++)
         hostile.incarnations.learn(writer, nameOf(index), {
           from: index + 1,

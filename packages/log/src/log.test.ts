@@ -294,7 +294,7 @@ test("a writer that leaves out ever more events is refused, until the missing on
   let refused = 0;
   for (const batch of batches) if (batch.first % 2 === 0 && (await office.take([batch])) !== undefined) refused++;
   expect(refused).toBe(5);
-  // The gap limit can still refuse batches that arrive together with the batches that fill the gaps. Nodes retry, so
+  // The limit on gaps can refuse a batch even if the batches that fill the gaps arrive with it. Real nodes retry, so
   // the test copies again.
   await copyLog(till, office);
   await office.take([batches[0]!]);

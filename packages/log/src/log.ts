@@ -74,7 +74,7 @@ const MAX_KEYS = 12;
 
 export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk" | "onMissing">> {
   readonly disk: Disk;
-  /** Set if the disk defers the syncs of appends. The function syncs them now. */
+  /** Syncs all pending appends now. Present only if the disk defers its syncs. */
   readonly syncDeferred?: (() => Promise<void>) | undefined;
   readonly topic: string;
   /** The id of the node that appends to this log. */
@@ -92,12 +92,15 @@ export interface EventName {
   readonly n: number;
 }
 
-/** This callback gets the name of the last appended event, or the error that kept the events from being stored. */
+/**
+ * This callback receives the incarnation and the number of the last appended event, or the error that kept the events
+ * from being stored.
+ */
 export type Appended = (error: unknown, incarnation: string, n: number) => void;
 
 /**
- * Appends that must be stored without a gap share a series. Their owner sets `error` in the callback of an append that
- * has failed. The appends that still wait for the disk then fail with that error.
+ * A series ties together appends that must be stored without a gap. If one of the appends fails, the caller sets
+ * `error` in its callback. The appends of the series that are still queued then fail with that error.
  */
 export interface Series {
   readonly error: unknown;
@@ -111,7 +114,9 @@ class OwnItem implements Queued {
   /** The incarnation and the number of the item's last event. Both are set after the write. */
   incarnation = "";
   n = 0;
-  /** The error of the item's series, if the log has left the item out because of it. */
+  /**
+   * Set if the log skipped this item because an earlier append of its `Series` failed. Holds the error of that append.
+   */
   #withdrawnBy: unknown;
   readonly #appended: Appended;
   readonly #series: Series | undefined;
@@ -159,14 +164,21 @@ export class Log implements PositionGate {
   readonly #writer: string;
   readonly #queue: CommitQueue<Item>;
   readonly #files: LogFiles;
-  /** The last number that this process has assigned to an event. Keepers can have that event before this disk does. */
+  /**
+   * The last number that this process has assigned to an event. That event can reach keepers before it is on the local
+   * disk.
+   */
   #writtenLast = 0;
   #run: Run | undefined;
-  /** The last events of this node that a keeper has, one for each branch. They matter only if this disk lacks them. */
+  /**
+   * The last events of this node that a keeper has, one for each branch. They are needed only if the local log lacks
+   * them.
+   */
   #keptEnds: readonly End[] = [];
   /**
-   * Normally, events are pushed to keepers before this disk has them. After a failed write, pushes wait for this disk
-   * until a write succeeds. Otherwise keepers would go on storing events that a full disk refuses.
+   * Whether events are pushed to keepers before they are on the local disk, which is the normal case. False from a
+   * failed write until the next successful write. Otherwise keepers would go on storing events that a full local disk
+   * refuses.
    */
   #pushesEarly = true;
   readonly #handles: ReadHandles;
@@ -234,21 +246,27 @@ export class Log implements PositionGate {
     );
   }
 
-  /** Set if an archive has the events that this disk deletes. */
+  /** The archive that holds the events that this log deletes, if the topic has an archive. */
   archive: LogArchive | undefined;
   /** Called when events of this node are on disk: once for each write, and before `append` resolves. */
   onAppended: () => void = () => {};
   /** Called when the queue takes a group of events to write. Events appended after the call go into a later write. */
   onTake: () => void = () => {};
-  /** Called when events of this node that this disk had lost have come back from other nodes. */
+  /** Called when other nodes have sent back events that this node wrote and then lost. */
   onOwnEventsRestored: () => void = () => {};
 
-  /** Checks whether somebody has deleted files of the log. Otherwise a file that nobody reads could go unnoticed. */
+  /**
+   * Checks whether somebody has deleted files of the log. Without this check, the loss of a file that nobody reads
+   * could go unnoticed.
+   */
   checkMissing(): Promise<void> {
     return this.#files.checkMissing();
   }
 
-  /** The events that are or were on this disk. The position changes with the log; use `copy` for a snapshot. */
+  /**
+   * The events that the log stores, or has deleted on purpose. The position changes with the log; use `copy` for a
+   * snapshot.
+   */
   get seen(): Position {
     return this.#files.seen;
   }
@@ -275,7 +293,7 @@ export class Log implements PositionGate {
     return this.#files.ageOf(timeMs);
   }
 
-  /** The events that are on this disk now. */
+  /** The events that are in the log's files now. */
   get held(): Position {
     return this.deleted.writerCount === 0 ? this.seen : this.seen.without(this.deleted);
   }
@@ -296,7 +314,7 @@ export class Log implements PositionGate {
     return deleted.without(writer === undefined ? events : events.onlyWriter(writer));
   }
 
-  /** The events that a reader can get here, from this disk or from the archive. */
+  /** The events that this log can serve to a reader, from its files or from the archive. */
   get readable(): Position {
     return this.archive === undefined ? this.held : this.seen.without(this.gone);
   }
@@ -325,10 +343,10 @@ export class Log implements PositionGate {
   }
 
   /**
-   * Resolves when the event is on this disk. Do not change the event's bytes until then.
+   * Appends an event, and resolves when it is on the local disk. Do not change the event's bytes until then.
    *
-   * With `staysUntilStored`, the event is not pushed to other nodes before it is on this disk. So if this disk lacks
-   * the event after a crash, no other disk has it either.
+   * With `staysUntilStored`, the event is pushed to other nodes only after it is stored locally. So if this node lacks
+   * the event after a crash, no other node has it either.
    */
   append(event: Uint8Array, staysUntilStored = false): Promise<EventName> {
     return new Promise((resolve, reject) => {
@@ -368,7 +386,7 @@ export class Log implements PositionGate {
         await send(batches);
         await this.#storeOwn(batches);
       } catch (error) {
-        // Keepers may have the events, so their names must not be used again.
+        // Begin a new incarnation. Keepers may already have the failed events, so their ids must not be reused.
         this.#run = undefined;
         throw error;
       }
@@ -378,7 +396,7 @@ export class Log implements PositionGate {
     });
   }
 
-  /** Resolves when all events that have a number or are queued now are on this disk, and count in `seen`. */
+  /** Resolves when all events that are queued or being written now are on the local disk and in `seen`. */
   flush(): Promise<void> {
     return this.#turns.run(() => this.#storeOwn([]));
   }
@@ -441,8 +459,8 @@ export class Log implements PositionGate {
 
   #checkNames({ id, writer, incarnation, first, last }: Batch): void {
     const missing = countOf(this.seen.missing(writer, incarnation, first, last));
-    // If the log has only a part of the batch, two processes have used the same names for their events. Readers get the
-    // events that arrived first, and from this batch only the events with new names.
+    // If the log has only a part of the batch, two processes have used the same event ids. Readers get the events that
+    // arrived first, and from this batch only the events with new ids.
     if (missing > 0 && missing <= last - first) this.#options.onCopied(id);
   }
 
@@ -469,7 +487,7 @@ export class Log implements PositionGate {
     if (haveReturned) this.onOwnEventsRestored();
     if (own.length > 0) {
       const { incarnation, origin, last, hash } = batches.at(-1)!;
-      // The incarnations differ if `leaveCopiedIncarnation` has ended the run during the write.
+      // The incarnations differ if `leaveCopiedIncarnation` has abandoned the current incarnation during the write.
       if (this.#run?.incarnation === incarnation) this.#run = { incarnation, origin, last, hash };
       let n = last - own.reduce((sum, { events }) => sum + countIn(events), 0);
       for (const item of own) {
@@ -514,10 +532,9 @@ export class Log implements PositionGate {
   }
 
   /**
-   * Call this with the events of this node that a keeper has. If the keeper has more events of this process's
-   * incarnation than this process has written, the machine was cloned or rolled back together with its memory. Two
-   * processes then use the same names for their events. In that case the method returns true, and the next write draws
-   * a new incarnation.
+   * Detects whether this machine was cloned or rolled back together with its memory, so that two processes use the same
+   * event ids. `kept` holds the events of this node that a keeper has. If the keeper has more events of the current
+   * incarnation than this process has written, the method returns true, and the next write begins a new incarnation.
    */
   leaveCopiedIncarnation(kept: Position): boolean {
     const run = this.#run;
@@ -531,7 +548,7 @@ export class Log implements PositionGate {
     return true;
   }
 
-  /** Whether this disk has or has had events of this node. */
+  /** Whether the log has seen any event that this node wrote. */
   get hasWritten(): boolean {
     return this.seen.endsOf(this.#writer).length > 0;
   }
@@ -546,7 +563,7 @@ export class Log implements PositionGate {
     for (const { incarnation } of this.#keptEnds) this.seen.incarnations.adopt(kept.incarnations, writer, incarnation);
   }
 
-  /** Begins a run whose numbers continue after the highest known number of this node. */
+  /** Begins an incarnation whose event numbers continue after the highest known number of this node. */
   #newRun(incarnation: string): Run {
     const ends = [...this.seen.endsOf(this.#writer), ...this.#keptEnds];
     const end = ends.reduce<{ incarnation: string | undefined; n: number }>((a, b) => (b.n > a.n ? b : a), {
@@ -561,7 +578,7 @@ export class Log implements PositionGate {
       await this.#files.write(batches, this.#pushesEarly && mayPushEarly ? () => this.#notify() : undefined);
       this.#pushesEarly = true;
     } catch (error) {
-      // Keepers may have the events, so their names must not be used again.
+      // Begin a new incarnation. Keepers may already have the failed events, so their ids must not be reused.
       this.#run = undefined;
       this.#pushesEarly = false;
       throw this.#errorOf(error);
@@ -647,7 +664,7 @@ export class Log implements PositionGate {
     this.#listeners.clear();
   }
 
-  /** Reads all files and resolves with the damage found. By then, the destroyed events count as missing. */
+  /** Reads all files, marks destroyed events as missing, and resolves with the damage found. */
   check(): Promise<Damage[]> {
     return this.#files.check();
   }
@@ -660,7 +677,10 @@ export class Log implements PositionGate {
     return this.#files.reportUnread(events);
   }
 
-  /** Waits until all damage that reads have met is scanned. Resolves with a number that grows with each loss. */
+  /**
+   * Waits until all files in which reads found damage have been scanned. Resolves with a counter that grows with each
+   * loss of events.
+   */
   countLosses(): Promise<number> {
     return this.#files.countLosses();
   }

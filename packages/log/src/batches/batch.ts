@@ -57,7 +57,7 @@ export const NO_HASH = "0".repeat(2 * HASH_BYTES);
 export interface BatchHead {
   /** The writer's node id. */
   readonly id: string;
-  /** The writer's name in positions, which is a prefix of `id`. */
+  /** The prefix of `id` that identifies the writer in positions. */
   readonly writer: string;
   readonly incarnation: string;
   readonly origin: Origin;
@@ -99,7 +99,7 @@ export const countIn = (part: Uint8Array | PackedEvents): number => (isPacked(pa
 export const sizeIn = (part: Uint8Array | PackedEvents): number =>
   isPacked(part) ? part.bytes.length : storedBytes(part);
 
-/** `sign` is called with the bytes that `signatureInput` returns. */
+/** Encodes and signs a batch. `sign` is called with the bytes that `signatureInput` returns. */
 export function encodeBatch(topic: string, batch: NewBatch, sign: (message: Uint8Array) => Uint8Array): Batch {
   const { events, origin, id, incarnation, first, timeMs, before } = batch;
   const bytes = Buffer.allocUnsafeSlow(events.reduce((sum, part) => sum + sizeIn(part), HEAD_BYTES));
@@ -230,7 +230,10 @@ export function eventsOf({ bytes, first, last, skipped = 0 }: Batch): Buffer[] {
   return events;
 }
 
-/** Returns the events of a whole batch that may have labels. It creates no object for the other events. */
+/**
+ * Returns those events of a whole batch whose first byte indicates metadata, such as a key. No object is allocated for
+ * the other events.
+ */
 export function labelledEventsOf({ bytes }: Batch): Buffer[] {
   const events: Buffer[] = [];
   for (let at = HEAD_BYTES + LENGTH_BYTES, length = 0; at < bytes.length; at += length + LENGTH_BYTES) {
@@ -258,7 +261,10 @@ function hashOf(bytes: Buffer): string {
   return digest("sha256", bytes.subarray(AT.before), "hex").slice(0, 2 * HASH_BYTES);
 }
 
-/** The signed bytes include the topic, so that nobody can pass off a writer's events as events of another topic. */
+/**
+ * Returns the bytes that a batch's signature covers. They include the topic, so that nobody can pass off a writer's
+ * events as events of another topic.
+ */
 function signatureInput(topic: string, bytes: Buffer): Uint8Array {
   const hash = bytes.subarray(AT.hash, AT.hash + HASH_BYTES);
   return Buffer.concat([Buffer.from(`meshwork/topic-log/1\0${topic}\0`), hash]);

@@ -23,7 +23,7 @@ export interface DeferredSyncOptions {
 export class DeferredSyncs implements Disk {
   readonly #disk: BufferingDisk;
   readonly #options: DeferredSyncOptions;
-  /** Maps each file with unsynced writes to the function that cancels its timer. */
+  /** Maps each file with unsynced writes to the function that cancels the file's sync timer. */
   readonly #unsynced = new Map<BufferedFile, () => void>();
   /** This promise chain serializes the syncs. It never rejects. */
   #syncing: Promise<void> = Promise.resolve();

@@ -116,7 +116,10 @@ export class NodeDisk implements BufferingDisk {
   }
 }
 
-/** Without this sync, a power failure can lose the name of a synced file, or bring back a removed file. */
+/**
+ * Syncs a directory. Without this sync, a power failure can lose the name of a synced file, or bring back a removed
+ * file.
+ */
 export function syncDirectory(path: string): Promise<void> {
   return ifPossible(NO_DIRECTORY_SYNC, async () => {
     const directory = await open(path, "r");
@@ -157,9 +160,8 @@ async function ifPossible(ignored: ReadonlySet<string>, sync: () => Promise<void
 const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === "ENOENT";
 
 /**
- * A program can abandon a reader without ending it, and the reader's file is then never closed. Node 26 ends
- * the process when it collects an open handle. This registry keeps each handle alive, and closes it after its file
- * was collected.
+ * Closes the handles of files that were garbage-collected while open, which happens if a program abandons a reader. The
+ * registry keeps each handle alive until then, because Node 26 ends the process when it collects an open handle.
  */
 const abandonedFiles = new FinalizationRegistry<FileHandle>((handle) => void handle.close().catch(() => {}));
 
@@ -215,11 +217,11 @@ class NodeFile implements BufferedFile {
   }
 
   /**
-   * Uses the callback API, because with the promises of `FileHandle.write` an event takes 6 % longer to be copied to
-   * another node.
+   * Issues one write call. It uses the callback API, because with the promises of `FileHandle.write` an event takes 6 %
+   * longer to be copied to another node.
    *
-   * The write waits for the next tick, so that whatever this turn sends to other nodes leaves first. The network takes
-   * longer than this disk, and waking a thread for the write would delay the sending by 20 µs.
+   * The write is deferred to the next tick, so that network messages of the current tick are sent first. The network
+   * takes longer than the local disk, and waking a thread for the write would delay those messages by 20 µs.
    */
   #writePart(bytes: Uint8Array, from: number, at: number): Promise<number> {
     return new Promise((resolve, reject) => {

@@ -23,9 +23,9 @@ export type Text = string | AsyncIterable<string>;
  * `replaceText` writes a new file and renames it, so a reader never sees half of the text.
  */
 export interface Folder extends Disk {
-  /** The path by which messages refer to the folder. */
+  /** The folder's path, for use in error and log messages. */
   readonly path: string;
-  /** Set if the folder defers the syncs of appends. The function syncs them now. */
+  /** Syncs all pending appends now. Present only if the folder defers its syncs. */
   readonly syncDeferred?: (() => Promise<void>) | undefined;
   /** Creates the folder and its parents. */
   make(): void;

@@ -29,7 +29,7 @@ const FORGONE = "forgone";
 export class Absences {
   readonly #disk: Disk & LogDisk;
   #lost = new Position();
-  /** The events that came before the oldest file, although the log has no record of deleting them. */
+  /** The events that precede the oldest file and are missing, although the log has no record of deleting them. */
   #unexplained = new Position();
   /** The events that were lost once, and were pulled again into files that are now missing too. */
   #lostAgain = new Position();
@@ -70,7 +70,7 @@ export class Absences {
     this.deleted.merge(this.forgone);
   }
 
-  /** The events that count as seen and deleted, although they were never on this disk. */
+  /** The events that the log treats as seen and deleted, although it never stored them. */
   get forgone(): Position {
     return this.#forgone.without(this.#lost);
   }
@@ -89,7 +89,7 @@ export class Absences {
     this.deleted = deleted;
   }
 
-  /** Call this before the log creates its first file. */
+  /** Stores an empty list of deleted events. Call this before the log creates its first file. */
   async begin(): Promise<void> {
     await this.#store(DELETED, new Position());
   }
@@ -123,7 +123,7 @@ export class Absences {
     await (await this.#disk.create(name, encodeFileHead(events))).close();
   }
 
-  /** Call this before deleting events because a keeper has them. */
+  /** Records on disk that this node deletes events because a keeper has them. Call this before such a deletion. */
   async rememberElsewhere(): Promise<void> {
     if (!this.#isElsewhere) await (await this.#disk.create(ELSEWHERE, new Uint8Array(0))).close();
     this.#isElsewhere = true;

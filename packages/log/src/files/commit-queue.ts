@@ -10,7 +10,10 @@ import { MeshError, setNewest } from "@meshwork/protocol";
 import type { BatchHead } from "../batches/batch.js";
 import type { Clock } from "../time/clock.js";
 
-/** An item in the queue. It is a single object, because programs append hundreds of thousands of events a second. */
+/**
+ * An item in the commit queue. The data and the callback share one object to save allocations, because programs append
+ * hundreds of thousands of events a second.
+ */
 export interface Queued {
   readonly bytes: number;
   /** True if somebody waits for this item. */
@@ -19,7 +22,10 @@ export interface Queued {
   done(error?: unknown): void;
 }
 
-/** How long a group waits for more items: normally `ms`, and `urgentMs` if somebody waits for one of its items. */
+/**
+ * How long a group commit waits for more items: normally `ms`, and `urgentMs` if a caller is waiting for one of its
+ * items.
+ */
 export interface Gathering {
   readonly ms: number;
   readonly urgentMs: number;
@@ -32,7 +38,10 @@ export interface CommitQueueOptions<T extends Queued> {
   readonly gathering: () => Gathering;
   /** Writes the items, and resolves when all of them are on disk. */
   readonly commit: (items: readonly T[]) => Promise<void>;
-  /** Called when a group is complete. Items that are added after the call belong to a later group. */
+  /**
+   * Called when the queue has chosen the items of the next write. Items that are added after the call go into a later
+   * write.
+   */
   readonly onTake?: () => void;
 }
 
@@ -43,7 +52,7 @@ export class CommitQueue<T extends Queued> {
   #running: Promise<void> | undefined;
   /** The number of urgent items in `#waiting`. */
   #urgentCount = 0;
-  /** Shortens the wait of the group that is gathering items. Called when that group gets its first urgent item. */
+  /** Shortens the current wait for more items. Called when the first urgent item is queued during that wait. */
   #hurry = () => {};
 
   constructor(options: CommitQueueOptions<T>) {

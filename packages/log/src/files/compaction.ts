@@ -138,7 +138,7 @@ async function writeFile(disk: Disk, name: string, before: Position, batches: re
 
 const MAX_KEYS = 1_000_000;
 const MAX_BATCHES = 1_000_000;
-/** The maximum number of source topics for which a compaction tracks the unsettled results of `derive`. */
+/** The maximum number of source topics for which a compaction tracks the results that `derive` has written. */
 const MAX_SOURCES = 1_000;
 /**
  * Each range of dropped batches becomes a gap in the position of every reader, and of every log that copies the
@@ -257,7 +257,7 @@ class NewestEvents {
     if (batch !== ELSEWHERE) this.#staying[batch]! += by;
   }
 
-  /** Call this after the last batch was added. */
+  /** Decides which batches survive the compaction. Call this after the last batch was added. */
   decide(): Decided {
     const left = [...this.#droppedRanges().values()].flatMap((each) => this.#limit(each, MAX_RANGES_PER_WRITER));
     this.#limit(left, MAX_RANGES);

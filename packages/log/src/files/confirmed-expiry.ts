@@ -13,7 +13,7 @@ import type { Indexes } from "./indexes.js";
 import type { Snapshot } from "./losses.js";
 import { isKept, timesOf } from "./recovery.js";
 
-/** A keeper's answer to the question which events it has. */
+/** A keeper's report of the events that it has stored. */
 export interface Confirmed {
   /** The events that the keeper has or once had. */
   readonly seen: Position;
@@ -46,7 +46,8 @@ export async function countExpired(
       times === undefined ||
       ageOf(times.newestMs) > maxAgeMs ||
       (nowMs - times.newestMs > maxAgeMs && (await isKept(disk, file, deleted)));
-    // Only whole files can be deleted, so a file ends when its oldest event has reached half the maximum age.
+    // Only whole files can be deleted, so the log begins a new file when the oldest event of its last file has reached
+    // half the maximum age.
     if (!isOld) return { count, endsLastFile: index === files.length - 1 && ageOf(times.oldestMs) > maxAgeMs / 2 };
     if (!(await isKept(disk, file, known))) break;
     if (times !== undefined) count = index + 1;

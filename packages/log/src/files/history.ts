@@ -17,7 +17,10 @@ export interface HistoryOptions extends ReadOptions {
 
 /** Supplies one read with the events that have to come from the archive. */
 export interface OwedEvents {
-  /** Yields the deleted events that the reader lacks now, and adds them to its position. */
+  /**
+   * Yields the events that the reader lacks and that were deleted from the local disk. Adds them to the reader's
+   * position.
+   */
   owed(): AsyncGenerator<Batch[]>;
   /** Throws if a non-live read has left out events in a way that the reader could not notice. */
   checkEnd(): void;
@@ -26,9 +29,9 @@ export interface OwedEvents {
 export interface LogArchive {
   /** The events that the archive can return. Undefined until the archive has answered. */
   readonly events: Position | undefined;
-  /** The events of damaged or missing objects. A new keeper does not count them as seen. */
+  /** The events in damaged or missing objects of the archive. A new keeper does not add them to its log's `seen`. */
   readonly lost: Position;
-  /** Resolves when the log counts the archive's events as seen. */
+  /** Resolves when the archive's events have been added to the log's `seen`. */
   ready(options: HistoryOptions): Promise<void>;
   read(position: Position, options: HistoryOptions): OwedEvents;
   /** Returns the subset of `deleted` that a reader wants, given its options `last` and `sinceMs`. */

@@ -46,7 +46,7 @@ export class Indexes {
   #current: { readonly name: string; readonly builder: IndexBuilder; storedBlocks: number } | undefined;
   /** The index of each full file, by file name. A promise resolves with undefined if the file has no index. */
   readonly #known = new Map<string, Promise<FileIndex | undefined>>();
-  /** Names the files whose indexes are only in memory, because the disk is full. */
+  /** The names of the files whose indexes are only in memory, because the disk was too full to store them. */
   readonly #unstored: string[] = [];
   readonly #building = new Map<string, Promise<FileIndex>>();
   /** This promise chain serializes builds, and all changes of index files. */
@@ -195,7 +195,7 @@ export class Indexes {
     this.#known.delete(name);
   }
 
-  /** Call this when a file is deleted, or has lost events. */
+  /** Removes a file's index. Call this when the file is deleted, or has lost events. */
   remove(name: string): Promise<void> {
     if (this.#current?.name === name) this.#current = undefined;
     this.#forget(name);

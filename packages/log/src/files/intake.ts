@@ -17,7 +17,7 @@ export const MAX_WRITERS = 10_000;
  */
 const MAX_GAPS = 1_000;
 
-/** Says whether the sender may make the log's positions grow by a new incarnation, or by a new branch. */
+/** Returns whether the sender of a batch may add a new incarnation, or a new branch, to the log. */
 export type MayGrow = (by: "incarnation" | "branch") => boolean;
 
 export class Intake {
@@ -71,8 +71,8 @@ export class Intake {
 }
 
 /**
- * Returns temporary `Incarnations` that also know the batch's origin. The log's own incarnations stay unchanged,
- * because the batch may still be refused.
+ * Returns temporary `Incarnations` that also record which event the batch's incarnation follows. The log's own
+ * incarnations stay unchanged, because the batch may still be refused.
  */
 function knowing({ incarnations }: Position, { writer, incarnation, origin }: Batch): Incarnations {
   const trial = new Incarnations(incarnations);

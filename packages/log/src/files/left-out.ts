@@ -29,7 +29,7 @@ export interface Beginning extends Pacing {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Writers' clocks may be ahead by this much. */
+/** A search by time assumes that writers' clocks are ahead of this node's clock by at most this much. */
 const MAX_AHEAD_MS = 3_600_000;
 /**
  * The maximum length of `#passed`. If more parts of the log lie between two wanted events, the reader's position gets a
@@ -88,7 +88,8 @@ class Search {
       const index = await indexes.of(file);
       await this.#pause();
       if (index.newestMs >= this.#sinceMs) await this.#searchFile(file, index);
-      // A laptop that was offline pushes old events late, so a file with only old events can follow a file with newer ones.
+      // Decide by the file's modification time whether to stop. Event times are not enough: a writer that was offline
+      // pushes old events late, so a file with only old events can follow a file with newer events.
       else if ((await withFile(disk, file.name, (open) => open.modifiedMs())) < this.#sinceMs - MAX_AHEAD_MS) break;
     }
     return { left: this.#left.trimmed(), wanted: this.#wanted };

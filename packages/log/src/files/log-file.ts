@@ -1,4 +1,6 @@
-/** One file of a log consists of a head, followed by batches. */
+/**
+ * Reads one file of a log. A file consists of a head, which lists the events seen before the file, followed by batches.
+ */
 
 import { createHash } from "node:crypto";
 import { DecodeError } from "@meshwork/protocol";
@@ -29,8 +31,8 @@ export interface LogFile {
   /** All bytes before this offset are on disk. */
   size: number;
   /**
-   * The batches of the running or the last write, kept in memory for readers that wait for them. Undefined after a
-   * large write.
+   * The batches of the write in progress, or else of the last write. They stay in memory for live readers. Undefined
+   * after a large write.
    */
   newest?: { readonly at: number; readonly read: ReadBatches } | undefined;
 }

@@ -37,7 +37,7 @@ export interface LogFilesOptions {
   readonly keeps: "everything" | "within limits" | undefined;
   readonly now: () => number;
   readonly clock: Clock;
-  /** Called after damage was found, once the destroyed events count as missing. */
+  /** Called when damage was found, after the destroyed events have been marked as missing. */
   readonly onDamage: (damage: Damage, lost: Position) => void;
   /** Called for each file that somebody else has deleted. */
   readonly onMissing: (name: string) => void;
@@ -45,7 +45,7 @@ export interface LogFilesOptions {
 
 export class LogFiles {
   readonly #options: LogFilesOptions;
-  /** The events that are or were on this disk. */
+  /** The events that the log stores, or has stored and then deleted on purpose. */
   readonly seen: Position;
   readonly indexes: Indexes;
   #files: LogFile[] = [];
@@ -53,7 +53,7 @@ export class LogFiles {
   #current: DiskFile | undefined;
   /** If true, the next write begins a new file even if the last file is not full. */
   #beginsFile = false;
-  /** The time of the newest event, by its writer's clock. Events from the future do not count. */
+  /** The time of the newest event, by its writer's clock. Events with a timestamp in the future are ignored. */
   #newestMs = 0;
   #absences!: Absences;
   /** The locations of the damage that was already reported, each as a file name and an offset. */
@@ -103,7 +103,8 @@ export class LogFiles {
     await log.indexes.removeOrphans(files);
     log.#files = files;
     log.#newestMs = newestMs;
-    // A full disk can leave a last file without events. Ages then count from the newest event of the file before it.
+    // A full disk can leave a last file without events. In that case, take the newest event time from the previous
+    // file.
     if (newestMs === 0 && files.length > 1)
       log.#newestMs = (await timesOf(log, files.at(-2)!, options.now()))?.newestMs ?? 0;
     log.#absences = await Absences.read(disk, files);
@@ -190,7 +191,8 @@ export class LogFiles {
     } catch (error) {
       // The disk may be full. Whatever the failed write has left must not be read as events.
       entry.newest = undefined;
-      // Readers that push to keepers may already be past these batches, so later batches must go into a new file.
+      // If the failed batches were exposed early, the reads that push to keepers may already be past their offset.
+      // Later batches must then go into a new file, or those reads would skip them.
       this.#beginsFile ||= onEarly !== undefined;
       await file.truncate(entry.size).catch(() => {
         this.#beginsFile = true;
@@ -217,7 +219,8 @@ export class LogFiles {
   /** The last file, or undefined if it cannot take more batches. */
   get #ready(): DiskFile | undefined {
     const [size, { maxFileBytes }] = [this.#files.at(-1)?.size ?? 0, this.#options];
-    // After many restarts of writers, the head alone can be larger than a small file.
+    // A file is full only if its batches are at least as large as its head. After many restarts of writers, the head
+    // alone can exceed a small `maxFileBytes`.
     const isFull = this.#beginsFile || (size >= maxFileBytes && size >= 2 * this.indexes.headBytes);
     return isFull ? undefined : this.#current;
   }
@@ -252,8 +255,8 @@ export class LogFiles {
   }
 
   /**
-   * Makes the damaged events count as missing, so that this node pulls them from other nodes. `isGuess` means that the
-   * file may turn out to be intact.
+   * Marks the damaged events as missing, so that this node pulls them from other nodes. `isGuess` means that the file
+   * may turn out to be intact.
    */
   report(damage: Damage, isGuess = false): void {
     const location = `${damage.file} ${damage.at}`;
@@ -263,8 +266,9 @@ export class LogFiles {
   }
 
   /**
-   * Call this if a read has not found events that the log claims to hold. A file can lose events without any visible
-   * damage, for example if it is replaced with an older copy. Resolves when the lost events count as missing.
+   * Scans the files that should contain these events, which a read has failed to find. A file can lose events without
+   * any visible damage, for example if it is replaced with an older copy. Resolves when the lost events are marked as
+   * missing.
    */
   async reportUnread(events: Position): Promise<void> {
     const files = await filesWith(snapshotOf(this.#options.disk, this.#files, this.seen), events);
@@ -332,8 +336,8 @@ export class LogFiles {
   }
 
   /**
-   * Somebody may delete files while the node runs. The current file is still open, so it is recreated from its handle.
-   * The events of the other deleted files are lost.
+   * Handles files that somebody has deleted while the node runs. The current file is still open, so it is recreated
+   * from its handle. The events of the other deleted files are lost.
    */
   async #checkMissing(): Promise<void> {
     this.#checkedAtMs = this.#options.clock.nowMs();
@@ -355,7 +359,7 @@ export class LogFiles {
     }
   }
 
-  /** Reads all files and resolves with the damage found. By then, the destroyed events count as missing. */
+  /** Reads all files, marks destroyed events as missing, and resolves with the damage found. */
   async check(): Promise<Damage[]> {
     const damage: Damage[] = [];
     await this.#sums?.flush();
@@ -373,7 +377,7 @@ export class LogFiles {
     return this.#delete(() => this.#trim(maxBytes, keptElsewhere));
   }
 
-  /** Like `trim`, but the log never wants the events back, because its archive has them. */
+  /** Like `trim`, but the log never pulls the deleted events again, because its archive has them. */
   trimArchived(maxBytes: number, settled: Position): Promise<number> {
     return this.#delete(async () => {
       let deleted = 0;

@@ -88,12 +88,12 @@ export async function inAllHeads(disk: LogDisk, files: readonly LogFile[], event
   return listed;
 }
 
-/** Returns undefined if the head is damaged or the file is gone. */
+/** Returns the events that a file's head lists, or undefined if the head is damaged or the file is gone. */
 function headOf(disk: LogDisk, { name }: LogFile): Promise<Position | undefined> {
   return withLogFile(disk, name, async ({ head }) => head?.before).catch(ignoreMissing);
 }
 
-/** A file can be deleted during a search. It then holds no events. */
+/** Ignores ENOENT and rethrows other errors, because a file can be deleted during a search. */
 function ignoreMissing(error: unknown): undefined {
   if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
   return undefined;

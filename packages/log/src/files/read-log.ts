@@ -14,7 +14,10 @@ import { type Place, seek } from "./seek.js";
 export interface ReadOptions extends Pacing {
   /** If true, the read waits for further events instead of ending. */
   readonly live?: boolean;
-  /** If true, the read includes events that this disk may still lose. Use this only to copy events to other disks. */
+  /**
+   * If true, the read includes events that are not yet synced to the local disk. Use this only to copy events to other
+   * nodes.
+   */
   readonly unsynced?: boolean;
   /**
    * Called at most once for each writer, if the position names an incarnation that this log cannot relate to those it
@@ -50,7 +53,7 @@ export interface LogSource {
   disk(): LogDisk;
   files(): readonly LogFile[];
   indexes(): Indexes;
-  /** Returns the events that are on this disk now. */
+  /** Returns the events that are in the log's files now. */
   held(): Position;
   isClosed(): boolean;
   /** The log calls and removes these listeners after its next change, and when it closes. */
@@ -101,8 +104,8 @@ class Changes {
 /**
  * Yields each batch that has an event that the position lacks, and adds the batch's events to the position.
  *
- * A live read on behalf of a user also yields an empty list when it has caught up. That frees the previous list, which
- * the consuming loop would otherwise keep in memory while it waits.
+ * A live read on behalf of a peer or client also yields an empty list when it has caught up. That frees the previous
+ * list, which the consuming loop would otherwise keep in memory while it waits.
  */
 export async function* readLog(source: LogSource, position: Position, options: ReadOptions): AsyncGenerator<Batch[]> {
   const { live = false, signal, unsynced = false, offset = {} } = options;
@@ -123,7 +126,10 @@ export async function* readLog(source: LogSource, position: Position, options: R
     const added = new Set(batches);
     return { batches: read.batches.filter((batch) => added.has(batch) || isDamaged(batch)), next: read.next };
   };
-  /** Returns a promise only if the read has to wait. A live read calls this for each event, so promises are costly. */
+  /**
+   * Like `newIn`, but first waits for the reader's turn and for `clarify`. It returns a promise only if it has to wait,
+   * because a live read would otherwise allocate a promise for each event.
+   */
   const newInTurn = (read: ReadBatches, name: string, at: number) => {
     const clarify = () => progress.clarify(read.batches);
     const waiting = pace.afterChunk(read.batches)?.then(clarify) ?? clarify();
@@ -261,7 +267,7 @@ class Progress {
   clarify(found: readonly Span[]): Promise<void> | undefined {
     let asking: Promise<void> | undefined;
     for (const { writer } of found) {
-      // One call for each writer is enough, because events from this log never make a position unclear.
+      // One call for each writer is enough, because reading this log adds only incarnations that the log knows.
       if (this.#clarified.has(writer)) continue;
       this.#clarified.add(writer);
       const ask = () => this.#options.clarify?.(writer);

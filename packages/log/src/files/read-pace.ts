@@ -1,16 +1,15 @@
 /**
- * Charges the memory and the time of a read to the share of the user who reads.
+ * Charges the memory and the time of a read to the share of the peer or client that reads.
  *
- * A slow reader can keep its chunk in memory indefinitely. Large chunks may therefore fill only a part of the user's
- * memory allowance, and further reads get one batch at a time. So even hundreds of slow readers leave room for another
- * reader.
+ * A slow reader can keep its chunk in memory indefinitely. Large chunks may therefore fill only a part of the share,
+ * and further reads get one batch at a time. So even hundreds of slow readers leave room for another reader.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 import { BATCH_BYTES, type Batch } from "../batches/batch.js";
 import { CHUNK_BYTES, type ChunkPace } from "./log-file.js";
 
 export interface Pacing {
-  /** Without a share, the read belongs to the node itself, and never waits. */
+  /** The share to which the read is charged. Undefined for the node's own reads, which are never throttled. */
   readonly share?: Share | undefined;
   /**
    * The memory pool to which the read's chunks are charged. Default: `readAhead`. A read in `groupJobs` never waits for
@@ -21,15 +20,18 @@ export interface Pacing {
 }
 
 /**
- * A read of up to this size does not wait for memory, so a user's live readers do not queue behind its slow readers.
+ * A read of up to this size does not wait for memory, so that a client's live readers do not queue behind its slow
+ * readers.
  */
 const SMALL_BYTES = 32 * 1024;
-/** A user gets large chunks only while its share has room for this multiple of its current usage. */
+/** A read uses large chunks only while its share is big enough for this multiple of the share's current usage. */
 const PLENTY = 4;
 /** A decoded batch takes about this much memory besides its bytes. */
 const BATCH_OBJECT_BYTES = 700;
 
-/** Owner: one read, which ends it with `release`. Bound: one chunk. */
+/**
+ * Reserves memory for the chunks of one read. Owner: that read, which calls `release` when it ends. Bound: one chunk.
+ */
 export class ReadPace implements ChunkPace {
   chunkBytes: number = CHUNK_BYTES;
   readonly #pacing: Pacing;
@@ -48,7 +50,7 @@ export class ReadPace implements ChunkPace {
   /**
    * Resolves when memory is reserved for the next chunk. `bytes` is the unread size of the file. A read keeps an
    * existing reservation instead of queuing again, because its last chunk would stay in memory during the wait. Throws
-   * if the user has gone and its share is closed.
+   * if the share is closed because its peer or client has gone.
    */
   async beforeChunk(bytes: number): Promise<void> {
     const { share, pool = "readAhead", signal } = this.#pacing;
@@ -71,7 +73,9 @@ export class ReadPace implements ChunkPace {
     return this.#pacing.share?.turn();
   }
 
-  /** Adjusts the reservation to the memory that the chunk really uses. Resolves when it is the user's turn. */
+  /**
+   * Adjusts the reservation to the memory that the chunk really uses. Resolves when the share may use the CPU again.
+   */
   afterChunk(batches: readonly Batch[]): Promise<void> | undefined {
     const bytes = this.#hold && batches[0]?.bytes.buffer.byteLength;
     if (bytes !== undefined) this.#hold!.set(bytes + BATCH_OBJECT_BYTES * batches.length);

@@ -32,7 +32,10 @@ export interface Recovered {
   readonly damage: readonly Damage[];
   /** The earlier files that are missing or do not end with a whole batch. Their events may be lost. */
   readonly incomplete: readonly string[];
-  /** The time of the newest event in the files that recovery has read. Events from the future do not count. */
+  /**
+   * The time of the newest event in the files that recovery has read. Events with a timestamp in the future are
+   * ignored.
+   */
   readonly newestMs: number;
 }
 
@@ -169,9 +172,9 @@ export async function beforeOldest(disk: LogDisk, files: readonly LogFile[]): Pr
 }
 
 /**
- * Returns the times of the oldest and the newest event in a file, by their writers' clocks. Events from the future do
- * not count, because a single such event would keep all other events from expiring. Returns undefined if no event of
- * the file counts.
+ * Returns the times of the oldest and the newest event in a file, by their writers' clocks. Events with a timestamp in
+ * the future are ignored, because a single such event would keep all other events from expiring. Returns undefined if
+ * the file has no other events.
  */
 export async function timesOf(
   { disk, indexes }: Pick<IndexedLog, "disk" | "indexes">,

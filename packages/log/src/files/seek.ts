@@ -58,7 +58,10 @@ async function firstFileWith(log: IndexedLog, unread: Position, { share }: Pacin
   return files[low]!;
 }
 
-/** Returns undefined if the file's head is damaged. The reader then begins earlier. */
+/**
+ * Returns the events that a file's head lists. Returns undefined if the head is damaged; the read then begins in an
+ * earlier file.
+ */
 async function headOf({ disk, indexes }: IndexedLog, file: LogFile): Promise<Position | undefined> {
   const before = await (await indexes.known(file))?.before();
   if (before === undefined) return withLogFile(disk, file.name, async ({ head }) => head?.before);

@@ -9,7 +9,7 @@ const ENTRY_BYTES = 300;
 
 export class IndexCache {
   bytes = 0;
-  /** Holds the parts of each index by their offsets. The index that was used last comes last. */
+  /** The cached parts of each index, keyed by their offsets. The most recently used index is last in the map. */
   readonly #parts = new Map<object, Map<number, Buffer>>();
 
   get(index: object, at: number): Buffer | undefined {

@@ -41,7 +41,7 @@ export type PartName = (typeof PARTS)[number];
 
 /** Describes the bytes of a log's file from which an index was built. */
 export interface Coverage {
-  /** The index covers this many of the file's first bytes. */
+  /** The index covers the file up to this offset. */
   readonly size: number;
   readonly lastBlockAt: number;
   /** All damage that the file had lies between these two offsets. */

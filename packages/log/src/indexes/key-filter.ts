@@ -14,7 +14,10 @@ function bitsOf(hash: number): number {
   return (1 << (mixed >>> 27)) | (1 << (mixed >>> 22)) | (1 << (mixed >>> 17)) | (1 << (mixed >>> 12));
 }
 
-/** `lists` holds the hashes of each block. The size of the filter is a power of two. */
+/**
+ * Builds the Bloom filter of a file. `lists` holds the key hashes of each block. The size of the filter is a power of
+ * two.
+ */
 export function filterOf(lists: readonly Buffer[]): Buffer {
   const count = lists.reduce((sum, { length }) => sum + length / HASH_BYTES, 0);
   let words = new Int32Array(2 ** Math.ceil(Math.log2(count / 2 + 1)));

@@ -70,9 +70,12 @@ export class AuthorList {
   }
 }
 
-/** Collects spans, and joins those that follow each other. */
+/** Collects spans (ranges of one incarnation's events), and merges adjacent spans. */
 export class SpanList {
-  /** Holds three numbers for each span: its author, its first event and its last event. */
+  /**
+   * Holds three numbers for each span: the index of its incarnation in the `AuthorList`, its first event and its last
+   * event.
+   */
   readonly #fields: number[] = [];
   /** Maps each author to the index in `#fields` at which the author's latest span stores its last event. */
   readonly #latest = new Map<number, number>();
@@ -103,7 +106,7 @@ export class SpanList {
 /** Returns a function that decodes the spans of one file. With `writers`, it leaves out the spans of other writers. */
 export function spanDecoder(authors: Buffer, writers?: ReadonlySet<string>): (spans: Buffer) => Span[] {
   const beginnings = writers && new Set([...writers].map((writer) => Number.parseInt(writer.slice(0, 7), 16)));
-  /** Null stands for an author that is left out. */
+  /** Caches the decoded incarnations. An entry is null if its writer is not in `writers`. */
   const decoded: (Author | null)[] = new Array(authors.length / AUTHOR_BYTES);
   const decode = (at: number) => {
     const author = beginnings?.has(authors.readUInt32BE(at) >>> 4) === false ? null : authorAt(authors, at);

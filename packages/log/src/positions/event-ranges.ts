@@ -24,7 +24,7 @@ export class EventRanges {
     else ranges.push([first, last]);
   }
 
-  /** `incarnations` must know the incarnations of all added events. */
+  /** Builds the position of all added events. `incarnations` must include the incarnations of these events. */
   position(incarnations: Incarnations): Position {
     const position = new Position(new Incarnations(incarnations));
     for (const [writer, ofWriter] of this.#ranges) {

@@ -28,7 +28,7 @@ export interface Lineage {
   readonly froms: number[];
 }
 
-/** The part of a chain that belongs to a lineage. It consists of the entries `start` to `end`. */
+/** A run of consecutive incarnations on one branch, stored as the entries `start` to `end` of an `OriginTable`. */
 interface Chain {
   /** The table that holds the chain's entries. Undefined if the origin of `oldest` is unknown. */
   readonly table: OriginTable | undefined;
@@ -40,8 +40,8 @@ interface Chain {
 }
 
 /**
- * `adopt` stops when this many incarnations of a writer are stored. The limit does not apply to origins that the writer
- * has signed itself.
+ * `adopt` stops when this many incarnations of a writer are stored. The limit does not apply to incarnations that are
+ * learned from the writer's signed batches.
  */
 const MAX_ADOPTED = 20_000;
 
@@ -85,12 +85,15 @@ export class Incarnations {
     return this.#tables.get(writer)?.length ?? 0;
   }
 
-  /** Counts the writer's chains in this instance, which is an upper bound for the steps of a walk along a lineage. */
+  /**
+   * Counts the writer's `Chain`s in this instance. A walk back through the incarnations of a branch takes at most that
+   * many steps.
+   */
   chainCountOf(writer: string): number {
     return this.#tables.get(writer)?.chainCount ?? 0;
   }
 
-  /** Whether the origin of the incarnation is known. */
+  /** Whether it is known which event the incarnation follows. */
   knows(writer: string, incarnation: string): boolean {
     return this.#tableWith(writer, numberOf(incarnation)) !== undefined;
   }
@@ -120,7 +123,10 @@ export class Incarnations {
     return { table, start, end, oldest: table.nameAt(start), from: table.fromAt(start) };
   }
 
-  /** Returns the previous chain of the lineage, or undefined if this chain reaches event 1 or its origin is unknown. */
+  /**
+   * Returns the preceding chain on the same branch. Returns undefined if this chain begins at event 1, or if its
+   * predecessor is unknown.
+   */
   #before(writer: string, { table, start, from }: Chain): Chain | undefined {
     const previous = table?.previousAt(start);
     return previous === undefined ? undefined : this.#chainOf(writer, previous, from);
@@ -132,13 +138,19 @@ export class Incarnations {
     return chain;
   }
 
-  /** Returns the incarnation at which a lineage stops being known, or undefined if nothing can be added to the lineage. */
+  /**
+   * Walks back from an incarnation, and returns the first incarnation whose `Origin` is unknown. Returns undefined if
+   * no origin is missing.
+   */
   #firstUnknown(writer: string, name: number): number | undefined {
     const { oldest } = this.#oldestChain(writer, name);
     return this.#tableWith(writer, oldest) === undefined ? oldest : undefined;
   }
 
-  /** Records an origin, such as one that the writer has signed. It replaces any origin that this instance stored. */
+  /**
+   * Records which event an incarnation follows, for example from a signed batch. Replaces any origin that this instance
+   * has stored for the incarnation.
+   */
   learn(writer: string, incarnation: string, { from, previous }: Origin): void {
     const [name, before] = [numberOf(incarnation), previous === undefined ? undefined : numberOf(previous)];
     const table = this.#ownTable(writer);
@@ -159,7 +171,7 @@ export class Incarnations {
     return table;
   }
 
-  /** Records those origins of a lineage that are not known yet. */
+  /** Records the `Origin` of each listed incarnation that is not known yet. */
   learnLineage(writer: string, { names, froms }: Lineage): void {
     if (froms.length === 0 || this.#firstUnknown(writer, names[0]!) === undefined) return;
     const isAllNew = !this.#knowsWriter(writer);
@@ -174,8 +186,8 @@ export class Incarnations {
   }
 
   /**
-   * Copies the lineage of an incarnation from what another node reports. Never replaces a known origin, and
-   * stops when `mayLearn` refuses a new one.
+   * Copies the origins of an incarnation and of its predecessors from `others`, which another node has reported. Never
+   * replaces a known origin, and stops when `mayLearn` returns false.
    */
   adopt(others: Incarnations, writer: string, incarnation: string, mayLearn?: () => boolean): void {
     if (others === this || others === this.#known) return;
@@ -195,8 +207,8 @@ export class Incarnations {
   }
 
   /**
-   * Returns the lineage of an incarnation. The lineage ends at the first origin that is unknown or that `isWanted`
-   * rejects.
+   * Lists an incarnation and its predecessors, latest first. The list ends at the first incarnation whose origin is
+   * unknown or that `isWanted` rejects.
    */
   lineageOf(writer: string, incarnation: string, isWanted: (name: number, from: number) => boolean): Lineage {
     return this.#lineageOf(writer, numberOf(incarnation), isWanted);
@@ -216,7 +228,7 @@ export class Incarnations {
     return lineage;
   }
 
-  /** Counts the steps of a walk along the lineage of an incarnation. */
+  /** Counts the steps of a walk back through all predecessors of an incarnation. Each `Chain` is one step. */
   stepsOf(writer: string, incarnation: string): number {
     let steps = 0;
     let chain: Chain | undefined = this.#chainOf(writer, numberOf(incarnation));
@@ -224,12 +236,12 @@ export class Incarnations {
     return steps;
   }
 
-  /** Returns the oldest incarnation of a lineage whose name is known. */
+  /** Returns the oldest known predecessor of an incarnation, or the incarnation itself if none is known. */
   oldestOf(writer: string, incarnation: string): string {
     return incarnationOf(this.#oldestChain(writer, numberOf(incarnation)).oldest);
   }
 
-  /** Returns the incarnation of a lineage that has written event `n`, or undefined if that is unknown. */
+  /** Returns the incarnation that wrote event `n` on the branch of `incarnation`, or undefined if that is unknown. */
   incarnationAt(writer: string, incarnation: string, n: number): string | undefined {
     let chain: Chain | undefined = this.#chainOf(writer, numberOf(incarnation));
     while (chain !== undefined && chain.from > n) chain = this.#before(writer, chain);
@@ -262,7 +274,7 @@ export class Incarnations {
 
   /**
    * Whether it is known how this incarnation relates to the writer's other incarnations. That is the case if its
-   * lineage reaches either event 1 or an incarnation that the log knows.
+   * predecessors can be traced back to event 1, or to an incarnation that the log knows.
    */
   isClear(writer: string, incarnation: string): boolean {
     if (this.#oldestChain(writer, numberOf(incarnation)).table !== undefined) return true;
@@ -290,7 +302,10 @@ function forkOf(later: Chain, earlier: Chain): number | undefined {
   return Math.min(lastEventOf(later, start + steps), lastEventOf(earlier, there + steps));
 }
 
-/** Returns the last event of an incarnation that belongs to the lineage of the chain's end. */
+/**
+ * Returns the number of the last event that the incarnation at `index` contributes to this chain. Returns infinity for
+ * the chain's latest incarnation.
+ */
 const lastEventOf = ({ table, end }: Chain, index: number): number =>
   index < end ? table!.fromAt(index + 1) - 1 : Number.POSITIVE_INFINITY;
 

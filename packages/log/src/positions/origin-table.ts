@@ -9,7 +9,10 @@
  */
 import { randomInt } from "node:crypto";
 
-/** An entry consists of the name, the number of the first event, and a link. */
+/**
+ * An entry has three fields: the incarnation's id as a number, the number of its first event, and a link to its
+ * predecessors.
+ */
 const FIELDS = 3;
 /**
  * A link of 0 or more is the index of the chain's first entry. In that first entry, the link is negative: it is
@@ -51,7 +54,7 @@ export class OriginTable {
     return link === NO_PREVIOUS ? undefined : NO_PREVIOUS - 1 - link;
   }
 
-  /** Returns -1 if the table lacks the name. */
+  /** Returns the index of an incarnation's entry, or -1 if the table has no such entry. */
   indexOf(name: number): number {
     const { length } = this;
     for (let index = length - 1; index >= Math.max(0, length - RECENT); index--)
@@ -61,7 +64,10 @@ export class OriginTable {
     return this.#slots[this.#slotOf(this.#slots, name)]! - 1;
   }
 
-  /** The table must not have the name yet. Append a lineage from its oldest incarnation on, so that it becomes one chain. */
+  /**
+   * Adds an incarnation, which must not be in the table yet. Append the incarnations of a branch oldest first, so that
+   * they form one chain.
+   */
   append(name: number, from: number, previous: number | undefined): void {
     const last = this.length - 1;
     const goesOn = last >= 0 && previous === this.nameAt(last) && from > this.fromAt(last);

@@ -29,14 +29,17 @@ const VERSION = 1;
 const MAX_TEXT_LENGTH = 16 * 1024 * 1024;
 /** These limits apply to positions that do not come from this node's own disk. */
 export const POSITION_LIMITS = {
-  /** The maximum number of ends, over all writers. */
+  /** The maximum number of branches of all writers together. Each branch has one `End`. */
   ends: 40_000,
   /**
    * The maximum number of branches of one writer. A writer gets a branch for each restored backup. A writer that runs
    * an earlier version also gets one for each restart without its disk.
    */
   branches: 10_000,
-  /** The maximum number of incarnations of one writer, and of the steps along the lineages of all its branches. */
+  /**
+   * The maximum number of incarnations of one writer. It also limits the steps needed to walk back through the
+   * incarnations of all the writer's branches.
+   */
   incarnations: 100_000,
 } as const;
 const TEXT = /^[A-Za-z0-9_-]*$/;
@@ -46,12 +49,15 @@ export function positionToText(position: Position): string {
   return position.writerCount === 0 ? "" : Buffer.from(encodePosition(position)).toString("base64url");
 }
 
-/** Throws only `DecodeError`. `known` holds the incarnations of the log that the position is used with. */
+/**
+ * Decodes a position from its string. Throws only `DecodeError`. `known` holds the incarnations of the log that the
+ * position is used with.
+ */
 export function positionFromText(text: string, known?: Incarnations): Position {
   return decodePosition(bytesOfPosition(text), known);
 }
 
-/** Takes a position as bytes or as a string. Throws only `DecodeError`. */
+/** Returns the bytes of a position that is given as bytes or as a string. Throws only `DecodeError`. */
 export function bytesOfPosition(given: Uint8Array | string): Uint8Array {
   if (typeof given !== "string") return given;
   if (given === "") return Uint8Array.of(VERSION, 0);
@@ -60,8 +66,9 @@ export function bytesOfPosition(given: Uint8Array | string): Uint8Array {
 }
 
 /**
- * `namedIncarnations` is the maximum number of incarnations that are listed for each branch. Beyond the usual three, the
- * list of a branch stops where it meets an earlier list, or the events in `receiverHas`.
+ * Encodes a position as bytes, and lists at most `namedIncarnations` incarnations for each branch. After the first
+ * three, a branch's list stops at an incarnation that is already listed for another branch, or that the receiver knows
+ * according to `receiverHas`.
  */
 export function encodePosition(
   position: Position,
@@ -122,8 +129,8 @@ function pushEnd(bytes: number[], writer: string, { n, gaps }: End, { names, fro
 }
 
 /**
- * The size of an end, known before its gaps and incarnations are decoded. `branches` is the number of ends of the same
- * writer so far, including this end.
+ * The size of one branch of an encoded position, known before its gaps and incarnations are decoded. `branches` counts
+ * the same writer's branches so far, including this branch.
  */
 export interface EndShape {
   readonly branches: number;
@@ -132,8 +139,8 @@ export interface EndShape {
 }
 
 /**
- * Throws a `DecodeError`, or what `onEnd` throws. `isOwn` means that the bytes come from this disk, so `POSITION_LIMITS`
- * do not apply. Positions from requests and events go through `Log.admit` instead.
+ * Decodes a position. Throws a `DecodeError`, or what `onEnd` throws. `isOwn` means that the bytes come from this
+ * node's disk, so `POSITION_LIMITS` do not apply. For positions from requests and events, use `Log.admit` instead.
  */
 export function decodePosition(
   bytes: Uint8Array,
@@ -196,8 +203,8 @@ export function hasRoomForBranch(
 }
 
 /**
- * Whether other nodes could still decode these ends of a writer if their lineages were those of `incarnations`. An
- * origin that becomes known late can make many lineages longer at once.
+ * Whether other nodes could still decode these branches of a writer, given the predecessors that `incarnations`
+ * records. One newly learned origin can lengthen the known history of many branches at once.
  */
 export function areDecodable(incarnations: Incarnations, writer: string, ends: readonly End[]): boolean {
   const branches = ends.map(({ incarnation }) => incarnation);
@@ -205,8 +212,8 @@ export function areDecodable(incarnations: Incarnations, writer: string, ends: r
 }
 
 /**
- * Counts the steps along the lineages of a writer's branches. Comparing positions walks these lineages, and a
- * few bytes could describe very many long lineages, so callers limit this count.
+ * Counts the steps needed to walk back through the incarnations of a writer's branches. Callers limit this count,
+ * because comparing positions takes these steps, and a few bytes could describe very many long branches.
  */
 function countSteps(incarnations: Incarnations, writer: string, branches: Iterable<string>): number {
   let steps = 0;
@@ -229,7 +236,7 @@ function readGaps(reader: Reader, count: number, n: number): Range[] {
   return gaps;
 }
 
-/** Reads a lineage into `incarnations`, and returns its latest incarnation. */
+/** Decodes the incarnations of one branch into `incarnations`, and returns the latest of them. */
 function readLineage(
   reader: Reader,
   incarnations: Incarnations,

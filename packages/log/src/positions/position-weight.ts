@@ -10,7 +10,10 @@ import type { Incarnations } from "./incarnations.js";
 import type { Position } from "./position.js";
 import { bytesOfPosition, decodePosition, type EndShape } from "./position-text.js";
 
-/** A position may exceed the weight of its log by this much: 100 branches of a writer, 10,000 writers or 100,000 gaps. */
+/**
+ * A position may exceed its log's weight (estimated processing cost) by this much. The margin equals 100 branches of a
+ * writer, 10,000 writers or 100,000 gaps.
+ */
 export const WEIGHT_MARGIN = 10_000;
 /**
  * A gap has a low weight, because it is quick to process and honest readers collect many gaps. For example, a table on
@@ -24,30 +27,36 @@ const GAP_WEIGHT = 1 / 10;
 const FREE_INCARNATIONS = 3;
 const INCARNATION_WEIGHT = 1 / 4;
 /**
- * The weight of each further incarnation in a position that a program passes as a string. It is high because such
- * positions may be merged, and a merge walks each lineage once for each branch.
+ * The weight of each incarnation beyond `FREE_INCARNATIONS` in a position that a program passes as a string. It is high
+ * because such positions may be merged, and a merge walks the incarnations once for each branch.
  */
 const PROGRAMS_INCARNATION_WEIGHT = 10;
-/** Comparing two branches walks their lineages. Up to this many steps, that costs no more than the comparison itself. */
+/**
+ * Comparing two branches walks back through their incarnations. A walk of up to this many steps adds no weight, because
+ * it costs no more than the rest of the comparison.
+ */
 const SHORT_LINEAGE = 10;
 
-/** The heaviest position that a log was given. The simulator checks that honest programs stay far below the margin. */
+/**
+ * Records the highest weight of any position that a log has checked. The simulator asserts that honest programs stay
+ * far below `WEIGHT_MARGIN`.
+ */
 export const weighed = { heaviest: 0 };
 
 /** Decodes positions that come from requests and events. */
 export interface PositionGate {
   /**
-   * Takes bytes or a string. `known` holds incarnations that the position may use. Throws a `DecodeError`, or
-   * MESH_E_OVERLOADED if the position is too heavy.
+   * Decodes a position from bytes or a string. `known` holds incarnations that the position may refer to. Throws a
+   * `DecodeError`, or MESH_E_OVERLOADED if the position is too complex.
    */
   admit(given: Uint8Array | string, known?: Incarnations): Position;
-  /** Whether a position that was merged from admitted ones is still light enough. */
+  /** Whether a position is within the complexity limit. Use this after merging positions that `admit` has returned. */
   admits(position: Position): boolean;
 }
 
 /**
- * A gate without a weight limit. A node that does not keep a topic has no log to compare with, so it trusts the
- * keepers.
+ * A `PositionGate` without a complexity limit. A node that does not keep a topic has no log from which to derive a
+ * limit, so it trusts the keepers.
  */
 export const KEEPERS_WORD: PositionGate = {
   admit: (given, known) => decodePosition(bytesOfPosition(given), known),
@@ -59,8 +68,8 @@ const weightOfWriter = (branches: number, gaps: number, lineage: number): number
   1 + (branches - 1) ** 2 * Math.max(1, lineage / SHORT_LINEAGE) + branches * gaps * GAP_WEIGHT;
 
 /**
- * Returns the weight of a position. `logged` holds the log's incarnations, in which a lineage continues beyond the
- * incarnations that the position lists.
+ * Returns the weight of a position, which estimates the cost of comparing and merging it. `logged` holds the log's
+ * incarnations, which can trace a branch further back than the position does.
  */
 export function weightOf(position: Position, logged: Incarnations = position.incarnations): number {
   let weight = 0;
@@ -77,7 +86,10 @@ export function weightOf(position: Position, logged: Incarnations = position.inc
   return weight;
 }
 
-/** Returns the gate of a log. Its limit is the weight of the log's seen and deleted events, plus the margin. */
+/**
+ * Returns the `PositionGate` of a log. Its limit is the weight of the log's `seen` and `deleted` positions, plus
+ * `WEIGHT_MARGIN`.
+ */
 export function gateOf(log: { readonly seen: Position; readonly deleted: Position }): PositionGate {
   /** Nearly all positions are lighter than the margin, so the log is weighed only when it matters, and only once. */
   const scale = () => {
