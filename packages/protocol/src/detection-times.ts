@@ -2,27 +2,27 @@
  * The times that determine how fast a dead node is detected. They depend on each other, and detection-times.test.ts
  * checks these dependencies. Detection has three steps:
  *
- * 1. Both ends of a link check it once a second (life-signs.ts, membership/link-watch.ts).
- * 2. A node examines a silent neighbour for a fixed number of ticks (membership/examination.ts).
+ * 1. Two neighbours each check their connection once a second (life-signs.ts, membership/link-watch.ts).
+ * 2. A node pings a silent neighbour for a fixed number of ticks (membership/examination.ts).
  * 3. The node asks other members, the helpers, to try to reach that neighbour too (membership/testimony.ts,
  * peer/reach.ts).
  */
-/** The time between two checks of a link. */
+/** The time between two checks of the connection to a neighbour. */
 export const LOOK_MS = 1_000;
-/** How often a ping goes out that the peer's own code must answer. */
+/** The interval between application-level pings, which the peer's JavaScript code must answer. */
 export const PING_EVERY_MS = 4_000;
 /** For this long, QUIC acknowledgements alone count as proof that a peer is alive. */
 export const QUIC_ALONE_MS = 6_000;
 /**
- * If the peer sends no ping for this long, only this node still considers the two to be neighbours. The time covers two
- * ping intervals plus the network delay.
+ * If a neighbour sends no ping for this long, this node assumes that it is no longer in that neighbour's active view.
+ * The time covers two ping intervals plus the network delay.
  */
 export const ONE_SIDED_AFTER_MS = 9_000;
 
 export const TICK_MS = 250;
 export const ASK_AT_TICKS: readonly number[] = [3, 7];
 export const DEAD_AFTER_TICKS = 11;
-/** The time from the first ping of an examination to its verdict. */
+/** The time from the first ping to a silent member until the verdict on whether that member is dead. */
 export const EXAMINATION_MS = DEAD_AFTER_TICKS * TICK_MS;
 /**
  * A member that showed a sign of life within this time cannot have been rightly declared dead, because a verdict needs
@@ -35,13 +35,14 @@ export const LIFE_SIGN_MS = 1_500;
 export const STALL_MS = 2_500;
 
 /**
- * How long a helper tries to reach a suspect. It is short enough for the answer to arrive during the same examination.
+ * How long a member tries to reach a suspect on another node's behalf. It is short enough for the answer to arrive
+ * before the asking node's verdict.
  */
 export const HELPER_BUDGET_MS = 1_000;
-/** The time between a helper's pings to the suspect. */
+/** The time between the pings that a member sends to a suspect on another node's behalf. */
 export const PING_GAP_MS = 500;
 /**
- * A helper's answer may take this much longer than the helper's budget. With a long budget, which means that nodes are
- * slow, the answer may take twice the budget.
+ * The answer to an indirect probe may arrive this long after the probe's time limit. On slow nodes, where the limit is
+ * long, the answer may take twice the limit.
  */
 export const ANSWER_SLACK_MS = 1_000;

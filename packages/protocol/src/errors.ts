@@ -279,7 +279,10 @@ export class MeshError extends Error {
   declare readonly mayHaveRun?: true;
   /** The `code` of the error that the other node's handler threw, such as `ENOENT`. */
   declare readonly handlerCode?: string;
-  /** Set if a call with many events has failed. Exactly this many of its first events are stored. */
+  /**
+   * If a call that appends many events has failed, this is the number of events at the start of the list that were
+   * stored.
+   */
   declare readonly stored?: number;
   constructor(code: MeshErrorCode, detail: string, options: MeshErrorOptions = {}) {
     const { what, hint } = MESH_ERRORS[code];

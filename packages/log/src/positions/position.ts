@@ -21,18 +21,20 @@ export interface End {
   readonly gaps: Gaps;
 }
 
-/** The branch that ends with event `n` of an incarnation. `incarnations` knows its lineage. */
+/**
+ * The branch that ends with event `n` of an incarnation. `incarnations` records the predecessors of that incarnation.
+ */
 interface Branch {
   readonly incarnations: Incarnations;
   readonly incarnation: string;
   readonly n: number;
 }
 
-/** Up to this many ends, checking each end costs less than building an index. */
+/** If a writer has at most this many branches, checking each branch costs less than building an index. */
 const FEW_ENDS = 8;
 /**
- * Caches an index for each writer with many ends. `roots` holds the ends whose incarnation begins with event 1, by
- * incarnation. `others` holds the remaining ends.
+ * Caches an index of the branch ends of each writer with many branches. `roots` holds the ends whose incarnation begins
+ * with event 1, keyed by incarnation. `others` holds the remaining ends.
  */
 const families = new WeakMap<
   readonly End[],
@@ -73,7 +75,7 @@ export class Position {
     const ends = this.endsOf(writer);
     const [end] = ends;
     if (end === undefined) return [[first, last]];
-    // Fast path for nearly every call: the writer has one end, of the same incarnation and without gaps.
+    // Fast path for nearly every call: the writer has one branch, which ends in the same incarnation and has no gaps.
     if (ends.length === 1 && end.incarnation === incarnation && end.gaps.length === 0)
       return last <= end.n || first > last ? [] : [[Math.max(first, end.n + 1), last]];
     if (ends.length === 1) {
@@ -137,7 +139,7 @@ export class Position {
     const isCovered = known >= last;
     const stale = endsBreakingRules(ends, shared, nearest);
     if (stale.length > 0) this.#joinAgain(writer, stale);
-    // Only a new branch, or a lineage that has become known late, needs the walk through all gaps.
+    // Take the slow path through all gaps only for a new branch, or if two branches have turned out to be related.
     if (nearestEnd === undefined || !(isCovered || known >= nearestEnd.n) || stale.length > 0)
       return this.#join(writer, { incarnation, n: last, gaps: Gaps.NONE.with(1, first - 1) });
     const changed = ends.map((each, at) => {
@@ -201,7 +203,7 @@ export class Position {
       known = Math.max(known, shared);
       if (shared >= added.n) isCovered = true;
       else if (shared >= end.n) continue;
-      // Up to the last shared event, this end takes over the joined gaps, which are a subset of its own gaps.
+      // For the events that both branches share, use the gaps of the merged branch, which are a subset of `end.gaps`.
       others.push({ ...end, gaps: joined.gaps.followedBy(end.gaps, shared) });
     }
     this.#ends.set(writer, isCovered ? others : [...others, joined]);
@@ -318,8 +320,8 @@ export class Position {
   }
 
   /**
-   * Returns a copy that uses `incarnations`, which first adopts the lineages of this position's ends. Adding or
-   * removing events in one of the two positions does not affect the other.
+   * Returns a copy that uses `incarnations`. The incarnations of this position's branches are first copied into that
+   * object. Adding or removing events in one of the two positions does not affect the other.
    */
   rebasedOn(incarnations: Incarnations): Position {
     for (const [writer, ends] of this.#ends)
@@ -335,7 +337,7 @@ export class Position {
     return joined;
   }
 
-  /** Adding or removing events in the copy does not affect this position, and vice versa. */
+  /** Returns a copy. Adding or removing events in the copy does not affect this position, and vice versa. */
   copy(): Position {
     return new Position(this.incarnations, this.#ends);
   }
@@ -347,8 +349,8 @@ export class Position {
 }
 
 /**
- * Returns the numbers from `first` to `last` that an end lacks on another branch. The end shares the events up to
- * `shared` with that branch. So it lacks its own gaps up to `shared`, and all numbers after `shared`.
+ * Returns those of the events `first` to `last` of another branch that `end` does not cover. The two branches share the
+ * events up to `shared`. So the result consists of the gaps of `end` up to `shared`, and all numbers after `shared`.
  */
 function lackedBy(end: End, shared: number, first: number, last: number): Ranges {
   const lacked = end.gaps.ranges(first, Math.min(last, shared));
@@ -358,7 +360,7 @@ function lackedBy(end: End, shared: number, first: number, last: number): Ranges
 
 /**
  * Returns the ends that, together with the end at index `nearest`, break one of the two rules at the top of this file.
- * That happens if the lineage that relates two ends became known after they were added. `shared` is the result of
+ * That happens if two branches turn out to be related only after both were added. `shared` is the result of
  * `#sharedByEach`.
  */
 function endsBreakingRules(ends: readonly End[], shared: readonly number[], nearest: number): End[] {

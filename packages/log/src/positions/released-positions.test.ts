@@ -1,6 +1,7 @@
 /**
- * Tests that released positions stay valid, because programs store them for years. Version 0.4 wrote the strings below
- * while it read the first part of the history that `keeperWithHistory` recreates. Never change these strings.
+ * Tests that positions written by released versions stay valid, because programs store them for years. Version 0.4
+ * wrote the strings below while it read the first part of the history that `keeperWithHistory` recreates. Never change
+ * these strings.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { beforeAll, expect, test } from "vitest";

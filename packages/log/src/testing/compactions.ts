@@ -49,8 +49,8 @@ class Reader {
 }
 
 /**
- * With `harm`, one file on the keeper's disk is lost or damaged once. The keeper then copies its events again, so they
- * arrive after newer events.
+ * Runs the compaction scenario for one seed. If `harm` is true, one file on the keeper's disk is lost or damaged. The
+ * keeper then copies that file's events again, so they arrive after newer events.
  */
 export async function runCompactions(seed: number, harm = false): Promise<CompactionReport> {
   const random = new Random(seed);
@@ -65,8 +65,8 @@ export async function runCompactions(seed: number, harm = false): Promise<Compac
   let disk = new SimulatedDisk(random.fork());
   const harmedRound = random.int(ROUNDS);
   /**
-   * Even without `harm`, a crash can destroy a batch that lies before an intact batch. The keeper then copies its
-   * events again, so they arrive after newer events.
+   * Even without `harm`, a crash can destroy a batch that lies before an intact batch. The keeper then copies the
+   * destroyed events again, so they arrive after newer events.
    */
   let isDamaged = false;
   const onDamage = () => {

@@ -77,7 +77,7 @@ export class SimulatedDisk implements BufferingDisk {
       if (bytes !== undefined) bytes[at]! ^= 1 << this.#random.int(8);
   }
 
-  /** Truncates a file to the given share of its size. */
+  /** Truncates a file to the given fraction of its size. */
   cut(name: string, share: number): void {
     const content = this.#files.get(name)!;
     content.bytes = Buffer.from(content.bytes.subarray(0, Math.floor(share * content.bytes.length)));

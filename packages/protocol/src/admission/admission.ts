@@ -102,7 +102,7 @@ export class Admission {
     this.#maxProven = maxProven;
   }
 
-  /** A node that follows an authority but has no charter yet admits only nodes with a pass. */
+  /** The mesh's admission mode. If the node trusts an authority but has no charter yet, the mode is `closed`. */
   get mode(): AdmissionMode {
     if (this.root === undefined) return "open";
     return this.#charter?.admission ?? "closed";
@@ -224,7 +224,10 @@ export class Admission {
     return this.#issuersOf(pass).some((issuer) => this.#isSignedBy(issuer, id, pass));
   }
 
-  /** The keys that may have signed the pass: the authority, or issuers that may admit its types. */
+  /**
+   * Returns the keys that may have signed the pass: the authority's key, and the keys of issuers that may admit the
+   * pass's node types.
+   */
   #issuersOf(pass: SignedPass): string[] {
     const issuers = issuersFor(pass, this.#charter).filter((id) => !this.isRevoked(id));
     return [this.root!, ...issuers].filter((id) => id.slice(0, KEY_PREFIX_DIGITS) === pass.issuer);
@@ -245,7 +248,7 @@ function issuersFor(pass: SignedPass, charter: SignedCharter | undefined): strin
     .map(({ id }) => id);
 }
 
-/** The minimum time between two repeats of the same charter, however many peers have missed it. */
+/** The minimum time between two rebroadcasts of the same charter, however many peers have missed it. */
 export const CHARTER_REPEAT_MS = 10_000;
 
 /**

@@ -14,7 +14,7 @@ import { hasSigned, openSigned, type Sign, type SignedBytes, type SignedKind, ty
 import { MAX_DOCUMENT_BYTES, signDocument } from "./signed-document.js";
 
 export const CHARTER_LEAD = 0x03;
-/** In a mesh with a short name, 8 issuers and 180 revoked nodes take 4,010 bytes. */
+/** The maximum size of a charter. With a short mesh name, 8 issuers and 180 revoked nodes take 4,010 bytes. */
 export const MAX_CHARTER_BYTES = MAX_DOCUMENT_BYTES;
 export const MAX_ISSUERS = 8;
 export const MAX_REVOKED = 180;
@@ -39,7 +39,7 @@ export interface Issuer {
 
 export interface Charter {
   readonly mesh: string;
-  /** The charter with the highest serial applies. */
+  /** The charter's version number. The charter with the highest serial applies. */
   readonly serial: number;
   readonly admission: AdmissionMode;
   readonly issuers: readonly Issuer[];
@@ -81,7 +81,7 @@ const CHARTER = new Message({
   root: nodeId(6, "root"),
 });
 
-/** `sign` must use the authority's key. Throws `RangeError` if the charter exceeds a limit. */
+/** Signs a charter. `sign` must use the authority's key. Throws `RangeError` if the charter exceeds a limit. */
 export function signCharter(charter: Charter, sign: Sign): SignedCharter {
   if (charter.issuers.length > MAX_ISSUERS) throw new RangeError(`a charter has at most ${MAX_ISSUERS} issuers`);
   if (charter.revoked.length > MAX_REVOKED) throw new RangeError(`a charter has at most ${MAX_REVOKED} revoked nodes`);

@@ -41,8 +41,8 @@ export interface LinkLine {
   /** Nodes through which the mesh can be asked for its members. */
   readonly seeds: readonly Seed[];
   /**
-   * Set if the mesh is a backbone. With this pass, it vouches for the key and the name of the mesh that receives the
-   * link code (`VouchedMeshes`).
+   * Set if the link code comes from a backbone. With this pass, the backbone vouches for the key and the name of the
+   * mesh that receives the link code (see `VouchedMeshes`).
    */
   readonly pass?: Uint8Array;
 }
@@ -56,10 +56,10 @@ export interface Link extends LinkLine {
 
 export interface Links {
   readonly mesh: string;
-  /** The links with the highest serial apply. */
+  /** The version number of the list of links. The list with the highest serial applies. */
   readonly serial: number;
   readonly links: readonly Link[];
-  /** The public key of the authority, which signs them. */
+  /** The public key of the authority, which signs the list of links. */
   readonly root: string;
 }
 
@@ -109,7 +109,10 @@ const LINKS = new Message({
   root: nodeId(4, "root"),
 });
 
-/** `sign` must use the authority's key. Throws `RangeError` if the links exceed a limit or share a name. */
+/**
+ * Signs a list of links. `sign` must use the authority's key. Throws `RangeError` if the links exceed a limit or share
+ * a name.
+ */
 export function signLinks(given: Links, sign: Sign): SignedLinks {
   const links = { ...given, links: given.links.map((link) => ({ ...link, offers: inWireOrder(link.offers) })) };
   if (links.links.length > MAX_LINKS) throw new RangeError(`a mesh has at most ${MAX_LINKS} links`);

@@ -48,7 +48,7 @@ export interface LinkedNode {
 interface Linked {
   readonly link: Link;
   readonly admission: Admission;
-  /** Set if the linked mesh is a backbone. */
+  /** The meshes for which the linked mesh vouches. Undefined unless the linked mesh is a backbone. */
   readonly vouched: VouchedMeshes | undefined;
 }
 
@@ -103,7 +103,7 @@ export class MeshLinks {
     return this.#linked.flatMap(({ admission }) => admission.revocations.pages);
   }
 
-  /** Takes a page of revocations of a linked mesh. */
+  /** Applies a page of a linked mesh's revocation list, if the page is valid and new. */
   offerRevocations(content: Uint8Array): CharterOutcome {
     const page = readable(content, decodeRevocationPage);
     if (page === undefined) return "invalid";

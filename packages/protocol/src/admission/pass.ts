@@ -18,7 +18,10 @@ import {
 } from "../wire/signed.js";
 
 export const MAX_PASS_TYPES = 4;
-/** Passes name keys by their first 8 bytes. A collision changes nothing, because the whole key verifies the signature. */
+/**
+ * A pass identifies a key by its first 8 bytes. A collision is harmless, because the signature is verified with the
+ * whole key.
+ */
 export const KEY_PREFIX_DIGITS = 16;
 
 /** An observer sees a mesh's directory and can call its members, but publishes no record. */
@@ -74,7 +77,7 @@ const PASS = new Message({
   issuedAtS: orElse(uint(6), 0),
 });
 
-/** `sign` must use the key of the issuer. */
+/** Signs a pass for its holder. `sign` must use the key of the issuer. */
 export function signPass(pass: Pass, holder: PassHolder, sign: Sign): SignedPass {
   if (pass.types.length > MAX_PASS_TYPES || !pass.types.every(isNodeType)) throw new RangeError("a pass's types");
   return { ...pass, ...signPayload(holder.isMesh ? MESH_PASS : NODE_PASS, PASS.encode(pass), sign, contextOf(holder)) };

@@ -1,7 +1,7 @@
 /**
- * The request and the answer that a guest and a member exchange over the protocol `/meshwork-admission/1`. The guest
- * redeems an invitation, or sends an empty request to learn the address at which the member sees it. The QUIC handshake
- * has already authenticated both node ids.
+ * The request and the answer of the protocol `/meshwork-admission/1`, with which a node outside the mesh contacts a
+ * member. The node exchanges its ticket for a pass, or sends an empty request to learn the address at which the member
+ * sees it. The QUIC handshake has already authenticated both node ids.
  */
 import { parseSeed } from "../seeds.js";
 import {
@@ -38,7 +38,7 @@ export type RedeemAnswer =
       readonly charter: Uint8Array;
       /** The mesh's rules, so that they apply from the node's first call. */
       readonly rules?: Uint8Array | undefined;
-      /** Members through which the node can join later, if the issuer is away. */
+      /** Members through which the node can join later, if the issuer is offline. */
       readonly seeds: readonly string[];
     }
   /** The address at which the member sees the guest. Empty if there is no direct path. */

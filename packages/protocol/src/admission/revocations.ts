@@ -15,7 +15,7 @@ import { MAX_DOCUMENT_BYTES, signDocument } from "./signed-document.js";
 
 /** A mesh can revoke this many nodes, including those in its charter. */
 export const MAX_REVOCATIONS = 100_000;
-/** With the longest name of a mesh, a full page takes about 4,020 bytes. */
+/** The number of revoked ids in one signed page. With the longest mesh name, a full page takes about 4,020 bytes. */
 export const REVOCATIONS_PER_PAGE = 240;
 /**
  * A full list has 416 pages. The limit is higher, because copies of the authority's file can sign different pages with
@@ -59,7 +59,10 @@ function idsOf(packed: Uint8Array): readonly string[] {
   return Array.from({ length: packed.length / ID_BYTES }, (_, at) => idAt(at));
 }
 
-/** `sign` must use the authority's key. The ids are sorted, so that the same ids always result in the same bytes. */
+/**
+ * Signs a page of revocations. `sign` must use the authority's key. The ids are sorted, so that the same ids always
+ * result in the same bytes.
+ */
 export function signRevocationPage(given: RevocationPage, sign: Sign): SignedRevocationPage {
   const { mesh, index, root } = given;
   if (given.revoked.length > REVOCATIONS_PER_PAGE)

@@ -1,6 +1,6 @@
 /**
  * The request and the reply of `mesh.rules`, with which two nodes exchange rules and pages of revocations. Each side
- * names the documents that it has, and may bring documents that the other side lacks (docs/protocol/admission.proto).
+ * lists the documents that it has, and may attach documents that the other side lacks (docs/protocol/admission.proto).
  */
 import { bytes, list, Message, uint } from "../wire/fields.js";
 import type { SignedBytes } from "../wire/signed.js";
@@ -11,7 +11,10 @@ import { MAX_DOCUMENT_BYTES } from "./signed-document.js";
 export const RULES_OPERATION = "mesh.rules";
 /** A message holds only a few documents, because the receiver checks all their signatures without yielding. */
 export const MAX_EXCHANGED_DOCUMENTS = 32;
-/** A node holds the rules, and the pages of its own mesh and of each linked mesh. */
+/**
+ * The maximum number of documents that a node holds: the rules, plus the revocation pages of its own mesh and of each
+ * linked mesh.
+ */
 export const MAX_HELD_DOCUMENTS = 1 + (1 + MAX_LINKS) * MAX_REVOCATION_PAGES;
 const FINGERPRINT_BYTES = 6;
 const MAX_EXCHANGE_BYTES = 512 * 1_024;
@@ -33,7 +36,10 @@ export const encodeRulesExchange = (exchange: RulesExchange): Uint8Array => EXCH
 export const decodeRulesExchange = (content: Uint8Array): RulesExchange =>
   EXCHANGE.decode(content, MAX_EXCHANGE_BYTES, "exchange of rules");
 
-/** The first bytes of a signature are random enough to tell documents apart. */
+/**
+ * Returns a document's fingerprint. It consists of the first bytes of the signature, which are random enough to tell
+ * documents apart.
+ */
 export function fingerprintOf({ signature }: SignedBytes): number {
   return signature.subarray(0, FINGERPRINT_BYTES).reduce((sum, byte) => sum * 256 + byte, 0);
 }

@@ -29,7 +29,10 @@ const RULES_KIND = 0x01;
 const MAX_PATTERN_BYTES = 65;
 const DAY_S = 86_400;
 
-/** The lists name types of nodes. A missing list allows every type. */
+/**
+ * The access rule of a topic. `writers`, `readers` and `keepers` list node types; if one of these lists is missing,
+ * every type is allowed.
+ */
 export interface Rule {
   /** A topic such as `sales`, a prefix pattern such as `logs.*`, or `*` for all topics. */
   readonly topic: string;
@@ -51,10 +54,10 @@ export interface Rule {
 
 export interface Rules {
   readonly mesh: string;
-  /** The rules with the highest serial apply. */
+  /** The version number of the rules. The rules with the highest serial apply. */
   readonly serial: number;
   readonly rules: readonly Rule[];
-  /** The public key of the authority, which signs them. */
+  /** The public key of the authority, which signs the rules. */
   readonly root: string;
 }
 
@@ -129,7 +132,10 @@ function faultOf({ rules }: Rules): string | undefined {
   return undefined;
 }
 
-/** `sign` must use the authority's key. Throws `RangeError` if the rules are not valid, or too many for a broadcast. */
+/**
+ * Signs the rules. `sign` must use the authority's key. Throws `RangeError` if the rules are not valid, or do not fit
+ * into a broadcast.
+ */
 export function signRules(rules: Rules, sign: Sign): SignedRules {
   const fault = faultOf(rules);
   if (fault !== undefined) throw new RangeError(fault);

@@ -44,7 +44,10 @@ export interface Ticket {
   readonly role: PassRole;
   /** The type that the node will have. If it is undefined, the node's operator chooses the type. */
   readonly type?: string | undefined;
-  /** The nodes to join through. An invitation lists its issuer here, once for each address. */
+  /**
+   * The nodes to join through. If the ticket has to be redeemed at an issuer, that issuer is listed once for each of
+   * its addresses.
+   */
   readonly seeds: readonly Seed[];
   readonly grant:
     | { readonly kind: "invitation"; readonly secret: Uint8Array }
@@ -82,7 +85,7 @@ const LINE: LineKind<Omit<Ticket, "mesh">> = {
   error: (why) => new MeshError("MESH_E_TICKET", why),
 };
 
-/** Throws MESH_E_TICKET, which says what is wrong with the text. */
+/** Parses a ticket. If it is invalid, throws MESH_E_TICKET with the reason. */
 export function parseTicket(text: string): Ticket {
   return parseLine(text, LINE);
 }

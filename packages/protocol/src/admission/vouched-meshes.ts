@@ -110,7 +110,10 @@ export class VouchedMeshes {
     return "applied";
   }
 
-  /** Takes the charter of a mesh. `meshPass` is the backbone's pass for that mesh; it is needed only if the mesh is not known yet. */
+  /**
+   * Applies the charter of a mesh. `meshPass` is the backbone's pass for that mesh; it is needed only if the mesh is
+   * not known yet.
+   */
   offer(content: Uint8Array, meshPass?: Uint8Array): CharterOutcome {
     const charter = readable(content, decodeCharter);
     if (charter === undefined) return "invalid";

@@ -28,7 +28,7 @@ const MEMBER_PLACES = 2;
 export class ActiveView extends PeerSet {
   readonly #capacity: number;
   readonly #roleOf: RoleOf;
-  /** The roles of neighbours do not change after they were added. */
+  /** The role of each neighbour, fixed at the time when the neighbour was added. */
   readonly #roles = new Map<string, NeighborRole>();
 
   constructor(capacity: number, roleOf: RoleOf) {

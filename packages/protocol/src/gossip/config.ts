@@ -11,7 +11,10 @@ export const DEFAULT_GOSSIP_CONFIG = {
   /** The settings of HyParView. */
   activeViewCapacity: 5,
   passiveViewCapacity: 30,
-  /** Hops of a ForwardJoin (ARWL), and the remaining hops at which the joiner enters a passive view (PRWL). */
+  /**
+   * The number of hops of a ForwardJoin (HyParView's ARWL), and the remaining hops at which a node adds the joiner to
+   * its passive view (PRWL).
+   */
   activeRandomWalkLength: 6,
   passiveRandomWalkLength: 3,
   shuffleRandomWalkLength: 6,
@@ -45,7 +48,7 @@ export const DEFAULT_GOSSIP_CONFIG = {
   joinRetrySteadyMs: 30_000,
   /** Each delay is multiplied by a random factor in [1 - jitter, 1 + jitter]. */
   joinRetryJitter: 0.2,
-  /** How many contacts get a Join at once. Each of them forwards it to its whole active view. */
+  /** The number of peers to which each retry sends a Join. Each peer forwards the Join to its whole active view. */
   joinRetryFanout: 3,
 
   /**

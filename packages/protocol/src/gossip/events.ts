@@ -40,7 +40,7 @@ export type GossipInput =
   | { readonly kind: "repair"; readonly peer: string }
   /** Offers members as possible neighbours, because the active view has too few peers. */
   | { readonly kind: "replenish"; readonly peers: readonly string[] }
-  /** Ends the link to this peer at both ends. The peer stays a candidate. */
+  /** Removes this peer as a neighbour, and tells the peer to do the same. The peer stays a candidate neighbour. */
   | { readonly kind: "drop"; readonly peer: string }
   | { readonly kind: "message"; readonly from: string; readonly message: TopicMessage }
   /** No connection to this peer is left, a dial failed, or the peer is known to be gone. */
@@ -50,7 +50,8 @@ export type GossipInput =
   /** Our own PeerData changed. */
   | { readonly kind: "own-data"; readonly data: Uint8Array | undefined }
   /**
-   * Adds seeds or members of the directory as contacts for rejoining. Nothing is sent while the topic has neighbours.
+   * Adds seeds or members of the directory to the peers through which the node can rejoin. Nothing is sent while the
+   * gossip topic has neighbours.
    */
   | { readonly kind: "contacts"; readonly peers: readonly string[] }
   | { readonly kind: "quit" };
@@ -58,14 +59,19 @@ export type GossipInput =
 export type GossipOutput =
   | { readonly kind: "send"; readonly to: string; readonly message: TopicMessage }
   | { readonly kind: "schedule"; readonly afterMs: number; readonly timer: GossipTimer }
-  /** This topic no longer needs the peer. The router closes the connection only when no other topic needs it. */
+  /**
+   * This gossip topic no longer needs the peer. The router closes the connection only if no other topic needs the peer.
+   */
   | { readonly kind: "disconnect-peer"; readonly peer: string }
   | { readonly kind: "neighbor-up"; readonly peer: string }
   | { readonly kind: "neighbor-down"; readonly peer: string }
   | {
       readonly kind: "received";
       readonly content: Uint8Array;
-      /** The previous hop. In a swarm broadcast `scope.round` counts the hops before this peer; 0 means that it is the author. */
+      /**
+       * The neighbour that delivered the message. In a swarm broadcast, `scope.round` counts the hops before that
+       * neighbour; 0 means that the neighbour is the author.
+       */
       readonly deliveredFrom: string;
       readonly scope: GossipScope;
     }

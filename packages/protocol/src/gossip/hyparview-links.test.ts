@@ -1,4 +1,7 @@
-/** Tests the repair of single links, and protected contacts. The simulator's `gossip.test.ts` tests whole swarms. */
+/**
+ * Tests how HyParView repairs one-sided neighbour relations, and how it protects peers from eviction. The simulator's
+ * `gossip.test.ts` tests whole swarms.
+ */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { idOf as peer } from "../testing/ids.js";

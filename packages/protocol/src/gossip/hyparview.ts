@@ -28,7 +28,7 @@ export type SwarmMessage = Exclude<TopicMessage, { kind: "gossip" | "prune" | "g
 export type SwarmInput =
   | Extract<GossipInput, { readonly kind: "repair" | "drop" | "replenish" | "peer-lost" | "own-data" | "quit" }>
   | Extract<GossipTimer, { readonly kind: "shuffle" | "neighbor-request" }>
-  /** The peer is not evicted for `protectMs`. */
+  /** Sends a Join to the peer, and protects the peer from eviction for `protectMs`. */
   | { readonly kind: "join"; readonly peer: string; readonly protectMs?: number | undefined }
   /** No neighbour is left. Sends a Join to these peers and a request to one passive peer. */
   | { readonly kind: "rejoin"; readonly peers: readonly string[] }
@@ -240,7 +240,9 @@ export class HyParView {
     return true;
   }
 
-  /** Picks a random neighbour that may be evicted. A protected contact is picked only if there is no other choice. */
+  /**
+   * Picks a random neighbour that may be evicted. A peer in `#protected` is picked only if there is no other choice.
+   */
   #chooseEviction(nowMs: number): string {
     const stays = (peer: string) => !this.active.isEvictable(peer);
     const isProtected = (peer: string) => this.#protected.has(peer, nowMs);
@@ -249,8 +251,9 @@ export class HyParView {
   }
 
   /**
-   * Repairs a link that only one end holds, which can result when frames of an old and a new connection cross. The node
-   * sends a Neighbor request. If the peer accepts it, both ends hold the link; if the peer refuses, neither end does.
+   * Repairs a one-sided neighbour relation, which can result when frames of an old and a new connection cross. The node
+   * sends a Neighbor request. If the peer accepts it, each node lists the other as a neighbour; if the peer refuses,
+   * neither does.
    *
    * A pending request would suppress the new request, so it is forgotten first. The peer may have a pending request
    * too, and would then mistake our request for the answer and not reply. So a peer that is not our neighbour gets a
@@ -341,7 +344,10 @@ export class HyParView {
     out.push({ kind: "disconnect-peer", peer });
   }
 
-  /** If `alive` is true, the peer only ends the link or refuses our request. Otherwise the peer leaves the topic. */
+  /**
+   * Handles a Disconnect. If `alive` is true, the peer only drops this node as a neighbour, or refuses its request.
+   * Otherwise the peer is leaving the gossip topic.
+   */
   #onDisconnect(from: string, alive: boolean, out: GossipOutput[]): void {
     this.#requests.delete(from);
     if (alive && !this.active.has(from)) this.#requests.countRefusal(this.active.size === 0);
@@ -351,8 +357,8 @@ export class HyParView {
 
   /**
    * Treats the peer as dead, unless its Disconnect said that it stays alive. If a request to the peer was pending, the
-   * next candidate is asked now, because the timer of a removed request asks nobody. In iroh-gossip, a failed dial ends
-   * the search for neighbours.
+   * next candidate is asked now, because the request's timeout will no longer trigger that. In iroh-gossip, a failed
+   * dial ends the search for neighbours.
    */
   #onConnectionClosed(peer: string, out: GossipOutput[]): void {
     const asked = this.#requests.delete(peer);
@@ -406,7 +412,7 @@ export class HyParView {
     this.#storeData(peer, out);
   }
 
-  /** Reports no neighbor-down, because the topic ends. */
+  /** Disconnects from all neighbours. It emits no `neighbor-down`, because the node is leaving the gossip topic. */
   #quit(out: GossipOutput[]): void {
     for (const peer of [...this.active.values()]) {
       this.active.delete(peer);
@@ -431,7 +437,7 @@ export class HyParView {
   }
 }
 
-/** The maximum number of protected contacts. Healing one partition needs at most three. */
+/** The maximum number of peers that are protected from eviction. Healing one partition needs at most three. */
 const MAX_PROTECTED = 8;
 
 /**
@@ -440,7 +446,7 @@ const MAX_PROTECTED = 8;
  * Owner: HyParView. Expired entries are removed at the next access.
  */
 class ProtectedContacts {
-  /** Each contact and the end of its protection. */
+  /** Maps each protected peer to the time at which its protection ends. */
   readonly #untilMs = new Map<string, number>();
 
   get size(): number {
@@ -463,8 +469,8 @@ class ProtectedContacts {
 }
 
 /**
- * After ten refusals a node asks nobody until the next shuffle. Each refusal brings new candidates, so in a small mesh
- * whose other nodes are all full, it would otherwise ask without end.
+ * After ten refusals, a node sends no more Neighbor requests until the next shuffle. Each refusal brings new
+ * candidates, so in a small mesh in which all other active views are full, the node would otherwise ask forever.
  */
 const MAX_REFUSALS = 10;
 

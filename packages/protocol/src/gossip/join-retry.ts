@@ -26,7 +26,10 @@ export class JoinRetry {
     this.contacts = new Contacts(config.contactsCapacity);
   }
 
-  /** Decides whether a retry is due. Runs after every input. The timer is armed exactly while the topic has contacts but no neighbours. */
+  /**
+   * Schedules the next Join retry if one is needed. It runs after every input. The timer is armed exactly while the
+   * gossip topic has no neighbours, but has peers to join through.
+   */
   evaluate(neighbors: number, out: GossipOutput[]): void {
     if (neighbors > 0) {
       this.#attempt = 0;
@@ -42,7 +45,7 @@ export class JoinRetry {
     out.push({ kind: "schedule", afterMs: delayMs * jitter, timer: { kind: "join-retry", token: this.#token } });
   }
 
-  /** The contacts that get a Join now. Empty if the timer is outdated. */
+  /** Returns the peers to send a Join to now. The list is empty if the timer is outdated. */
   fire(token: number): string[] {
     if (!this.#armed || token !== this.#token) return [];
     this.#armed = false;
@@ -51,11 +54,11 @@ export class JoinRetry {
 }
 
 /**
- * Contacts: peers through which a topic can be joined again.
+ * The peers through which a gossip topic can be joined again.
  *
- * Two kinds share the `capacity`. Seeds were given by `join`. Known peers come from the directory, from former
- * neighbours and from shuffles. At `capacity` the oldest known peer is removed, then the oldest seed. A known peer that
- * announces its leave is removed. Owner: JoinRetry; ends with the topic.
+ * Two kinds of peers share the `capacity`. Seeds are the peers passed to `join`. Known peers come from the directory,
+ * from former neighbours and from shuffles. At `capacity` the oldest known peer is removed, or the oldest seed if there
+ * is no known peer. A known peer that announces its leave is removed. Owner: JoinRetry; ends with the topic.
  */
 export class Contacts {
   readonly #seeds = new Set<string>();
@@ -95,7 +98,10 @@ export class Contacts {
     return [...this.#known];
   }
 
-  /** The next `count` contacts in rotation: one seed and then known peers. If there are too few known peers, more seeds. */
+  /**
+   * Returns the next `count` peers in rotation: one seed and then known peers. If there are too few known peers, more
+   * seeds fill the list.
+   */
   next(count: number): string[] {
     const seeds = rotate([...this.#seeds], this.#seedTurn);
     const known = rotate([...this.#known], this.#knownTurn);

@@ -9,7 +9,9 @@ import { dropOldest } from "../drop-oldest.js";
 import { sameBytes } from "../same-bytes.js";
 import { MAX_MESSAGE_SIZE, type PeerInfo } from "../wire/gossip-codec.js";
 
-/** The reader rejects a frame of exactly the maximum size. */
+/**
+ * The largest frame is one byte below the maximum, because the receiver rejects a frame of exactly the maximum size.
+ */
 const FRAME_MAX_BYTES = MAX_MESSAGE_SIZE - 1;
 /**
  * The other 40 bytes hold two enum tags, the id, an option flag, the data's length (≤ 2 bytes) and the ttl (≤ 3 bytes).

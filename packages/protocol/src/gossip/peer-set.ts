@@ -44,18 +44,18 @@ export class PeerSet implements Iterable<string> {
     return true;
   }
 
-  /** A uniformly random member. Undefined if the set is empty. */
+  /** Returns a uniformly random peer, or undefined if the set is empty. */
   pick(random: () => number): string | undefined {
     return this.#peers[randomIndex(random, this.#peers.length)];
   }
 
-  /** A uniformly random member that is not `excluded`. Takes O(n). */
+  /** Returns a uniformly random peer that is not `excluded`. Takes O(n). */
   pickExcept(random: () => number, excluded: (peer: string) => boolean): string | undefined {
     const candidates = this.#peers.filter((peer) => !excluded(peer));
     return candidates[randomIndex(random, candidates.length)];
   }
 
-  /** Up to `count` distinct random members except `except`, in random order. */
+  /** Returns up to `count` distinct random peers other than `except`, in random order. */
   sample(random: () => number, count: number, except?: string): string[] {
     const pool = this.#peers.filter((peer) => peer !== except);
     const taken = Math.min(count, pool.length);

@@ -129,7 +129,7 @@ export class Plumtree {
     else this.#onIHave(from, message.messages, out);
   }
 
-  /** Drops queued announcements, because sending them would reopen a connection to the peer. */
+  /** Forgets a former neighbour. Its queued IHaves are dropped, because sending them would reopen the connection. */
   #onNeighborDown(peer: string): void {
     this.peers.neighborDown(peer);
     this.#missing.forgetPeer(peer);
@@ -154,8 +154,8 @@ export class Plumtree {
   }
 
   /**
-   * The first copy of a message is passed on. A further copy shows that the tree has a redundant link, which becomes
-   * lazy at both ends.
+   * Forwards the first copy of a message. A duplicate shows that the broadcast tree has a redundant edge, so both ends
+   * make that edge lazy.
    */
   #onGossip(from: string, message: GossipMessage, nowMs: number, out: GossipOutput[]): void {
     const { id, content, scope } = message;
@@ -239,8 +239,8 @@ export class Plumtree {
   }
 
   /**
-   * An announced message has not arrived, so the tree is broken here. The node requests the message from its first
-   * announcer, and adds that link to the tree.
+   * An announced message has not arrived, so the broadcast tree is broken here. The node requests the message from the
+   * first peer that announced it, and makes that peer eager.
    */
   #onGraftTimer(id: string, out: GossipOutput[]): void {
     this.#graftTimers.delete(id);
@@ -258,7 +258,10 @@ export class Plumtree {
     out.push({ kind: "schedule", afterMs, timer: { kind: "graft", messageId } });
   }
 
-  /** If an announcer has a much shorter path to the author, it takes the sender's place in the tree. */
+  /**
+   * If a peer that announced the message is far fewer hops from the author than the sender is, that peer replaces the
+   * sender in the broadcast tree.
+   */
   #optimise(from: string, id: string, round: number, out: GossipOutput[]): void {
     const announcements = this.#missing.take(id);
     let best = announcements[0];

@@ -21,7 +21,10 @@ import type { ConnectMs } from "./hyparview.js";
 import type { PeerRtt } from "./plumtree.js";
 import { TopicState } from "./topic-state.js";
 
-/** The driver's connections bound both collections. These limits only matter if a driver never reports lost peers. */
+/**
+ * The limits of `#peerTopics` and `#closing`. They matter only if the driver never reports lost peers; normally the
+ * number of connections bounds both collections.
+ */
 const PEERS_CAPACITY = 4_096;
 const CLOSING_CAPACITY = 64;
 const NOBODY: readonly string[] = [];
@@ -48,7 +51,7 @@ export class GossipRouter {
   readonly self: string;
   readonly config: GossipConfig;
   readonly #options: GossipRouterOptions;
-  /** The first join of a topic adds it; quit removes it. */
+  /** The state of each joined gossip topic. The first `join` adds an entry, and `quit` removes it. */
   readonly #topics = new Map<string, TopicState>();
   /**
    * The topics on which each peer has sent messages. One connection serves all of a peer's topics, so it is closed only

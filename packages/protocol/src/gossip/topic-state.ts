@@ -45,7 +45,7 @@ export class TopicState {
     };
   }
 
-  /** Appends its outputs to `out`. Throws `MESH_E_BROADCAST_TOO_LARGE` (see Plumtree). */
+  /** Handles one input, and appends the outputs to `out`. Throws `MESH_E_BROADCAST_TOO_LARGE` (see Plumtree). */
   handle(input: GossipInput, nowMs: number, out: GossipOutput[]): void {
     const first = out.length;
     switch (input.kind) {
@@ -115,7 +115,7 @@ export class TopicState {
     }
   }
 
-  /** Passes changes of neighbours on to Plumtree, and keeps new neighbours as contacts. */
+  /** Passes changes of neighbours on to Plumtree, and remembers new neighbours as peers through which to rejoin. */
   #feedTree(first: number, nowMs: number, out: GossipOutput[]): void {
     const end = out.length;
     for (let index = first; index < end; index++) {

@@ -2,11 +2,12 @@
  * Decides which node a leaf contacts ("visits"), and when. The visited node returns a list of keepers. If that node is
  * itself on the list, it becomes the leaf's home.
  *
- * 1. A leaf without a home visits the keeper that best fits its wishes. Among equal keepers, it picks one at random.
+ * 1. A leaf without a home visits the keeper that best matches the leaf's topics and wanted tags. Among equal keepers,
+ * it picks one at random.
  * 2. If no listed keeper may be tried now, the leaf asks a seed or a former keeper for a new list.
- * 3. A leaf stays at its home, unless another keeper fits it better.
+ * 3. A leaf stays at its home, unless another keeper is a better match.
  * 4. After each failed visit, the leaf avoids that node for a random pause, which grows to five minutes.
- * 5. A leaf without a home uses no keeper, so its topics dial nobody.
+ * 5. While a leaf has no home, the replicators of its topics dial no keeper.
  *
  * The class does no I/O. Owner: a leaf. Bounds: its seeds, `LEAF_LIMITS.keepers` listed keepers, and
  * `LEAF_LIMITS.homes` former keepers.
@@ -21,7 +22,9 @@ const FIRST_PAUSE_MS = 1_000;
 const MAX_PAUSE_MS = 300_000;
 /** A leaf that has a home gives up on a better keeper after this many attempts, because each costs several kB. */
 const MOVE_ATTEMPTS = 3;
-/** If the leaf loses its home within this time of choosing it, the pause before the next visit grows. */
+/**
+ * If the leaf loses its home within this time of choosing it, the leaf waits longer before it looks for the next home.
+ */
 const SHORT_STAY_MS = 10_000;
 
 interface Candidate {
@@ -84,7 +87,10 @@ export class HomeChoice {
       candidate.luck = Math.min(...[...this.#candidates.values()].map(({ luck }) => luck)) - 1;
   }
 
-  /** Records that the leaf uses a topic. Returns true if that adds a topic to the leaf's wishes. */
+  /**
+   * Records that the leaf uses a topic. Returns true if that adds a topic to those by which the leaf chooses its
+   * keepers.
+   */
   uses(topic: string): boolean {
     const name = ownerOfTopic(topic) ?? topic;
     if (name === SITES_TOPIC || this.#topics.includes(name)) return false;
@@ -103,7 +109,7 @@ export class HomeChoice {
     for (const { id } of former.slice(0, -LEAF_LIMITS.homes)) this.#candidates.delete(id);
   }
 
-  /** Returns the id of the node to visit now. Otherwise it returns the time at which to ask again. */
+  /** Returns the id of the node to contact now. If no node is due, returns the time at which to call `next` again. */
   next(nowMs: number): string | number {
     const ranked = this.#ranked();
     const home = ranked.find(({ id }) => id === this.home);
@@ -135,8 +141,8 @@ export class HomeChoice {
   }
 
   /**
-   * Call this when a node has sent a list of keepers without becoming the home. It pauses all unlisted nodes, because
-   * they would send the same list.
+   * Call this when a node has sent a list of keepers without becoming the home. The leaf then backs off from all nodes
+   * that are not on the list, because they would send the same list.
    */
   asked(nowMs: number): void {
     for (const { id, isListed } of this.#candidates.values()) if (!isListed) this.failed(id, nowMs);
@@ -150,7 +156,10 @@ export class HomeChoice {
     candidate.notBeforeMs = Math.max(candidate.notBeforeMs, nowMs + leastPauseMs);
   }
 
-  /** `wasReplaced` means that another process has connected with this leaf's identity. */
+  /**
+   * Call this when the leaf has lost its home. `wasReplaced` means that another process has connected with this leaf's
+   * identity.
+   */
   lostHome(nowMs: number, wasReplaced = false): void {
     if (this.#home === undefined) return;
     const { id, sinceMs } = this.#home;
@@ -162,7 +171,7 @@ export class HomeChoice {
     for (const candidate of this.#candidates.values()) candidate.notBeforeMs = notBeforeMs;
   }
 
-  /** Ends all pauses, for example because the machine has joined another network. */
+  /** Resets the back-off of all candidates, for example because the machine has joined another network. */
   retryAll(): void {
     for (const candidate of this.#candidates.values()) forgive(candidate);
   }

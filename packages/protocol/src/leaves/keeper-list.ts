@@ -7,7 +7,10 @@ import { SITES_TOPIC } from "../topics/sites.js";
 import type { NodeRecord } from "../wire/record.js";
 import { LEAF_LIMITS } from "./leaf-messages.js";
 
-/** A list has up to this many keepers of each topic, so that the leaf can wait for that many copies of an event. */
+/**
+ * The keeper list of a leaf has up to this many keepers of each topic, so that the leaf can wait for that many copies
+ * of an event.
+ */
 const KEEPERS_OF_TOPIC = 3;
 
 export interface LeafWishes {

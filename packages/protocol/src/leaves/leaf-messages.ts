@@ -32,14 +32,14 @@ export const LEAF_OPERATIONS = {
   status: "mesh.leaf.status",
   /** On this stream, a home tells a keeper of the roster which leaves come and go. */
   report: "mesh.leaf.report",
-  /** A home tells its leaf to repeat the visit, because the answer has changed. */
+  /** A home tells its leaf to repeat the `visit` request, because the answer has changed. */
   news: "mesh.leaf.news",
 } as const;
 
 export const LEAF_LIMITS = {
   /** A leaf reports at most this many of its most recently used topics. */
   topics: 64,
-  /** A list has this many keepers, unless the leaf's topics need further ones. */
+  /** The number of keepers that are listed for a leaf, unless more are needed to cover the leaf's topics. */
   homes: 8,
   keepers: 32,
   /** An answer to `find` lists at most this many leaves, which is enough to show that a name is ambiguous. */

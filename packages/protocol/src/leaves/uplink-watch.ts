@@ -29,7 +29,10 @@ export interface UplinkCounters {
   readonly unheardMs: number;
 }
 
-/** `silent`: no packet comes back. `hung`: QUIC answers, but the peer's code does not. */
+/**
+ * What is wrong with a leaf's connection. `silent` means that no packet comes back. `hung` means that the peer's QUIC
+ * layer answers, but its application code does not.
+ */
 export type UplinkVerdict = "silent" | "hung" | "forgetful-nat";
 
 export class UplinkWatch {

@@ -43,7 +43,10 @@ import type { DirectoryChange, DirectoryEntry } from "./types.js";
 
 /** The default of MESH_MAX_MEMBERS. */
 export const DEFAULT_MAX_MEMBERS = 20_000;
-/** Records expire sooner in a smaller mesh. After deaths the directory is therefore checked early, but at most this often. */
+/**
+ * The minimum time between the extra scans for expired members that follow deaths. These scans are needed because
+ * records expire sooner in a smaller mesh.
+ */
 const MIN_SHRUNK_SCAN_GAP_MS = 10_000;
 const EXPECTATION_MS = 600_000;
 /**
@@ -273,7 +276,8 @@ export class Directory {
     if (order <= 0) return order === 0 ? DUPLICATE : OLDER;
     const ageMs = carriedAge(source);
     if (ageMs > this.stalenessMs(record)) return STALE;
-    // `wants` must have refused an unadmitted record, because this node would pass it on to all other members.
+    // Callers must filter records with `wants` first. Otherwise this node would pass the record of an unadmitted node
+    // on to all other members.
     invariant(this.#admits(record), "a node that the mesh does not admit becomes a member");
     if (member !== undefined) {
       const previous = member.signed.record;
@@ -454,7 +458,10 @@ export class Directory {
 const NOBODY: readonly DirectoryEntry[] = [];
 const NOBODY_IDS: readonly string[] = [];
 
-/** Whether a newer record of a member is a change that followers of the directory should see. A mere refresh is not. */
+/**
+ * Whether a member's newer record differs enough to be reported to the directory's listeners. A mere refresh is not
+ * reported.
+ */
 function isWorthTelling(before: NodeRecord, after: NodeRecord): boolean {
   return (
     before.generation !== after.generation ||

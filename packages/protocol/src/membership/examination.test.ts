@@ -10,7 +10,7 @@ const MANY_TICKS = 200;
 const unreached = (version = HELD) => ({ outcome: "unreached", ...version, signature: SIGNATURE }) as const;
 
 interface Course {
-  /** The answers of helpers, by the number of the tick before which they arrive. */
+  /** The answers to indirect probes, keyed by the number of the tick before which they arrive. */
   readonly answers?: Readonly<Record<number, IndirectReply>>;
   readonly isProven?: boolean;
 }

@@ -23,15 +23,19 @@ import type { IndirectReply } from "../wire/probe.js";
 import { compareVersions, type RecordVersion } from "../wire/version-order.js";
 
 /**
- * The length of an examination that verifies an old obituary. It is longer than usual, because the result is not
- * urgent, and a new connection over a lossy link takes time.
+ * For how many ticks a node probes a member to verify an old obituary. This is longer than usual, because the result is
+ * not urgent, and connecting over a lossy network takes time.
  */
 const REPORT_CHECKED_TICKS = 22;
 /**
- * A node that finds no witness may be cut off itself. It continues the examination, but pings and asks only every 5 s.
+ * If no other member confirms the suspect's death, this node may itself be cut off. It then continues the examination,
+ * but probes only every 5 s.
  */
 const LATE_ROUND_TICKS = 20;
-/** If another member reached the suspect within the last six ticks, only the link to it is broken. */
+/**
+ * If another member reached the suspect within the last six ticks, the suspect is alive, and only this node's
+ * connection to it is broken.
+ */
 const REACHED_TICKS = 6;
 
 export interface Witness extends ObituarySigner, RecordVersion {}
@@ -68,7 +72,10 @@ export class Examination {
     return this.#ticks > LATE_ROUND_TICKS;
   }
 
-  /** Counts a tick. Returns whether to ping the suspect now, and whether to ask helpers. */
+  /**
+   * Advances the examination by one tick. Returns whether to ping the suspect now, and whether to ask other members to
+   * probe it.
+   */
   tick(): { readonly pings: boolean; readonly asks: boolean } {
     const tick = this.#ticks++;
     const wasReached = this.#lifeTick > 0 && tick === DEAD_AFTER_TICKS;
@@ -103,7 +110,7 @@ export class Examination {
 
   /**
    * Returns the verdict, or undefined if it is too early. `isHeard` means that this node has heard from the suspect.
-   * `isProven` means that no further witness is needed to declare the suspect dead.
+   * `isProven` means that the suspect can be declared dead without another member's confirmation.
    */
   verdict(isHeard: boolean, isProven: boolean): Verdict | undefined {
     if (isHeard) return "alive";

@@ -32,7 +32,8 @@ import { jittered } from "./jitter.js";
 import type { MembershipOutput } from "./membership-events.js";
 
 /**
- * This limit applies separately to examinations caused by obituaries and to those caused by this node's observations.
+ * The maximum number of members that are examined at once. The limit applies separately to examinations caused by
+ * obituaries and to those caused by this node's own observations.
  */
 export const MAX_EXAMINATIONS = 64;
 const HELPERS_PER_ROUND = 3;
@@ -44,8 +45,8 @@ const CHECKERS_AFTER_DEATH = 3;
 const CHECK_ALONE_MS = 1_000;
 const CHECKED_ALONE = 8;
 /**
- * If a regular check finds no unwatched member, it examines a random member with this probability. The probability is
- * low, because each examination costs a connection.
+ * The periodic check looks for members that have lost at least half of their neighbours. If it finds none, it probes a
+ * random member with this probability. The probability is low, because each probe costs a connection.
  */
 const ANY_MEMBER_SHARE = 0.2;
 const JITTER = 0.2;
@@ -54,7 +55,10 @@ export type ExaminationOutput =
   | Extract<MembershipOutput, { readonly kind: "ping" | "ask" | "tell" | "drop" }>
   /** `lost` means that this node is an observer, and no member answers it any more. */
   | { readonly kind: "suspect" | "clear" | "lost"; readonly peer: string }
-  /** The suspect is dead. The owner applies the confirmed `report`, or issues an obituary if there is no report. */
+  /**
+   * The suspect is dead. If `report` holds an obituary, the caller applies it. Otherwise the caller issues a new
+   * obituary.
+   */
   | {
       readonly kind: "dead";
       readonly accusation: Accusation;
@@ -186,8 +190,8 @@ export class Examinations {
     const { members, random, neighbors, role } = this.#options;
     if (this.#isAlone) return members.sample(CHECKED_ALONE, random, (id) => !this.#open.has(id));
     if (role === "observer") return [];
-    // A member's record may still list this node as a neighbour after their link has ended. So this node never counts
-    // itself as a watcher because of a record.
+    // Ignore this node in a member's list of neighbours, because the member's record may still list this node after the
+    // two have disconnected.
     const mayWatch = (id: string) => id !== members.self && members.versionOf(id) !== undefined;
     const isUnwatched = (id: string) => {
       const declared = members.neighborsOf(id);
@@ -258,9 +262,10 @@ export class Examinations {
 }
 
 /**
- * Chooses the helpers that try to reach the target. One helper is a neighbour of the target, because it already has a
- * connection to the target. The other helpers are neighbours of this node, because a new connection would cost more
- * than the question itself. If all these nodes have been asked, a random member is chosen.
+ * Chooses the helpers, which are the members that probe the target on this node's behalf. One helper is a neighbour of
+ * the target, because it already has a connection to the target. The other helpers are neighbours of this node, because
+ * a new connection would cost more than the request itself. If all these nodes have been asked, a random member is
+ * chosen.
  */
 export function pickHelpers(
   members: Directory,

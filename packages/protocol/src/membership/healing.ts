@@ -34,7 +34,8 @@ const ANNOUNCE_GAP_MS = 5_000;
 const SYNC_WITHIN_MS = 3_000;
 const REPUBLISH_GAP_MS = 60_000;
 /**
- * After a merge, republishing is spread over this time per member, so that a large mesh does not publish all at once.
+ * After a split mesh has merged, members republish their records within this time multiplied by the number of members,
+ * so that they do not all publish at once.
  */
 const REPUBLISH_PER_MEMBER_MS = 10;
 const MIN_REPUBLISH_MS = 2_000;
@@ -119,8 +120,8 @@ export class Healing {
   }
 
   /**
-   * Call this when a dialled node has answered. Returns how long to protect it from eviction, or undefined if it is not
-   * a healing target.
+   * Call this when a dialled node has answered. Returns how long to protect that node from eviction from the active
+   * view. Returns undefined if the node is neither a seed nor a departed member.
    */
   found(id: string): number | undefined {
     const isLost = this.#lost.has(id);

@@ -22,7 +22,10 @@ interface Link {
   /** True if the peer has stopped being a neighbour, and nothing has been heard from it since. */
   isLeaving: boolean;
   heardMs: number;
-  /** The time of the last neighbour ping. Only one end sends these pings, which show that it still holds the link. */
+  /**
+   * The time of the last neighbour ping. Only one of the two nodes sends these pings, to show that it still treats the
+   * other as a neighbour.
+   */
   pingedMs: number;
   /** The time since which the link may be one-sided, which means that only one end treats the other as a neighbour. */
   oneSidedSinceMs: number;
@@ -72,7 +75,7 @@ export class LinkWatch {
     if (link.isNeighbor) this.#agree(link, nowMs);
   }
 
-  /** Checks all links if a check is due. Returns the silent neighbours. */
+  /** Checks the connections to all neighbours if a check is due. Returns the silent neighbours. */
   look(outputs: MembershipOutput[], nowMs: number): string[] {
     if (nowMs < this.nextAtMs) return [];
     // A node that has stalled could not read pings, so their absence says nothing about the other end.
@@ -124,8 +127,8 @@ export class LinkWatch {
   }
 
   /**
-   * Adds a link. At the limit, it replaces the link of a peer that is not a neighbour. Gossip itself limits the number
-   * of neighbours.
+   * Starts watching a peer. At the limit, the peer replaces a watched peer that is not a neighbour. Gossip itself
+   * limits the number of neighbours.
    */
   #add(peer: string, nowMs: number): Link {
     if (this.#links.size >= MAX_LINKS) {

@@ -10,7 +10,10 @@ const ORDER: readonly LoadClass[] = ["idle", "normal", "high", "full"];
 const ENTER = [0, 0.25, 0.7, 0.95] as const;
 const LEAVE = [0, 0.15, 0.6, 0.85] as const;
 
-/** Pass undefined for an unknown share. If both shares are unknown, the class stays as it is. */
+/**
+ * Returns the load class for the used fractions of CPU and memory. Pass undefined for an unknown fraction. If both are
+ * unknown, the class stays as it is.
+ */
 export function nextLoadClass(
   cpuShare: number | undefined,
   ramShare: number | undefined,
