@@ -138,7 +138,7 @@ export interface ErrorAnswer {
   readonly body: { readonly code: string; readonly message: string; readonly hint: string; readonly stored?: number };
 }
 
-/** Whether the node itself is to blame. */
+/** Whether the error is unexpected, which means that it is neither a `ClientError` nor a `MeshError`. */
 export const isInternal = (error: unknown): boolean => !(error instanceof ClientError || error instanceof MeshError);
 
 /** Turns an error into an HTTP response. The response never reveals the message of an unexpected error. */

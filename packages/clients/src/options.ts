@@ -1,4 +1,4 @@
-/** Where clients reach a node, from its options and variables. */
+/** Parses and validates the options for serving clients, such as `--http` and `--serve`. */
 import { listItems, MeshError, parseServiceAddress } from "@meshwork/protocol";
 import type { TlsFiles } from "./http/certificate.js";
 

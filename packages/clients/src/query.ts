@@ -1,4 +1,4 @@
-/** Reads what clients write into URLs. */
+/** Parses the query parameters of HTTP requests. */
 import { type Quantity, readQuantity } from "@meshwork/protocol";
 import { ClientError } from "./errors.js";
 
@@ -63,7 +63,10 @@ function timeOf(text: string, nowMs: number): number {
   return typeof spanMs === "number" ? nowMs - spanMs : Number.NaN;
 }
 
-/** A plus that is a whole level, or that begins a number, as in `berlin/+` and `+4930123`. */
+/**
+ * Matches a `+` in a key that means a plus rather than a space: a wildcard level as in `berlin/+`, or the start of a
+ * number as in `+4930123`.
+ */
 const MEANT_PLUS = /(?<=^|\/)\+(?=$|[/\d])/g;
 
 /**

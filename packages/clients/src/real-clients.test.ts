@@ -1,4 +1,4 @@
-/** What libraries, proxies and people really send, and what they rely on. */
+/** Tests that the HTTP API copes with the habits of real HTTP libraries, proxies and hand-written requests. */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";

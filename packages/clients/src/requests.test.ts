@@ -89,7 +89,7 @@ test("a request that a crash has cut in the middle goes on after its last line",
     const options = { headers: { "idempotency-key": `test#${at + 1}/import` }, [HAS_OWN_REQUEST_NAME]: true };
     await node.append("cut", line, options);
   }
-  // Events of other requests and nodes do not count.
+  // Append an unrelated event, which must not be counted as part of the repeated request.
   await node.append("cut", "other");
   await node.close();
   await start();
@@ -228,7 +228,7 @@ test("a call reaches a handler, and its errors keep their codes", async () => {
 test("a client does only what it may, and nothing once it is removed", async () => {
   const own = addClient(dataDir, "small", { append: ["orders.*"], read: [], call: ["desk/price"] });
   const as = { authorization: `Bearer ${own}` };
-  // The node looks at the file once a second.
+  // Poll, because the node reloads `clients.json` at most once a second.
   await expect.poll(async () => (await ask("POST", "/topics/orders.berlin", "1", as)).status).toBe(201);
   const refused: [string, string][] = [
     ["GET", "/topics/orders.berlin"],
@@ -252,7 +252,7 @@ test("a client does only what it may, and nothing once it is removed", async () 
   await expect.poll(async () => (await ask("POST", "/topics/orders.berlin", "1", as)).status).toBe(401);
 });
 
-/** `fetch` does not let programs choose these headers. */
+/** Sends a request with node:http, because `fetch` does not allow setting headers such as Host. */
 const statusWith = (headers: Record<string, string>, method = "GET") =>
   new Promise<number>((resolve, reject) => {
     const options = { port: port, path: "/openapi.json", method, headers, agent: false };

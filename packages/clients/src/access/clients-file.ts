@@ -67,7 +67,7 @@ const permissionsOf = (listOf: (right: keyof Permissions) => readonly string[]):
 const FILE = "clients.json";
 const MAX_CLIENTS = 1_000;
 const NAME = /^[a-z0-9][a-z0-9._@-]{0,62}$/;
-/** How long a change of the file may stay unnoticed. */
+/** The minimum time between two checks of whether `clients.json` has changed. */
 const LOOK_MS = 1_000;
 const PREFIX = "mesh_";
 const TOKENS = new RegExp(`${PREFIX}[\\w-]{24,}`, "g");
@@ -125,7 +125,7 @@ export function listClients(dataDir: string): readonly Client[] {
 interface AddOptions {
   readonly renews?: boolean;
   readonly password?: string | undefined;
-  /** A whole Unix time in milliseconds. Default: the token does not expire. */
+  /** When the token expires, as an integer Unix time in milliseconds. Default: the token does not expire. */
   readonly expiresAtMs?: number | undefined;
 }
 
@@ -196,7 +196,10 @@ export class KnownClients {
   readonly #dataDir: string;
   readonly #onBroken: (error: unknown) => void;
   readonly #tell: (text: string) => void;
-  /** Holds the digests of the tokens whose expiry was announced, until they leave the file. */
+  /**
+   * The digests of the tokens whose upcoming expiry the node has warned about. A digest is removed when its token is no
+   * longer in `clients.json`.
+   */
   readonly #announced = new Set<string>();
   #byToken = new Map<string, Client>();
   #stamp = "";

@@ -1,6 +1,6 @@
 /**
- * Writes lines about refused clients. A client that is refused tries again at once, so the same line appears only once
- * a minute. No line contains a token.
+ * Logs refused clients at a limited rate. A refused client retries at once, so the same message is logged only once a
+ * minute. No message contains a token.
  *
  * Owner: an HTTP server or a hub. Bounds: `MAX_REMEMBERED` lines, and `linesPerSecond`.
  */

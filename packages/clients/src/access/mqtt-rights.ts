@@ -22,14 +22,19 @@ export function mayPublish({ mqtt = [], mqttPublish = [] }: Rights, topic: strin
   return isName && (mqtt.some(allows) || mqttPublish.some(allows));
 }
 
-/** A single filter of the client must cover all that `filter` asks for. A shared subscription needs no other right. */
+/**
+ * Whether the client may subscribe to `filter`. One of the client's permitted filters must cover every topic that
+ * `filter` matches. A shared subscription needs no additional right.
+ */
 export function maySubscribe({ mqtt = [], mqttSubscribe = [] }: Rights, filter: string, clientId = ""): boolean {
   const wanted = filter.replace(SHARED, "");
   const allows = (right: string) => covers(filterOf(right, clientId), wanted);
   return isMqttFilter(wanted) && !wanted.startsWith("$share/") && (mqtt.some(allows) || mqttSubscribe.some(allows));
 }
 
-/** In a pattern, `*` stands for any characters. */
+/**
+ * Whether the client may connect with this MQTT client id. In the patterns of `mqttIds`, `*` matches any characters.
+ */
 export function mayUseId({ mqttIds }: Pick<Client, "mqttIds">, clientId: string): boolean {
   return mqttIds.length === 0 || mqttIds.some((pattern) => fits(pattern.split("*"), clientId));
 }

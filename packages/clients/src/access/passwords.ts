@@ -27,12 +27,15 @@ export function hashPassword(password: string): string {
  * Owner: the logins of a hub. Bounds: the pool `passwordChecks`, and `MAX_KNOWN` passwords.
  */
 export class PasswordChecks {
-  /** Holds a quick digest of the right password for each stored hash. */
+  /** Maps each stored scrypt hash to a SHA-256 digest of the correct password, so that later logins can skip scrypt. */
   readonly #right = new Map<string, string>();
   readonly #waiting = new Map<string, Promise<void>>();
   readonly #secret = randomBytes(SALT_BYTES);
   #last: Promise<void> = Promise.resolve();
-  /** Holds the last check of each address. Addresses take turns, so that guesses from one do not delay the others. */
+  /**
+   * The most recently queued password check of each IP address. Addresses take turns, so that guesses from one address
+   * do not delay logins from other addresses.
+   */
   readonly #lastOf = new Map<string, Promise<void>>();
 
   get size(): number {

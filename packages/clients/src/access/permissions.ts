@@ -1,4 +1,4 @@
-/** What a client may do. */
+/** Checks whether an HTTP client has the right to use a topic or to call an operation. */
 
 import type { MeshNode, Target } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";

@@ -1,4 +1,4 @@
-/** `POST /call/{target}/{operation}`: a request to a node. */
+/** Implements `POST /call/{target}/{operation}`, which sends a request to a node and returns the reply. */
 import type { MeshNode, Target } from "@meshwork/node";
 import { checkCall } from "../access/permissions.js";
 import { CLIENT_LEFT, ClientError } from "../errors.js";
@@ -35,7 +35,7 @@ export const callRoute = (node: MeshNode): Route => ({
     const gone = new AbortController();
     response.once("close", () => gone.abort(CLIENT_LEFT));
     const sent = await body(MAX_CALL_BYTES);
-    // The request holds an encoded copy of the body.
+    // Charge the body's memory a second time, because `node.request` keeps an encoded copy of the body.
     share.hold("memory", sent.length);
     const reply = await node.request(targetOf(target, mesh), operation, sent, {
       signal: gone.signal,

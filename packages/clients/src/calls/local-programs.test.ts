@@ -1,4 +1,4 @@
-/** Programs beside a node that answer the calls of other nodes. */
+/** Tests `--serve`, with which a node forwards calls from other nodes to a local HTTP server. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

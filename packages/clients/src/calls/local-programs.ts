@@ -39,7 +39,7 @@ export class LocalPrograms {
     const { operation, signal } = incoming;
     const response = await this.#send(url, agent, incoming).catch((error: NodeJS.ErrnoException) => {
       signal.throwIfAborted();
-      // Nobody has seen the request, so the caller may choose another node.
+      // The program never received the request. Report an overload, so that the caller may retry at another node.
       if (error.code === "ECONNREFUSED")
         throw new MeshError("MESH_E_OVERLOADED", `the program for ${operation} does not run`, { cause: error });
       throw new Error(`the program for ${operation} has not answered: ${error.message}`, { cause: error });

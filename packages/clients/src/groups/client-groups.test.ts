@@ -1,4 +1,4 @@
-/** Programs that share the events of a topic, with a real node. */
+/** Tests HTTP clients that work in a group, against a real node. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -77,7 +77,7 @@ test("programs of a group share the events, each of which has one line", async (
   await node.append("shared", "tea", { key: "berlin", headers: { source: "till" } });
   await node.append("shared", "milk");
   const other = addClient(dataDir, "other", { work: ["shared"] });
-  // The node looks at the file once a second.
+  // Poll, because the node reloads `clients.json` at most once a second.
   await expect.poll(async () => (await ask("GET", "shared?live=0", undefined, other)).status).toBe(403);
   const programs = [await Program.start("shared?group=fraud"), await Program.start("shared?group=fraud", other)];
   const [first, second] = (await Promise.all(programs.map((program) => program.next()))) as [Line, Line];
@@ -188,7 +188,7 @@ test("a new group can begin with the next event", async () => {
 
 test("a client that may only read a topic cannot touch the work of its groups", async () => {
   const page = addClient(dataDir, "page", { read: ["guarded"] });
-  // Earlier versions stored no right to work.
+  // Simulate a `clients.json` of an earlier version, which has no `work` field.
   const file = join(dataDir, "clients.json");
   writeFileSync(file, readFileSync(file, "utf8").replaceAll(/"work":\s*\[\],?/g, ""));
   await expect.poll(async () => (await ask("GET", "guarded?live=0", undefined, page)).status).toBe(200);

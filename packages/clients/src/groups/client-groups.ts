@@ -1,5 +1,6 @@
 /**
- * Shared work: `GET /topics/{topic}?group=fraud` gives a program its part of the events, and `PUT /topics/{topic}/groups/{group}` says what has become of one.
+ * Lets HTTP clients work in groups. `GET /topics/{topic}?group=fraud` streams jobs to a program, and the program
+ * reports each result with `PUT /topics/{topic}/groups/{group}`.
  *
  * Owner: `serveClients`. Bounds: the pools `httpGroups` and `httpPrograms`.
  */
@@ -89,7 +90,7 @@ export class ClientGroups {
     this.#begun.set(client, own.add(name));
   }
 
-  /** Gives a program events until its stream ends. */
+  /** Joins the group on behalf of an HTTP client, and sends the client jobs until its stream ends. */
   readonly work = async (exchange: Exchange): Promise<void> => {
     const { node, clients, streams } = this.#options;
     const { request, response, client, query, share } = exchange;

@@ -18,7 +18,7 @@ export interface GroupName {
   readonly group: string;
   /** Whether programs of this node have worked in the group. The keeper may not have stored the group yet. */
   readonly isKnown: boolean;
-  /** The account of the client. */
+  /** The client's long-lived share, which outlasts the HTTP request. */
   readonly share: Share;
 }
 

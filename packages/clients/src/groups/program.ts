@@ -1,9 +1,10 @@
 /**
- * An HTTP client's program that works in a group. The program is a member while its stream is open. It holds each event
- * until it reports a result, the time limit passes, or the stream ends.
+ * Represents an HTTP client's program as a worker of a group. The program belongs to the group while its stream is
+ * open. An event stays assigned to the program until the program reports a result, the time limit passes, or the stream
+ * ends.
  *
- * A program that misses a time limit gets no further events, because it may hang. Its stream ends when it has answered
- * its remaining events, so that a program that was only slow reconnects.
+ * A program that misses a time limit receives no further events, because it may hang. Its stream ends when it has
+ * answered its remaining events, so that a program that was only slow reconnects.
  *
  * Owner: the stream. Bound: `parallel` events.
  */
@@ -17,7 +18,7 @@ import type { HeldEvent, HeldEvents } from "./held-events.js";
 
 /** The timeout for leaving a group. After this time, the group notices by itself that the program has gone. */
 const LEAVE_MS = 30_000;
-/** An event that a program has takes about this much memory besides its body. */
+/** The approximate memory of one running job, excluding the event's body. */
 const JOB_BYTES = 2 * 1024;
 const PORTION_CHARS = 64 * 1024;
 
@@ -42,7 +43,7 @@ export class Program {
   readonly #options: ProgramOptions;
   readonly #own = new Set<HeldEvent>();
   readonly #leave: (timeoutMs: number) => Promise<void>;
-  /** Rejects if the node may not take part. */
+  /** Rejects if this node is not allowed to join the group. */
   readonly joined: Promise<unknown>;
   #isLeaving = false;
   #hasLeader = false;
@@ -67,7 +68,7 @@ export class Program {
         try {
           topic.checkReadable();
         } catch {
-          // The program connects again, and then learns the reason.
+          // End the stream. The program learns the reason when it reconnects.
           stream.end();
         }
       },

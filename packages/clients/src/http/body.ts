@@ -27,7 +27,7 @@ export const LONGEST_REQUEST_MS = Math.ceil(2 * BODY_MS + MAX_BODY_BYTES / SLOWE
 interface ReadOptions {
   readonly maxBytes?: number | undefined;
   readonly hasTimeLimit?: boolean;
-  /** Called if the headers give no reason to refuse the body. */
+  /** Called before the body is read, once the request's headers have passed all checks. */
   readonly onAccepted?: () => void;
 }
 
@@ -38,8 +38,8 @@ interface Collecting {
 }
 
 /**
- * Resolves with the expanded body, and with text as UTF-8 if the message names another character set. The body counts
- * against the share until that closes. Throws a ClientError.
+ * Reads and decompresses a body. Text in another character set is converted to UTF-8. The body's memory is charged to
+ * `share` until the share closes. Throws a ClientError.
  */
 export async function readBody(message: IncomingMessage, share: Share, options: ReadOptions = {}): Promise<Buffer> {
   const { maxBytes = MAX_BODY_BYTES, onAccepted, hasTimeLimit = false } = options;
@@ -108,13 +108,16 @@ function collect(message: IncomingMessage, share: Share, memory: Hold, { maxByte
   });
 }
 
-/** Returns how much more of a body Node may take while nobody reads it. `readBytes` were read before. */
+/**
+ * Returns how many more bytes of a body Node.js may buffer while nobody reads the body. `readBytes` is the number of
+ * bytes already read.
+ */
 export function bytesAhead({ headers }: IncomingMessage, readBytes = 0): number {
   const length = Number(headers["content-length"] ?? (headers["transfer-encoding"] ? Number.POSITIVE_INFINITY : 0));
   return Math.min(BODY_AHEAD_BYTES, Math.max(0, length - readBytes));
 }
 
-/** Pauses the stream while its user waits for its next turn on the CPU. */
+/** Pauses the stream until `turn` resolves, which happens when the sender may use the CPU again. */
 function pauseFor(stream: Readable, turn: Promise<void> | undefined): void {
   if (turn === undefined) return;
   stream.pause();
@@ -134,7 +137,10 @@ const unknown = (name: string, headers = {}) => new ClientError("MESH_E_ENCODING
 /** Whether `readBody` turns a body with this Content-Type into UTF-8. */
 export const isTextType = (type: string): boolean => /^text\/|json|xml|yaml|urlencoded/i.test(type.split(";")[0]!);
 
-/** Converts one part in each turn, and adds the converted parts to `memory`. */
+/**
+ * Converts a text body to UTF-8, and charges the result to `memory`. It works in chunks, so that other clients can run
+ * in between.
+ */
 async function inUtf8(body: Buffer, share: Share, memory: Hold, type = ""): Promise<Buffer> {
   const [, charset = "utf-8"] = /;\s*charset="?([^";\s]+)/i.exec(type) ?? [];
   if (/^(utf-?8|(us-)?ascii|binary)$/i.test(charset) || !isTextType(type)) return body;

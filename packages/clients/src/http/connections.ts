@@ -1,6 +1,6 @@
 /**
- * The connections of the HTTP server, each with its share. A connection runs one request at a time, and is not read
- * while its user waits for CPU time.
+ * Tracks the connections of the HTTP server, and charges each connection to a share. A connection runs one request at a
+ * time. Its socket is paused while its client waits for CPU time.
  *
  * Owner: the server. Bound: the pool `httpConnections`. Connections without a token are closed to make room for new
  * connections.
@@ -35,7 +35,8 @@ const USUAL_HEADERS = 100;
 const HEAD_BYTES_PER_MS = 64 * 1024;
 
 /**
- * Why a connection is paused. After its first token, it can wait for the CPU time of both its address and its client.
+ * Why a connection is paused: too many of its requests are queued, or its IP address or client has to wait for CPU
+ * time. An authenticated connection can wait for its address and its client at once.
  */
 type PauseReason = "waiting" | `time of ${string}`;
 
@@ -47,20 +48,20 @@ export class Connection {
    * token was shown last.
    */
   share: Share;
-  /** The account of the address from which the connection comes. */
+  /** The long-lived share of the remote IP address. */
   readonly address: Share;
-  /** The requests that wait for the answer to an earlier one, each with the function that lets it go on. */
+  /** One callback for each pipelined request that waits for an earlier response. The callback resumes the request. */
   readonly waiting = new Set<() => void>();
   /** Whether no waiting request has made progress since the last periodic check. */
   isStalled = false;
   /** Whether Node holds requests of this connection that did not fit into its share. */
   hasOverflowed = false;
-  /** Counts the bytes that have arrived of the next request. */
+  /** Accounts for the memory of the next request's incomplete headers. */
   unfinished: Hold;
   /** An upper bound of `socket.bytesRead` at the end of the latest request. */
   parsedBytes = 0;
   request: IncomingMessage | undefined;
-  /** The route that runs for one of the requests. */
+  /** The promise of the route handler that is running on this connection, if any. */
   route: Promise<unknown> | undefined;
   readonly #pausedFor = new Set<PauseReason>();
   /** Resumes the socket. Undefined while the socket is not paused. */
@@ -96,7 +97,7 @@ export class Connections {
   readonly #byEnd = new Map<string, Connection>();
   readonly #bySocket = new WeakMap<Socket, Connection>();
   readonly #byUser = new Map<string, Set<Connection>>();
-  /** The connections of these users are not read now. */
+  /** The connections that are paused for lack of CPU time, grouped by the client or IP address that has to wait. */
   readonly #paused = new Map<string, Set<Connection>>();
 
   constructor(shares: Shares) {
@@ -112,7 +113,8 @@ export class Connections {
     // The same socket is added again after the server has declined a protocol upgrade.
     if (this.#byEnd.get(end)?.socket === socket || !this.#slots.add(socket)) return;
     const connection = new Connection(socket, this.#shares.accept(addressUser(clientOfAddress(socket.remoteAddress))));
-    // Count the connection's memory explicitly, because it gets a slot that covers this memory only with a token.
+    // Charge the connection's memory explicitly. A slot in `httpConnections` would include this memory, but only
+    // authenticated connections have a slot.
     connection.share.count("overhead", POOLS.httpConnections.within!.bytes);
     this.#byEnd.set(end, connection);
     this.#list(connection);
@@ -136,7 +138,7 @@ export class Connections {
   }
 
   /**
-   * Returns a promise if handling this socket's close has to wait, because its user has closed many connections at
+   * Returns a promise if handling this socket's close has to wait, because its client has closed many connections at
    * once.
    */
   stepOfEnd(socket: Socket): Promise<void> | undefined {
@@ -181,8 +183,8 @@ export class Connections {
   }
 
   /**
-   * Call this first for each request. Returns a promise if the request has to wait for an earlier response, or for its
-   * user's CPU time. A connection whose waiting requests do not fit into its share is closed.
+   * Call this first for each request. Returns a promise if the request has to wait for an earlier response, or until
+   * its client may use the CPU again. Closes the connection if its waiting requests exceed its share.
    */
   turnOf(connection: Connection, request: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
     const { share, socket } = connection;
@@ -195,7 +197,8 @@ export class Connections {
     const isBehind = response.socket === null;
     const time = isBehind && this.#joinPause(connection) ? undefined : this.#step(connection);
     if (!isBehind && time === undefined) return undefined;
-    // Charge the user's account, because the request goes on waiting for CPU time even if its connection closes.
+    // Charge the client's long-lived share, because the request goes on waiting for CPU time even if its connection
+    // closes.
     const hold = share.account.tryHold("memory", memoryOf(request) + bytesAhead(request));
     const turn = hold && (isBehind ? behindOthers(connection, response) : time);
     if (turn === undefined) {
@@ -257,7 +260,9 @@ export class Connections {
     if (time !== undefined) this.#pauseAll(address, time);
   }
 
-  /** Charges the CPU time spent on incoming data, and pauses the user's sockets while the user has to wait. */
+  /**
+   * Charges the CPU time spent on incoming data. If the client has used up its CPU time, this pauses all its sockets.
+   */
   pace(connection: Connection): void {
     if (!this.#joinPause(connection)) void this.#step(connection);
   }
@@ -278,7 +283,7 @@ export class Connections {
     });
   }
 
-  /** Pauses the connection if its user's connections are paused, and returns whether they are. */
+  /** Pauses the connection if its client is waiting for CPU time, and returns true in that case. */
   #joinPause(connection: Connection): boolean {
     const { name } = connection.share.user;
     const paused = this.#paused.get(name)?.add(connection);
@@ -310,9 +315,9 @@ const endsOf = ({ share }: Connection, shares: Shares): Share =>
   shares.open({ name: `the ends of ${share.user.name}` });
 
 /**
- * Spreads the `close` listeners of sockets over several turns. The listeners abort each request and each call, and a
- * user can close hundreds of connections at once. Closing frees memory, so it does not wait behind the user's other
- * work.
+ * Spreads the `close` listeners of sockets over several turns of the event loop. The listeners abort each request and
+ * each call, and a client can close hundreds of connections at once. Closing frees memory, so it is not queued behind
+ * the client's other work.
  */
 function closeInTurn(socket: Socket, connection: Connection, shares: Shares): void {
   const emit: (name: string, ...values: unknown[]) => boolean = socket.emit.bind(socket);
@@ -326,8 +331,8 @@ function closeInTurn(socket: Socket, connection: Connection, shares: Shares): vo
 }
 
 /**
- * Releases the hold when the running route ends. Until then, Node keeps all requests of the closed connection in
- * memory.
+ * Releases the reserved memory when the running route handler ends. Until then, Node.js keeps all requests of the
+ * closed connection in memory.
  */
 function dropAfterRoute({ route }: Connection, hold: Hold | undefined): void {
   const release = () => hold?.release();
@@ -335,10 +340,14 @@ function dropAfterRoute({ route }: Connection, hold: Hold | undefined): void {
   else route.then(release, release);
 }
 
-/** Resolves when all earlier requests are answered. Returns undefined if too many requests of the user wait. */
+/**
+ * Resolves when all earlier requests on the connection are answered. Returns undefined if the client has too many
+ * waiting requests.
+ */
 function behindOthers(connection: Connection, response: ServerResponse): Promise<void> | undefined {
   const { waiting, share } = connection;
-  // Hold the slot on the account, because the connection's share is replaced when its first request shows a token.
+  // Reserve the slot in the long-lived `share.account`, because `share` itself is replaced when the connection's first
+  // request authenticates.
   const slot = share.account.tryHold("httpWaiting");
   if (slot === undefined) return undefined;
   if (waiting.size >= FEW_WAITING) connection.pause("waiting");
@@ -363,14 +372,15 @@ export function memoryOf({ url = "", rawHeaders }: IncomingMessage): number {
 }
 
 /**
- * Node resumes a socket after each request, and whenever a body is read. This function pauses it again each time. The
- * returned function ends that, and resumes the socket unless Node itself has paused it.
+ * Keeps a socket paused, although Node.js resumes it after each request and whenever a body is read. Returns a function
+ * that resumes the socket, unless Node.js itself has paused it.
  */
 function keepPaused(socket: Socket): () => void {
   let isWanted = !socket.isPaused();
   const pauseAgain = () => {
     isWanted = true;
-    // The parser stops reading only at this event. `pause` emits none if the socket was paused again before it resumed.
+    // Emit "pause" explicitly, because only this event stops the HTTP parser. `pause()` does not emit it if the socket
+    // is already marked as paused.
     socket.pause().emit("pause");
   };
   socket.on("resume", pauseAgain).pause().emit("pause");

@@ -35,7 +35,10 @@ export class Guard {
     return this.#origins.has(origin) || origins.includes(origin) || origins.includes("*");
   }
 
-  /** The headers that let a page read the answer. Throws MESH_E_CROSS_SITE. */
+  /**
+   * Returns the CORS headers that let a web page read the response. Throws MESH_E_CROSS_SITE if the client does not
+   * allow the page's origin.
+   */
   checkOrigin(
     { headers }: IncomingMessage,
     { name, origins }: Pick<Client, "name" | "origins">,
@@ -57,7 +60,10 @@ function isOwnOrigin(origin: string, host = ""): boolean {
   return origin.replace(/^https?:\/\//, "") === host.toLowerCase();
 }
 
-/** The answer to a browser that asks whether a page may send a request. The request itself shows its token, and is checked then. */
+/**
+ * The response headers for a CORS preflight. A preflight has no token, so rights are checked only on the request that
+ * follows.
+ */
 export const PREFLIGHT_HEADERS = {
   "access-control-allow-methods": "GET, POST, PUT, DELETE",
   "access-control-max-age": "7200",

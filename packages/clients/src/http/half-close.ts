@@ -15,7 +15,10 @@ export function answerAfterHalfClose(socket: Socket): void {
   socket.once("end", () => socket.setTimeout(SILENCE_MS));
 }
 
-/** Call this before work that has to stop as soon as its client may have gone. Throws if that is already the case. */
+/**
+ * Destroys the response as soon as the client closes its sending side, because the client may have gone. Throws if the
+ * client has already closed that side.
+ */
 export function cancelAtHalfClose(response: ServerResponse): void {
   const { socket } = response.req;
   const cancel = () => response.writableEnded || response.destroy();

@@ -15,7 +15,10 @@ export interface Exchange {
   readonly share: Share;
   /** Returns a share that closes when the route has returned, for work that goes on after its client has left. */
   readonly untilDone: () => Share;
-  /** A route that writes its answer in parts calls this after each part, so that unread bytes count. */
+  /**
+   * A route that writes its response in parts calls this after each part, so that unread bytes are charged to the
+   * client.
+   */
   readonly onWritten: () => void;
   /** The values of the placeholders in the route's path. */
   readonly params: Readonly<Record<string, string>>;

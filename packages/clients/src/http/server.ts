@@ -57,7 +57,7 @@ export interface ClientServerOptions {
   readonly router: Router;
   readonly shares: Shares;
   readonly onInternal: (error: unknown) => void;
-  /** Gets a line for each refused request, at a limited rate. */
+  /** Called with a log message for each refused request, at a limited rate. */
   readonly onRefused: (why: string) => void;
 }
 
@@ -229,7 +229,7 @@ export class ClientServer {
     return client;
   }
 
-  /** Whether the request asks for a WebSocket that this server has. */
+  /** Whether the request is a WebSocket upgrade for the path at which this server accepts WebSockets. */
   #isUpgrade(request: IncomingMessage): boolean {
     const path = this.#webSockets?.path;
     return path !== undefined && isWebSocket(request) && request.url?.split("?", 1)[0] === path;

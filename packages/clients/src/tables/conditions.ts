@@ -13,7 +13,7 @@ export function checkIfMatch({ "if-match": given }: IncomingHttpHeaders, key: st
   throw changed(tags.includes(`W/${tag}`) ? `${key} has not, but If-Match takes no weak tag; leave out W/` : key, tag);
 }
 
-/** Whether If-None-Match names the key's value. */
+/** Whether the If-None-Match header matches the key's current ETag. */
 export function isNamed({ "if-none-match": given = "" }: IncomingHttpHeaders, tag: string | undefined): boolean {
   return tag !== undefined && (given.match(TAG) ?? []).some((each) => ["*", tag, `W/${tag}`].includes(each));
 }

@@ -1,6 +1,6 @@
 /**
- * The tables that are open for HTTP clients. A table counts against the client who has opened it. A client that needs
- * room loses its own least recently used table, and never that of another client.
+ * Caches the tables that HTTP clients have opened. A table is charged to the client that opened it. If a client reaches
+ * its limit, its own least recently used table is closed, never another client's table.
  *
  * Owner: ClientTables, which ends it with `close`. Bounds: the pools `httpTables` and `stored`. A table that nobody has
  * used for `IDLE_MS` is closed.
@@ -37,8 +37,8 @@ export class OpenTables {
   }
 
   /**
-   * Lends the table to `work`. Throws MESH_E_OVERLOADED if the table does not fit into the user's share. If the
-   * request's share closes first, the call ends, and the table goes on opening.
+   * Opens the table if necessary, and calls `work` with it. Throws MESH_E_OVERLOADED if the table does not fit into the
+   * client's share. If the request's share closes first, the call ends, but the table goes on opening.
    */
   async use(
     request: Share,
@@ -61,7 +61,8 @@ export class OpenTables {
     } catch (error) {
       open.users--;
       if (open.isOpening) throw error;
-      // Close the failed table, because a new attempt may find a keeper, or fewer values.
+      // Close the failed table, so that it is opened afresh. By then a keeper may be reachable, or the table may be
+      // smaller.
       await this.#close(open);
       const isOwn = open.share.user.name === user.name;
       if ((error as MeshError).code !== "MESH_E_OVERLOADED" || (isOwn && !this.#closeOldestOf(user))) throw error;
@@ -83,7 +84,7 @@ export class OpenTables {
     return open;
   }
 
-  /** Closes the user's least recently used idle table. Returns false if the user has no idle table. */
+  /** Closes the client's least recently used idle table. Returns false if the client has no idle table. */
   #closeOldestOf({ name }: User): boolean {
     const oldest = [...this.#open.values()].find(
       ({ share, users, isOpening }) => share.user.name === name && users === 0 && !isOpening,

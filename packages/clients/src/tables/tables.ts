@@ -1,7 +1,7 @@
 /**
- * `/tables/{topic}` and `/tables/{topic}/{key}`: the newest value of each key.
+ * Implements `/tables/{topic}` and `/tables/{topic}/{key}`, which read and change the newest value of each key.
  *
- * Owner: `serveClients`, which ends it with `close`. Bounds: those of `OpenTables`.
+ * Owner: `serveClients`, which ends it with `close`. Bounds: see `OpenTables`.
  */
 
 import type { ServerResponse } from "node:http";
@@ -144,7 +144,8 @@ export class ClientTables {
     await topic.claim(share);
     let hasCopies = true;
     const apply = async (whenStored?: () => void) => {
-      // A change that waits for copies is on the disk, and must not hold up the client's other events.
+      // If the change will wait for copies, release its room in the disk queue at once, so that the wait does not block
+      // the client's other events.
       const queued = await share.queue("diskQueue", CHANGE_BYTES + (text?.length ?? 0));
       if (options.copies > 0) queued.release();
       await share.turn();
@@ -214,7 +215,7 @@ export class ClientTables {
   }
 }
 
-/** Writes the values in portions, as fast as the client takes them. */
+/** Writes the table's values in chunks, as fast as the client reads them. */
 async function sendAll(table: TopicTable, { response, query, share, onWritten }: Exchange): Promise<void> {
   const filter = textIn(query, "key");
   if (filter !== undefined && !isKeyFilter(filter))

@@ -17,7 +17,10 @@ import { linesOf } from "./body-lines.js";
 import { headerOf, NAME_HEADER, Progress, type Repeats, type RequestName, unquoted } from "./repeats.js";
 
 const LINES = /^(application|text)\/(x-)?(nd-?json|jsonl|json-?lines)$/;
-/** The most lines and bytes that are appended at once. Between two portions, the node can serve other clients. */
+/**
+ * The maximum number of lines and bytes that are appended in one step. Between two steps, the node can serve other
+ * clients.
+ */
 const PORTION = 1_000;
 const PORTION_BYTES = 1024 * 1024;
 /**
@@ -41,14 +44,17 @@ interface Wanted {
   readonly name: RequestName | undefined;
   /** The client's share. It outlives the connection, because events are stored even if their client has left. */
   readonly account: Share;
-  /** Counts the events that are being stored. */
+  /** Accounts for the memory of the events that are being stored. */
   readonly memory: Hold;
 }
 
 export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended): Route {
   const events = eventsOf(node);
 
-  /** Resolves with the event's name, and with how many copies are known. No line is stored after one has failed. */
+  /**
+   * Appends one event. Resolves with its incarnation and number, and with the number of confirmed copies. Once a line
+   * of the request has failed, no later line is stored.
+   */
   const append = (
     wanted: Wanted,
     body: Uint8Array,
@@ -69,7 +75,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       const done = (error: unknown, incarnation: string, n: number) => {
         if (stored === undefined) onDisk();
         if (error === undefined) resolve([{ incarnation, n }, copies]);
-        // Too few keepers have answered in time. The event still arrives.
+        // Too few keepers have confirmed the event in time. It is stored locally, and will reach them later.
         else if (stored !== undefined) resolve([stored, 0]);
         else {
           series.error ??= error;
@@ -210,7 +216,9 @@ function optionsOf({ mesh, key, copies, timeoutMs, expiresMs, name, headers }: W
   return { mesh, key, copies, timeoutMs, expiresMs, headers: all, [HAS_OWN_REQUEST_NAME]: name !== undefined };
 }
 
-/** Returns the lines from index `from` on that are appended at once. Each takes `moreBytes` besides its own. */
+/**
+ * Returns the next lines to append in one step, starting at index `from`. `moreBytes` is the memory overhead per line.
+ */
 function portionOf(lines: readonly Uint8Array[], from: number, moreBytes: number) {
   let [end, bytes] = [from, 0];
   while (end < lines.length && end - from < PORTION && bytes < PORTION_BYTES) bytes += lines[end++]!.length + moreBytes;

@@ -1,7 +1,7 @@
 /**
- * How much each client has appended to which topic since the node started, for the console.
+ * Counts the events that each client has appended to each topic since the node started. The console shows these counts.
  *
- * Owner: `serveClients`. Bound: `MAX_PAIRS`; those that were idle longest leave first.
+ * Owner: `serveClients`. Bound: `MAX_PAIRS` pairs of client and topic; the least recently used pair is evicted first.
  */
 import { setNewest, type TopicClientFigures } from "@meshwork/protocol";
 

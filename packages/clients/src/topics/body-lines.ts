@@ -1,4 +1,4 @@
-/** Splits the body of a request into its events, a part at a time, so that other users get their turn in between. */
+/** Splits a request's body into lines, one per event. It works in chunks, so that other clients can run in between. */
 
 import { MAX_EVENT_BYTES } from "@meshwork/log";
 import { TextLines } from "@meshwork/node";

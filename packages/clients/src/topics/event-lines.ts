@@ -1,4 +1,7 @@
-/** Events as clients get them: lines of JSON with the fields of `mesh read --json`, or server-sent events. */
+/**
+ * Encodes events for HTTP clients, either as JSON lines with the fields of `mesh read --json`, or as server-sent
+ * events.
+ */
 import { isUtf8 } from "node:buffer";
 import type { IncomingMessage } from "node:http";
 import type { TopicEvent } from "@meshwork/node";

@@ -42,7 +42,7 @@ export class EventStream {
   #stuckSinceMs: number | undefined;
   #isQuiet = true;
   events = 0;
-  /** Resolves when the client has taken what it was sent, or has gone. */
+  /** Resolves when the response's write buffer has drained, or the client has disconnected. */
   taken: Promise<void> = Promise.resolve();
 
   constructor(info: StreamInfo, { response, onWritten }: StreamExchange, format: Format) {
@@ -51,7 +51,7 @@ export class EventStream {
     this.#response = response;
     this.format = format;
     response.once("close", () => this.#stop.abort(CLIENT_LEFT));
-    // The client has gone; `close` follows.
+    // Ignore errors: they mean that the client has disconnected, which the `close` listener handles.
     response.on("error", () => {});
   }
 
@@ -164,7 +164,7 @@ export class EventStreams {
     return [...this.#streams].some(({ info }) => info.kind === "export");
   }
 
-  /** Ends the live streams, and waits for the exports. */
+  /** Ends the live streams, and waits up to `drainMs` for the exports (reads that are not live) to finish. */
   async drain(drainMs: number): Promise<void> {
     this.#isDraining = true;
     for (const stream of this.#streams) if (stream.info.kind === "live") stream.end();

@@ -1,9 +1,9 @@
-/** The line of an event, as a client sends it back. */
+/** Parses a request body in which a client sends an event's JSON line back, for example to confirm the event. */
 import { ClientError } from "../errors.js";
 import { holdText } from "../http/body.js";
 import type { Exchange } from "../http/route.js";
 
-/** The line of an event with 64 headers has fewer characters than this outside its strings. */
+/** The maximum number of JSON characters outside strings. Even an event with 64 headers stays below this limit. */
 const MAX_STRUCTURE_CHARS = 10_000;
 
 /**

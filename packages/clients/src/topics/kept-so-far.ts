@@ -1,4 +1,4 @@
-/** What the keepers of a topic have now, for readers that begin with the next event. */
+/** Asks a topic's keepers for their current position. A reader that wants only new events starts there. */
 
 import { askForStatus } from "@meshwork/events";
 import { Position } from "@meshwork/log";
@@ -8,8 +8,8 @@ import { keepsTopic, MeshError, type Share } from "@meshwork/protocol";
 /** Throws MESH_E_TIMEOUT if no keeper answers. */
 export async function keptSoFar(node: MeshNode, mesh: string, topic: string, share: Share): Promise<Position> {
   const keepers = node.directory.entries({ mesh }).filter(({ record }) => keepsTopic(record.keeps, topic));
-  // Queue for each client. Keepers see all clients of this node as one peer, and one client must not fill that peer's
-  // queue.
+  // Limit the concurrent queries of each client. Keepers see all clients of this node as one peer, and one client must
+  // not fill that peer's queue.
   const slot = await share.queue("topicFigures", 1);
   share.checkOpen();
   const { answers } = await askForStatus(node, keepers, topic).finally(() => slot.release());

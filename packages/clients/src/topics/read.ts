@@ -1,4 +1,7 @@
-/** `GET /topics/{topic}`: events from a position on, and then live ones. `PUT /topics/{topic}/readers/{reader}` confirms those that a program has handled. */
+/**
+ * Implements `GET /topics/{topic}`, which streams the stored events after a position and then live events. With `PUT
+ * /topics/{topic}/readers/{reader}`, a program confirms the events that it has processed.
+ */
 
 import { KEEPERS_WORD, memoryOf, Position, type PositionGate } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
@@ -267,8 +270,9 @@ const badAfter = (text: string) =>
   );
 
 /**
- * Decodes and checks a client's position, and charges it to `memory`. That hold has to last as long as the route, which
- * can wait for its turn after its client has left. Throws MESH_E_OVERLOADED, or what `invalid` returns.
+ * Decodes and checks a client's position, and charges it to `memory`. Keep `memory` reserved until the route handler
+ * returns, because the handler may still wait for CPU time after its client has left. Throws MESH_E_OVERLOADED, or the
+ * error that `invalid` returns.
  */
 async function admitted(
   text: string,

@@ -62,7 +62,7 @@ export function readerRecords(events: Pick<Events, "topic" | "clock" | "mayIncre
         return performance.now() >= waitsAfterMs ? 1 : 0;
       },
     });
-    // The record is on this disk in any case, and reaches a keeper later.
+    // Ignore a timeout: the cursor record is already on this node's disk, and reaches a keeper later.
     const goOn = (error: unknown) => {
       if ((error as MeshError).code !== "MESH_E_TIMEOUT") throw error;
       waitsAfterMs = performance.now() + WITHOUT_COPIES_MS;

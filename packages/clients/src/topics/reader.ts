@@ -16,7 +16,9 @@ const KNOWN_MS = 2_000;
 const NEW_MS = 5_000;
 /** If no keeper has answered, the reader asks again after this time. */
 const AGAIN_MS = 10_000;
-/** A position that takes this much memory is written to the file first, and then to the record. */
+/**
+ * Above this memory size, a position is written to the local file and to the mesh in sequence, instead of concurrently.
+ */
 const HEAVY_BYTES = 4 * 1024 ** 2;
 
 export interface ReaderOptions {
@@ -41,7 +43,7 @@ export class Reader {
   #loading: Promise<void> | undefined;
   #wasLoaded = false;
   #isOfThisNode = false;
-  /** Whether the mesh may have a record. */
+  /** Whether the mesh may have stored a cursor for this reader. */
   #isInMesh = false;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
@@ -100,7 +102,8 @@ export class Reader {
   async #take({ store, done, epoch, isCurrent }: ReaderRecord): Promise<void> {
     const { files, isEarlier } = this;
     const known = files.epoch;
-    // This disk may have only records from before the last deletion or rewind.
+    // If no keeper has answered, the record came from the local disk, and may predate the reader's last deletion or
+    // rewind.
     const isOutdated = known !== undefined && isLater(known, epoch) && !isCurrent;
     if (isOutdated || isEarlier) this.#record = undefined;
     if (isOutdated) return;
@@ -126,12 +129,15 @@ export class Reader {
     await this.cursor.idle();
   }
 
-  /** Call this after `close` if the reader stays. It leaves the cursor in the form that earlier versions read. */
+  /**
+   * Stores the cursor in the format that earlier versions can read. Call this after `close`, unless the reader is being
+   * deleted.
+   */
   async finish(): Promise<void> {
     await Promise.all([this.files.finish().catch(() => {}), this.#record?.finish()]);
   }
 
-  /** Resolves when the mesh was asked at least once. */
+  /** Resolves after at least one attempt to load the cursor from the mesh. */
   async ready(): Promise<void> {
     if (!this.#wasLoaded) await this.load();
   }

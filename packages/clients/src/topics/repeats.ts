@@ -1,9 +1,11 @@
 /**
- * Lets clients repeat a request without storing its events twice. The client names each request (`Idempotency-Key`), and each event carries that name in a
- * header. So the node's own log tells how far each request has got, also after a crash between any two bytes.
+ * Lets clients repeat a request without storing its events twice. The client names each request (`Idempotency-Key`),
+ * and each event carries that name in a header. The node's own log therefore shows which events of each request are
+ * stored, even after a crash.
  *
- * Owner: the routes of topics, which end it with `close`. Bounds: for each client, its last `MAX_REQUESTS` in each of its
- * last `MAX_TOPICS` topics, as far as its share of `stored` allows. So no client pushes out the names of another one.
+ * Owner: the topic routes, which end it with `close`. Bounds: for each client, its last `MAX_REQUESTS` requests in each
+ * of its last `MAX_TOPICS` topics, within its share of the pool `stored`. One client therefore cannot evict another
+ * client's requests.
  */
 import { createHash } from "node:crypto";
 import type { Events, Topic } from "@meshwork/events";
@@ -23,16 +25,18 @@ import { ClientError } from "../errors.js";
 export const NAME_HEADER = PRODUCT_HEADER.requestName;
 const MAX_REQUESTS = 10_000;
 const MAX_TOPICS = 1_000;
-/** A client whose share is nearly used up still keeps its request names for this many topics. */
+/**
+ * The node remembers a client's idempotency keys for this many topics, even if the client's share is nearly used up.
+ */
 const LEAST_TOPICS = 64;
-/** A client whose share is used up still keeps this many names in each topic. */
+/** The node remembers this many idempotency keys per client and topic, even if the client's share is used up. */
 const LEAST_REQUESTS = 100;
 /** A remembered request takes about this much memory besides its name. */
 const REQUEST_BYTES = 450;
-/** After a restart, the node searches this many of its latest own events for request names. */
+/** After a restart, the node searches this many of its own latest events for idempotency keys. */
 const OWN_EVENTS = 200_000;
 
-/** A client's name for a request. Two clients may choose the same one. */
+/** Identifies a request by its client and its Idempotency-Key, because two clients may choose the same key. */
 export interface RequestName {
   readonly client: string;
   readonly name: string;
@@ -54,7 +58,7 @@ export class Progress {
     if (isNamed) this.#digest = "";
   }
 
-  /** Throws MESH_E_OTHER_REQUEST if another request had this name. */
+  /** Throws MESH_E_OTHER_REQUEST if an earlier request with the same Idempotency-Key had different content. */
   async check(key: string | undefined, lines: readonly Uint8Array[], share: Share): Promise<void> {
     let digest = "";
     for (const line of lines.slice(0, this.lines)) {
@@ -97,7 +101,7 @@ class ClientRequests {
     return this.#requests;
   }
 
-  /** Makes the request the newest one. The oldest ones go if there is no room. */
+  /** Stores the request as the most recent entry, and evicts the oldest entries if there is no room. */
   set(name: string, request: Request): void {
     const requests = this.#requests;
     let bytes = this.#memory.amount + (requests.delete(name) ? 0 : sizeOf(name));
@@ -151,7 +155,10 @@ export class Repeats {
     return this.#known.size;
   }
 
-  /** Runs requests of the same name one at a time. Each request continues where the previous request stopped. */
+  /**
+   * Runs requests with the same Idempotency-Key one at a time. Each request continues where the previous request
+   * stopped.
+   */
   async inTurn<T>(
     topic: Topic,
     { client, name }: RequestName,
@@ -196,8 +203,8 @@ export class Repeats {
   }
 
   /**
-   * Marks a topic as stale when keepers return this node's own events after a restored backup. Those events carry
-   * further request names.
+   * Marks a topic's remembered requests as stale when this node, restored from a backup, recovers its own events from
+   * keepers. Those events carry further idempotency keys.
    */
   #watch(topic: Topic): KnownTopic {
     const state = { requests: undefined, isStale: false, clients: new Set<string>() };

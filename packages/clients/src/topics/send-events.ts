@@ -9,7 +9,7 @@ import type { EventCheck } from "../access/permissions.js";
 import { framed, lineOf } from "./event-lines.js";
 import type { EventStream } from "./event-streams.js";
 
-/** Events travel in portions of about this size. */
+/** The approximate size of one write to the client's stream. */
 const PORTION_CHARS = 64 * 1024;
 /**
  * Each server-sent event has an id while ids are at most this long. Longer ids, from topics with many writers, are sent
@@ -37,8 +37,8 @@ export interface Sending {
 
 /**
  * Sends events until the stream ends. Events that are read ahead for a slow client would fill the memory. So the read
- * stops whenever the client reads nothing for a while, or its user needs the memory. A new read then continues after
- * the last event that was sent.
+ * stops whenever the client reads nothing for a while, or the client's other requests need the memory. A new read then
+ * continues after the last event that was sent.
  */
 export async function sendEvents(
   stream: EventStream,
@@ -79,7 +79,7 @@ async function* checked(events: AsyncIterable<TopicEvent>, check: EventCheck): A
   }
 }
 
-/** Resolves with true at the end of the events, and with false if the client takes nothing more for now. */
+/** Resolves with true when all events are sent, and with false if the client has stopped reading for now. */
 async function sendUntilSlow(
   events: AsyncIterable<TopicEvent>,
   stream: EventStream,

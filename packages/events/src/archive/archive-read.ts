@@ -1,8 +1,8 @@
 /**
- * Reads from the bucket the events that one reader lacks and that the disk has deleted (rule 7 of
+ * Serves a reader from the archive's bucket when the events that it needs are no longer on the keeper's disk (rule 7 of
  * docs/archive-format.md).
  *
- * Owner: one read of the log. Bound: a few positions, and one walk through the objects at a time.
+ * Owner: one read of the log. Bound: a few positions, and one scan of the objects at a time.
  */
 import { addSpan, type Batch, type HistoryOptions, type OwedEvents, Position } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
@@ -15,7 +15,10 @@ import { walk } from "./walk.js";
 export interface ReadSource {
   readonly context: ArchiveContext;
   readonly catalog: Catalog;
-  /** Resolves when the log knows of the bucket's events, and the catalog has a view if `needsView`. */
+  /**
+   * Resolves when the log has caught up with the bucket. If `needsView` is true, it also waits until `catalog.view` is
+   * set.
+   */
   prepare(needsView: boolean, signal: AbortSignal | undefined): Promise<void>;
   /** Throws the error, or resolves when the reader should try again. */
   afterFailure(error: unknown, options: HistoryOptions): Promise<void>;
@@ -27,13 +30,19 @@ export class ArchiveRead implements OwedEvents {
   readonly #position: Position;
   readonly #options: HistoryOptions;
   readonly #unproven: Unproven;
-  /** The events that a walk has not delivered. The read does not search for them again after each deletion. */
+  /**
+   * The events that a scan of the bucket has failed to deliver. They are remembered so that the read does not search
+   * for them again whenever the log deletes a file.
+   */
   readonly #givenUp = new Position();
   /** The part of `#givenUp` that the bucket lacked. The read wants these events again if their objects return. */
   readonly #absent = new Position();
-  /** The events that the keeper could serve when the read delivered its first events. Only a read that ends needs them. */
+  /**
+   * The events that the keeper could serve when the read delivered its first events. Only reads that are not live use
+   * this field.
+   */
   #promised: Position | undefined;
-  /** The events that a read of the last events leaves out. Undefined for other reads, and for live reads. */
+  /** The older events that a read with the option `last` skips. Undefined without `last`, and for live reads. */
   readonly #leftOut: Position | undefined;
 
   constructor(source: ReadSource, position: Position, options: HistoryOptions) {

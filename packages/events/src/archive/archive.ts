@@ -35,7 +35,10 @@ import { StateFile } from "./state-file.js";
 import { Uploader } from "./uploader.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
-/** Work that can do without the bucket waits at most this long after a catch-up has become necessary. */
+/**
+ * The longest time that an operation waits for a catch-up with the bucket, if the operation can also run without the
+ * bucket.
+ */
 const PATIENCE_MS = 2_000;
 const FIRST_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 60_000;
@@ -57,7 +60,10 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   readonly #rescue: Rescue;
   readonly #expiry: Expiry;
   readonly #catchUps = new FreshRun(() => this.#catchUp());
-  /** Counts the signs since the last catch-up that the bucket may have events of which the log does not know. */
+  /**
+   * How often, since the last catch-up, the keeper has found evidence that the bucket may have events that the local
+   * log has not seen.
+   */
   #doubts: number;
   /** Resolves when the wanted catch-up has ended, or after `PATIENCE_MS`. */
   #catchingUp: Promise<void> | undefined;
@@ -70,7 +76,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   #isClosing = false;
 
   constructor(options: ArchiveOptions) {
-    // Each reader of the bucket listens to the signal.
+    // Lift the listener limit, because every read from the bucket listens to this signal.
     setMaxListeners(0, this.#stop.signal);
     this.context = { ...options, signal: this.#stop.signal };
     this.#file = new StateFile(options.folder);
@@ -95,7 +101,10 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     return lost;
   }
 
-  /** The events that the disk may delete (rule 5). Undefined before the bucket has answered, and while objects are lost. */
+  /**
+   * The events that are safely archived, so that the keeper may delete them locally (rule 5 of docs/archive-format.md).
+   * Undefined before the bucket has answered, and while objects are lost.
+   */
   get settled(): Position | undefined {
     const { view } = this.catalog;
     return view?.losses.length === 0 ? view.settled : undefined;
@@ -189,7 +198,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         host.report({ kind: "damaged-archive", topic: key, error });
       }
     }
-    // Hold back readers until the events of the returned object are in the log, or a read could end without them.
+    // A lost object is back. Block readers until the log has caught up with it, or a read could end without its events.
     if (isRepaired) this.#fallBehind();
     this.#storeState();
     // Check each new view for events to upload, because a twin (another object with the same number) may have replaced
@@ -199,7 +208,10 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.schedule();
   }
 
-  /** Sets the timer for the next round. Call this when the days of a rule may have changed. */
+  /**
+   * Sets the timer for the next round of uploads and expiry. Call this when the topic's retention period may have
+   * changed.
+   */
   schedule(): void {
     if (this.#round !== undefined || this.#isClosing) return;
     const { clock } = this.context.host;
@@ -230,7 +242,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       if (this.#reviewAtMs <= host.clock.nowMs()) {
         this.#reviewAtMs = host.clock.nowMs() + Math.min(REVIEW_MS, everyMs);
         await catalog.review();
-        // Running reads may lack the events of an object that is back.
+        // Interrupt running reads, because they may have skipped a lost object that has now been restored.
         this.context.log.interruptReads();
       }
       const catchingUp = this.#catchUps.run();
@@ -239,8 +251,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       while (!this.#isClosing && catalog.view !== undefined) {
         if (this.#expiry.dueAtMs <= host.clock.nowMs()) await this.#expiry.run();
         const { view } = catalog;
-        // Leave the loop if a rescue is due. The events of losing twins may precede those on the disk, so the next
-        // round uploads them first.
+        // Stop if `Rescue` has to upload events again because their object lost a race for its number. Those events may
+        // precede the events on the disk, so the next round uploads them first.
         this.#wantsRound = this.#rescue.isDue();
         if (this.#wantsRound) break;
         if (!(await this.#uploader.measure(view))) break;

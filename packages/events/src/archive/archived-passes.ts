@@ -1,4 +1,4 @@
-/** Finds passes in the bucket that a keeper's disk has lost. */
+/** Recovers writers' passes from the archive when they are missing from a keeper's disk. */
 import { writerOf } from "@meshwork/log";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
@@ -6,8 +6,8 @@ import { roomFor } from "./downloads.js";
 import { seek } from "./walk.js";
 
 /**
- * Takes the missing passes of these writers from each writer's first object. The catalog must have a view, and the
- * caller must hold no object.
+ * Reads the missing passes of these writers from each writer's first archive object. Requires `catalog.view` to be set.
+ * The caller must not have memory reserved for another object.
  */
 export async function learnArchivedPasses(
   { passes }: ArchiveContext,

@@ -51,12 +51,13 @@ export class BeginningSearch {
       if (objects[start]!.newestMs >= this.#sinceMs) await this.#search(objects.slice(start, end));
     }
     if (objects.some(({ name }) => catalog.downloads.damaged.has(name))) await catalog.look();
-    // The reader has to learn of lost events that it may have wanted.
+    // Include lost events that may match the search, so that the reader is told about the loss.
     const { losses, uploaded } = catalog.view!;
     for (const { last, events, next } of losses) {
       // If the last objects are lost, no later object records which events they had.
       const lost = next === undefined ? this.#deleted.without(uploaded) : events.sharedWith(this.#deleted);
-      // The next object may have only old events that arrived late, so the time of its upload counts too.
+      // Compare the next object's upload time rather than its event times, because it may contain only old events that
+      // arrived late.
       const mayBeNew = next === undefined || (this.#wanted > 0 && next.storedAtMs >= this.#sinceMs);
       if (mayBeNew || last + Number(this.#wanted > 0) >= this.#reached) this.#found.merge(lost);
     }

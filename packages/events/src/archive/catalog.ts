@@ -17,13 +17,13 @@ import { batchesIn } from "./object-format.js";
 import { Repetition } from "./repetition.js";
 
 /**
- * A starting keeper searches this many of the newest objects for a settled one, so that it need not list all objects
- * twice.
+ * A starting keeper lists only this many of the newest objects a second time. The second listing shows which objects
+ * are settled, which means that no competing upload can replace them.
  */
 const RECENT_OBJECTS = 100;
 
 interface Loss extends Hole {
-  /** The events of the hole. They are unknown if no object follows it. */
+  /** The events of the damaged or missing objects. They are unknown if no intact object follows. */
   readonly events: Position;
   /**
    * Set if the hole has lost events whose ids are unknown. They come after `before`, and none is newer than `newestMs`.
@@ -41,9 +41,11 @@ export interface View {
   readonly readable: Position;
   /** The events of the objects that have expired. */
   readonly expired: Position;
-  /** The events up to the last settled object. */
+  /** The events up to the last settled object, which is the last object that no competing upload can replace. */
   readonly settled: Position;
-  /** The holes in which events were lost, except for losses that the operator has accepted. */
+  /**
+   * The ranges of damaged or missing objects whose events are lost, except for losses that the operator has accepted.
+   */
   readonly losses: readonly Loss[];
   /** The id of the keeper that has uploaded the last object. */
   readonly keeper: string | undefined;
@@ -57,16 +59,19 @@ export class Catalog {
   readonly own: Requester;
   /** The latest snapshot of the bucket. Undefined until the bucket has answered. */
   view: View | undefined;
-  /** Counts the views in which a damaged or missing object was back. */
+  /** How often a refresh of `view` has found that a damaged or missing object was restored. */
   repairs = 0;
   readonly #context: ArchiveContext;
   readonly #onLooked: (isRepaired: boolean) => void;
   readonly #looks = new FreshRun(() => this.#look());
-  /** Caches the events of each hole by the names of its neighbours. */
+  /**
+   * Caches the events of each range of lost objects. The key consists of the names of the intact objects around the
+   * range.
+   */
   #holes = new Map<string, Position>();
   /** Tracks, by object name, whether the unknown events of a damaged object exist elsewhere. */
   readonly #repetitions = new Map<string, Repetition>();
-  /** The holes of the current view. */
+  /** The ranges of damaged or missing objects in the current `view`. */
   #open: readonly Hole[] = [];
   #listsAll = true;
   #clockOffsetMs = 0;
@@ -112,7 +117,7 @@ export class Catalog {
     for (let view: View | undefined; view === undefined; this.view = view ?? this.view) {
       const { highest } = chain;
       await this.#list(this.#listsAll ? 0 : chain.settled);
-      // List again, because an object counts as settled only after a second listing.
+      // List again, because only a second listing proves that no competing upload can replace an object.
       if (chain.highest > highest) await this.#list(chain.settled || Math.max(0, chain.highest - RECENT_OBJECTS));
       const names = new Set(damaged.size === 0 ? [] : chain.objects.map(({ name }) => name));
       for (const name of damaged) if (!names.has(name)) damaged.delete(name);
@@ -169,8 +174,8 @@ export class Catalog {
     }
     if (downloads.damaged.size !== damagedBefore) return undefined;
     this.#holes = holes;
-    // The next object names a damaged parent only if that link is needed to choose between earlier objects with the
-    // same number.
+    // The next upload refers to a damaged object as its parent only if that reference is needed to choose between
+    // earlier objects with the same number.
     const last = (chain.settled >= chain.highest - 1 ? objects : chain.objects).at(-1);
     const next = { number: chain.highest + 1, parent: last?.number === chain.highest ? last.hash : NO_PARENT };
     return { objects, uploaded, readable, expired, settled: settled.sharedWith(uploaded), losses, keeper, next };
@@ -207,7 +212,9 @@ export class Catalog {
     return newestMs;
   }
 
-  /** Whether the hole was the end of the chain, and the objects after it repeat its events. */
+  /**
+   * Whether the lost objects were the newest in the archive at the time, and later objects contain their events again.
+   */
   #isHealed({ first, last, next }: Hole, events: Position, uploaded: Position): boolean {
     if (next === undefined || events.count > 0) return false;
     // If only the very last object was lost, no keeper had deleted its events yet.

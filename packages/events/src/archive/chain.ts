@@ -19,12 +19,15 @@ export const isIn = ({ first, last }: Hole, { number }: ArchiveObject): boolean 
 
 export class Chain {
   objects: readonly ArchiveObject[] = [];
-  /** These objects may have events that the position of the last object lacks. The oldest comes first. */
+  /**
+   * The objects whose events later uploads may not have accounted for, such as the loser of two uploads with the same
+   * number. The oldest object comes first.
+   */
   strays: readonly ArchiveObject[] = [];
   #losers: readonly ArchiveObject[] = [];
   /** The highest object number that this keeper has ever seen. */
   highest: number;
-  /** No twin can replace an object up to this number. */
+  /** The objects up to this number are final: no other upload with the same number can replace them. */
   settled = 0;
   expired = 0;
   /** Holds the first and the last number of each loss that the operator has accepted. */
@@ -34,7 +37,10 @@ export class Chain {
     this.highest = highest;
   }
 
-  /** Takes a listing of all names from the number `from` on. The listing must have begun after the last call. */
+  /**
+   * Updates the chain from a listing of all objects numbered `from` or higher. Pass only a listing that was requested
+   * after the previous call.
+   */
   update(listed: readonly ListedObject[], from: number): void {
     this.expired = markedUpTo("expired", listed);
     this.#accepted = new Set(listed.map((each) => markedUpTo("lost", [each])));
@@ -42,8 +48,9 @@ export class Chain {
     const chain = chainOf(listed, (twins, next) => this.choose(twins, next));
     this.objects = this.objects.filter(isEarlier).concat(chain);
     this.#losers = this.#losers.filter(isEarlier).concat(losersOf(listed, chain));
-    // An object without a parent was uploaded while the object before it was damaged or missing. But an object
-    // that follows twins is named as a parent even if it is damaged.
+    // Find the objects that may have been unreadable when their successor was uploaded. Normally such a successor has
+    // no parent. But an object that follows twins (objects with the same number) is recorded as the parent even if it
+    // is damaged.
     const afterTwins = new Set(this.#losers.map(({ number }) => number + 1));
     const bypassed = this.objects.filter(
       ({ number }, at, all) => at + 1 < all.length && (all[at + 1]!.parent === NO_PARENT || afterTwins.has(number)),

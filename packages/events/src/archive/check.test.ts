@@ -1,4 +1,7 @@
-/** The states of a bucket that races and repairs leave behind. tests/integration/archive.test.ts runs the commands. */
+/**
+ * Tests `checkArchive` on buckets after concurrent uploads and after repairs. The commands are tested in
+ * tests/integration/archive.test.ts.
+ */
 import { addSpan, type Batch, encodeBatch, INCARNATION_BYTES, NO_HASH, Position } from "@meshwork/log";
 import { beforeEach, expect, test } from "vitest";
 import type { Bucket } from "./bucket.js";

@@ -85,8 +85,8 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   /** Has one entry for each damaged object since the last object that could be opened. */
   let repetitions: Repetition[] = [];
   /**
-   * Holes that left no gap between positions. Their faults are dropped once later objects repeat the events of all
-   * their damaged objects.
+   * Ranges of damaged or missing objects after which the archive continues without a gap. A range's faults are dropped
+   * once later objects repeat the events of all its damaged objects.
    */
   const bypassed: { readonly faults: readonly Fault[]; readonly repetitions: readonly Repetition[] }[] = [];
   let done = 0;
@@ -129,7 +129,8 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
     }
     onProgress(++done, chain.length);
   }
-  // Skip twins of the last object, because no keeper has had time yet to upload the losing twin's events again.
+  // Check the objects that lost a race for their number. Skip the last number, because no keeper has had time yet to
+  // upload that loser's events again.
   const losers = losersOf(listed, chain).filter(({ number }) => number < opened.number);
   for await (const [{ number }, content] of contentsOf(options, losers)) {
     if (content === undefined || content instanceof DecodeError) continue;
@@ -146,7 +147,10 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   return { ...totals, expiredObjects, faults: faults.filter((fault) => !healed.has(fault)) };
 }
 
-/** Tells keepers and later checks that these objects will not return. Resolves with the faults as they are then. */
+/**
+ * Writes markers to the bucket, which tell keepers and later checks that the faulty objects are lost for good. Resolves
+ * with the faults, marked as accepted.
+ */
 export async function acceptLoss({ bucket, key, signal }: ArchivePlace, faults: readonly Fault[]): Promise<Fault[]> {
   for (const name of new Set(faults.filter(({ isAccepted }) => !isAccepted).flatMap(markersOf)))
     await bucket.put(key, name, new Uint8Array(0), signal);

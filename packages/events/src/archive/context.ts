@@ -16,7 +16,7 @@ export interface ArchiveOptions {
   readonly objectBytes: number;
   /** Events that do not fill an object are uploaded after this time. */
   readonly everyMs: number;
-  /** The limit `bytes` of the disk. */
+  /** The topic's size limit on the local disk (the option `bytes`). */
   readonly maxBytes: number | undefined;
   /** Returns the age at which objects expire now, or undefined if they stay for ever. */
   readonly maxAgeMs: () => number | undefined;
@@ -32,7 +32,7 @@ export interface ArchiveOptions {
   };
   /** Creates the topic's folder, and keeps its replica open. */
   readonly keepOpen: () => Promise<unknown>;
-  /** Called when the disk may be able to delete further files. */
+  /** Called when more events may be safely archived, so that the log can delete further local files. */
   readonly onSettled: () => void;
 }
 

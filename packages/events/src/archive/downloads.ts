@@ -12,20 +12,23 @@ import { OBJECT_BYTES, type ObjectHead, type OpenObject, openObject } from "./ob
 
 const CACHE_BYTES = 256 * 1024;
 /**
- * The cache keeps at least this many heads of any size, because each view needs the first, the last and the last
- * settled head.
+ * The cache keeps at least this many object headers, whatever their size. Each refresh of the catalog needs the headers
+ * of the first, the last and the last settled object.
  */
 const LEAST_HEADS = 4;
 /** The most memory that one download reserves. This amount fits into an empty share, even on a small machine. */
 export const MAX_WANTED_BYTES: number = 2.5 * OBJECT_BYTES;
 
-/** The user for whom objects are downloaded. */
+/** The share that a download is charged to, and the signal that cancels the download. */
 export interface Requester {
   readonly share: Share;
   readonly signal: AbortSignal;
 }
 
-/** Waits for room in memory. The caller must hold no other object, or two callers could wait for each other. */
+/**
+ * Waits until memory for an object can be reserved. Release any earlier reservation first, or two callers could
+ * deadlock.
+ */
 export async function roomFor({ share, signal }: Requester, bytes: number): Promise<Hold> {
   const hold = await share.queue("archiveObjects", Math.min(bytes, MAX_WANTED_BYTES), signal);
   if (signal.aborted) hold.release();
@@ -66,7 +69,10 @@ export class Downloads {
     return undefined;
   }
 
-  /** Like `read`, for the head alone. The caller must not change its positions. */
+  /**
+   * Like `read`, but returns only the object's header. The header is cached, so the caller must not modify the
+   * positions in it.
+   */
   async head(object: ArchiveObject, requester: Requester): Promise<ObjectHead | undefined> {
     if (this.damaged.has(object.name)) return undefined;
     let head = this.#heads.get(object.name)?.head;
