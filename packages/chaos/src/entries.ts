@@ -1,4 +1,7 @@
-/** Finds the programs that this package starts. They are next to its bundle (`scripts/build.mjs`) or in its own `dist`. */
+/**
+ * Finds the programs that this package starts. They are either next to the bundle (`scripts/build.mjs`) or in this
+ * package's `dist` directory.
+ */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 

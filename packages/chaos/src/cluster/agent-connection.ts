@@ -1,6 +1,7 @@
 /**
- * The judge's connection to the agent in a process. It carries calls to the agent and the changes that a node reports. A call ends with its answer, by
- * timeout or with the connection. Owner: a ClusterNode, which makes a new connection for each process of the node.
+ * Connects the chaos run to the `NodeAgent` in a node's process. The connection carries calls to the agent, and the
+ * directory changes that the agent reports. A call ends when it is answered, when it times out, or when the connection
+ * closes. Owner: a ClusterNode, which makes a new connection for each process of the node.
  */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";

@@ -1,6 +1,7 @@
 /**
- * The protocol between the judge and the agents. An agent is in the process of a node. It reports changes of the node's directory as they happen, and
- * sends requests and messages like a user's program.
+ * The protocol between the judge (../judge/judge.ts), which runs faults and checks their effects, and the agents. An
+ * agent runs in the process of a node. It reports changes of the node's directory as they happen, and sends requests
+ * and messages like a user's program.
  *
  * All times are milliseconds of the machine's monotonic clock, which all processes share.
  */
@@ -69,7 +70,10 @@ export interface AgentCalls {
   burn: [input: { readonly on: boolean }, output: Nothing];
   /** Allocates memory and keeps it. */
   hoard: [input: { readonly bytes: number }, output: Nothing];
-  /** Turns blind mode on or off. A blind agent keeps reporting its earlier state, and refuses requests. */
+  /**
+   * Turns blind mode on or off. A blind agent keeps reporting its earlier state and refuses requests, which tests
+   * whether a fault's checks can fail.
+   */
   blind: [input: { readonly shut: boolean }, output: Nothing];
   failure: [input: Nothing, output: { readonly code: string } | null];
   /** Measures the resource usage of the process, for soak tests. Processes without a node answer this call too. */

@@ -1,7 +1,8 @@
 /**
- * Serves the agent of a process whose cluster can be judged. The socket is in the directory of the cluster's owner (places.ts), and only the machine's user
- * can reach it. The mesh is not used for two reasons: the judge's questions would add to the traffic that it judges, and no peer may inject faults. The
- * agent serves a single connection; a new one replaces it.
+ * Serves a process's agent on a Unix socket, through which a chaos run observes the process and injects faults. The
+ * socket is in the cluster's chaos directory (places.ts), and only the user who runs the cluster can reach it. The
+ * agent is not served over the mesh, because its calls would add to the traffic under test, and because no peer may
+ * inject faults. The agent serves one connection at a time: a new connection replaces the previous one.
  */
 import { rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";

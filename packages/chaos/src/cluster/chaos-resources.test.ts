@@ -1,6 +1,6 @@
 /**
- * Tests a launcher without a lab, which provides only a collector. tests/lab/attached.full.test.ts covers a launcher
- * with a lab.
+ * Tests `ChaosResources` without a network lab, where it provides only a telemetry collector.
+ * tests/lab/attached.full.test.ts tests it with a lab.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

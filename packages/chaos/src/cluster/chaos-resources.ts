@@ -1,13 +1,16 @@
 /**
- * Provides what chaos needs besides a cluster's processes: a collector that every node exports to, and temporary duplicates of nodes. With a lab it also
- * provides a host for each process, and it injects faults into the hosts.
+ * Provides what chaos runs need besides a cluster's processes: a telemetry collector that every node exports to, and
+ * temporary duplicates of nodes. With a network lab, this class also provides a host for each process, and injects
+ * faults into the hosts.
  *
- * 1. A slot keeps its host until it is vacated. The faults of a free host are reverted before the next node gets it.
- * 2. The special conditions of a node (disk, clock) are created here. No caller can pass a path or an environment.
+ * 1. A slot, which identifies a process across restarts, keeps its host until `vacate` is called. The faults of a free
+ * host are reverted before the next node runs on it.
+ * 2. This class creates the small disk or the fake clock that a fault needs. No caller can pass a path or an
+ * environment.
  * 3. `undo` reverts all active faults; `close` removes everything.
  *
- * Owner: the launcher of `mesh up --chaos`, or a temporary cluster. Bounds: hosts and conditions are bounded by the cluster's slots; there is at most one
- * duplicate.
+ * Owner: the launcher of `mesh up --chaos`, or a temporary cluster. Bounds: the number of slots bounds the hosts, disks
+ * and clocks; there is at most one duplicate.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -23,14 +26,17 @@ import type { Conditions, Twin, TwinOf } from "./owner.js";
 const CONSOLE_SLOT = "console";
 
 export interface ChaosResourcesOptions {
-  /** If true, a new lab is started, and ends with the resources. Throws MESH_E_LAB_UNABLE if the machine cannot run one. */
+  /**
+   * If true, `open` starts a new network lab, which `close` removes. `open` throws MESH_E_LAB_UNABLE if the machine
+   * cannot run a lab.
+   */
   readonly lab: boolean | Lab;
   /**
    * Whether the nodes already export to the user's own collector. If so, a collector is started only in a lab, because
    * the hosts of a lab cannot reach the user's collector.
    */
   readonly hasCollector: boolean;
-  /** The directory of the cluster's owner (places.ts). */
+  /** The directory that contains the sockets of the cluster's agents (places.ts). */
   readonly directory: string;
   /** Returns the process id of the node in a slot. */
   readonly pidOf: (slot: string) => number | undefined;
@@ -48,8 +54,8 @@ interface Slot {
   home?: string;
   latest?: string;
   /**
-   * The special conditions under which the node starts. `disk` is its data directory on the small disk, and is used
-   * until the node next starts under normal conditions.
+   * Set if the node must start with a small disk or a fake clock. `disk` is the node's data directory on the small
+   * disk, and is used until the node next starts under normal conditions.
    */
   settled?: { readonly env: Readonly<Record<string, string>>; readonly disk?: string };
 }
@@ -108,7 +114,10 @@ export class ChaosResources {
     return this.hostOf(CONSOLE_SLOT);
   }
 
-  /** Returns the host of the slot. A slot without a host first gets `host`, or any free host if `host` is omitted. */
+  /**
+   * Returns the lab host of the slot. If the slot has no host yet, it is assigned `host`, or any free host if `host` is
+   * omitted.
+   */
   hostOf(slot: string, host?: LabHost): LabHost | undefined {
     return this.#slot(slot, host).host;
   }
@@ -159,7 +168,10 @@ export class ChaosResources {
     await this.#services.set({ collector: state });
   }
 
-  /** Sets special conditions for the node in a slot. They take effect at its next start. Throws MESH_E_BAD_OPTION. */
+  /**
+   * Prepares a small disk or a fake clock for the node in a slot. The node uses it from its next start on. Throws
+   * MESH_E_BAD_OPTION.
+   */
   settle(slot: string, conditions: Conditions): void {
     const known = this.#slots.get(slot);
     if (known?.host === undefined || this.injector === undefined)
@@ -171,7 +183,10 @@ export class ChaosResources {
     }
   }
 
-  /** From their next start on, all nodes run under normal conditions again. With `only`, this applies to that slot alone. */
+  /**
+   * Undoes `settle`, so that nodes use their normal disk and clock from their next start on. If `only` is given, only
+   * that slot is affected.
+   */
   release(only?: string): void {
     for (const [slot, known] of this.#slots) if (only === undefined || slot === only) delete known.settled;
   }
@@ -223,7 +238,7 @@ export class ChaosResources {
     return problems;
   }
 
-  /** Resolves with what could not be removed. */
+  /** Removes all resources. Resolves with a description of each resource that could not be removed. */
   async close(): Promise<readonly string[]> {
     this.#closed = true;
     await this.endTwin().catch(() => {});
@@ -250,8 +265,8 @@ export class ChaosResources {
 }
 
 /**
- * Copies a node's newest data to the directory `to`. The node must not be running. The data has to follow the node,
- * because it holds the latest generation of its identity, and events that may exist nowhere else.
+ * Copies a node's newest data to the directory `to`. The node must not be running. The node cannot start from an older
+ * copy, because only the newest data holds its latest generation, and events that may exist nowhere else.
  */
 function moveData(slot: Slot, to: string): void {
   const from = slot.latest ?? slot.home;
@@ -260,8 +275,8 @@ function moveData(slot: Slot, to: string): void {
 }
 
 /**
- * Controls the running services of a cluster. They must end with the cluster, because the next cluster in the same lab
- * uses the same ports.
+ * Controls a cluster's telemetry collector and name server. These services must end with the cluster, because the next
+ * cluster in the same lab uses the same ports.
  */
 interface ServicesHandle {
   readonly collectorUrl: string;
@@ -270,7 +285,10 @@ interface ServicesHandle {
   end(): Promise<void>;
 }
 
-/** Without a lab, the collector runs in this process. Rejects with MESH_E_LAB_FAILED. */
+/**
+ * Starts the cluster's services in the lab. Without a lab, only a telemetry collector is started, in this process.
+ * Rejects with MESH_E_LAB_FAILED.
+ */
 async function startServices(lab: Lab | undefined): Promise<ServicesHandle> {
   if (lab !== undefined) {
     const program = await HubProcess.start(lab.hub, "services", (pid) => lab.ledger.addProcess(pid));

@@ -4,7 +4,7 @@ import type { NoteOutcome } from "./agent-protocol.js";
 import { ClusterNode } from "./cluster-node.js";
 import { harmlessProcesses } from "./testing/harmless.js";
 
-/** A node that reports what the test says. */
+/** A fake node whose reports are supplied by the test. */
 class StubNode extends ClusterNode {
   constructor() {
     const process = { slot: "s1", mesh: "mesh1", type: "broker", observes: [], state: "ready", shared: false };

@@ -1,6 +1,6 @@
 /**
- * A node as the judge sees it: the changes that its directory reported, calls to its agent, and signals to its process.
- * The process itself is controlled through `Processes` (owner.ts). Owner: the cluster.
+ * A chaos run's handle on one node. It records the changes of the node's directory, calls the node's agent, and signals
+ * the node's process through `Processes` (owner.ts). Owner: the cluster.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -69,8 +69,8 @@ export class ClusterNode {
   #run: NodeProcess | undefined;
   #agent: AgentConnection | undefined;
   /**
-   * True if the chaos run has stopped the process or is restarting it. A change of its state then does not count as
-   * outside interference.
+   * True if the chaos run has stopped the process or is restarting it. A change of the process's state is then not
+   * reported as outside interference.
    */
   #isStoppedByRun = false;
   #frozen = false;
@@ -97,7 +97,10 @@ export class ClusterNode {
     return { id, name, mesh, type, seed, bootMs };
   }
 
-  /** The process of a node in a temporary cluster, for programs that use version 0.1. Throws MESH_E_AGENT before the first start. */
+  /**
+   * Returns a handle on the process of a node in a temporary cluster. Programs written for version 0.1 use this getter.
+   * Throws MESH_E_AGENT before the node's first start.
+   */
   get agent() {
     const run = this.#run;
     if (run === undefined) throw new MeshError("MESH_E_AGENT", "this program has not started the node");
@@ -248,7 +251,10 @@ export class ClusterNode {
     });
   }
 
-  /** Repeats `work` until it returns a value or the deadline passes (then undefined). An error counts as no value. */
+  /**
+   * Repeats `work` until it returns a value, and ignores its errors. Resolves with that value, or with undefined if the
+   * deadline passes first.
+   */
   async untilTrue<T>(
     work: () => Promise<T | undefined>,
     deadlineMs: number,

@@ -1,4 +1,7 @@
-/** Attaches the judge to a real node in this process: what the node reports, what it answers, and how interference by others is noticed. */
+/**
+ * Attaches a `Cluster` to a real node in this process. Tests what the node's agent reports and answers, and that
+ * changes from outside the chaos run are noticed.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -112,7 +115,7 @@ test("a blind node reports its last known state and refuses requests", async () 
   await expect(attached?.call("echo", { target: node.id, timeoutMs: 1_000 })).rejects.toThrow("blind");
   expect(await attached?.call("directory", {})).toHaveLength(1);
   cluster.close();
-  // When a new judge connects, the agents are no longer blind.
+  // A new connection ends blind mode, so the agent accepts requests again.
   cluster = await Cluster.open(processes, harmless, directory);
   await cluster.nodes[0]?.call("echo", { target: node.id, timeoutMs: 60_000 });
 });

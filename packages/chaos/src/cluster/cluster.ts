@@ -1,9 +1,10 @@
 /**
- * The judge's view of a cluster: all processes that run exactly one node. The owner of the processes lists them. For a
- * running cluster (`open`), the owner is its launcher; for a temporary cluster (`up`), it is this process. The console
- * and nodes that were started elsewhere are not included: the judge neither queries them nor injects faults into them.
+ * A chaos run's view of a cluster, which consists of all processes that run exactly one node. The list of processes
+ * comes from their owner. For a running cluster (`open`), the owner is the launcher; for a temporary cluster (`up`), it
+ * is this process. The console and nodes that were started elsewhere are not included, so the run neither queries them
+ * nor injects faults into them.
  *
- * Other people may change the cluster during a run. The run then fails and names the interference (`disturbances`).
+ * Other people may change the cluster during a run. The run then fails and reports what they changed (`disturbances`).
  *
  * Owner: one chaos run; `close` detaches from all nodes, `down` ends a temporary cluster. Bounds: one entry per
  * process, plus processes that ended since the last fault began.
@@ -44,7 +45,10 @@ const ASK_TIMEOUT_MS = 5_000;
 export interface ClusterOptions {
   /** The lab in which the nodes run. Without a lab, they run on loopback, where only process faults are possible. */
   readonly lab: Lab | undefined;
-  /** The environment of a run without a lab. Its ledger lets other processes find and end the run. */
+  /**
+   * The environment of a run without a lab. It records the run's processes in a file (`Ledger`), so that other programs
+   * can find and end them.
+   */
   readonly loopback?: Loopback | undefined;
   /** Whether nodes export telemetry to a collector in this process. This option applies only without a lab. */
   readonly collector?: boolean;
@@ -99,7 +103,8 @@ export class Cluster {
           cluster.meshes.map((mesh) => ({ mesh, slot: own.place(mesh, type) })),
         ).flat(),
       );
-      // Gateways come later, because they need a contact in each other mesh.
+      // Start the last node of each mesh first. Gateways must start later, because they need a running contact in every
+      // other mesh.
       const firsts = cluster.meshes.flatMap((mesh) => places.findLast((place) => place.mesh === mesh) ?? []);
       for (const place of firsts) await start(place);
       const rest = places.filter((place) => !firsts.includes(place));
@@ -113,7 +118,7 @@ export class Cluster {
     }
   }
 
-  /** Attaches to a running cluster. `directory` belongs to its launcher (places.ts). */
+  /** Attaches to a running cluster. `directory` contains the sockets of the cluster's agents (places.ts). */
   static async open(processes: Processes, environment: ChaosEnvironment, directory: string): Promise<Cluster> {
     const cluster = new Cluster(processes, environment, directory);
     await cluster.look();
@@ -127,7 +132,7 @@ export class Cluster {
     this.#directory = directory;
   }
 
-  /** The nodes that run. */
+  /** The running nodes, except those that are joining or leaving independently of the fault. */
   get nodes(): readonly ClusterNode[] {
     return this.#known.filter((node) => node.isRunning && !this.#changing.has(node.id));
   }
@@ -138,8 +143,8 @@ export class Cluster {
   }
 
   /**
-   * Marks a node as joining or leaving independently of the fault. The judge ignores the node until `settled` is
-   * called.
+   * Marks a node as joining or leaving independently of the fault. The fault's checks ignore the node until `settled`
+   * is called.
    */
   change(id: string): void {
     this.#changing.add(id);
@@ -147,12 +152,12 @@ export class Cluster {
     if (oldest !== undefined) this.#changing.delete(oldest);
   }
 
-  /** Undoes `change`, so that the judge treats the node as a normal member again. */
+  /** Undoes `change`, so that a fault's checks include the node again. */
   settled(id: string): void {
     this.#changing.delete(id);
   }
 
-  /** Whether the node is joining or leaving independently of the fault. The judge ignores such nodes. */
+  /** Whether the node is joining or leaving independently of the fault. The fault's checks ignore such nodes. */
   isChanging(id: string): boolean {
     return this.#changing.has(id);
   }
@@ -184,7 +189,8 @@ export class Cluster {
 
   /**
    * Replaces `node` with a node of the same mesh and type. A temporary cluster stops `node` if it still runs, and
-   * starts a new node. A running cluster restarts the same node, because the cluster belongs to its user.
+   * starts a new node. In a cluster that the user started, the same node is restarted instead, so that the user keeps
+   * their nodes.
    */
   async refill(node: ClusterNode): Promise<void> {
     if (this.#own === undefined) return this.restart(node);
@@ -236,7 +242,7 @@ export class Cluster {
     this.#gone.push(node);
   }
 
-  /** Restarts the node under special conditions (see `ChaosEnvironment.settle`). */
+  /** Restarts the node with a small disk or a fake clock (see `ChaosEnvironment.settle`). */
   settle(node: ClusterNode, conditions: Conditions): Promise<void> {
     return node.startWith(() => this.#environment.settle(node.slot, conditions));
   }

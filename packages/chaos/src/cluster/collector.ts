@@ -1,4 +1,7 @@
-/** A telemetry collector (OTLP over HTTP) that can be made to fail. It accepts all data and discards it, so no one misses anything when it fails. */
+/**
+ * A telemetry collector (OTLP over HTTP) that can be made to fail. It discards all data that it accepts, so making it
+ * fail loses no data that anybody needs.
+ */
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -11,7 +14,7 @@ export type CollectorState = "ok" | "gone" | "hanging";
 export class Collector {
   readonly #server: Server;
   readonly #host: string;
-  /** Port 0 means any free port. The port that the first start gets is then kept. */
+  /** The port to listen on. If it is 0, the first start picks a free port, and later starts reuse that port. */
   #port: number;
   #state: CollectorState = "gone";
   /** State changes run one after the other. */
@@ -57,7 +60,7 @@ export class Collector {
   }
 }
 
-/** The state of the hub's services (services-process.ts). */
+/** The state of the lab's telemetry collector and name server (services-process.ts). */
 export interface Services {
   collector: CollectorState;
   /** The state of the name server. In the state `gone`, it reads queries but never answers them. */

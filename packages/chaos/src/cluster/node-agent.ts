@@ -1,9 +1,10 @@
 /**
- * The agent in a node's process. It lets the judge observe the node through its own directory and counters, send requests and messages like a user's
- * program, and inject faults that need code inside the process. It is controlled over a socket of the machine's user (agent-server.ts).
+ * The agent in a node's process. It lets a chaos run read the node's directory and counters, send requests and messages
+ * like a user's program, and inject faults that need code inside the process. It is controlled over a local Unix socket
+ * (agent-server.ts).
  *
- * A node appends each test message to a file before it acknowledges it. Acknowledged messages thus survive a SIGKILL and can be counted. While no
- * judge is connected, the agent reports nothing and sends no traffic.
+ * A node appends each test message to a file before acknowledging the message. Acknowledged messages thus survive a
+ * SIGKILL and can be counted. While no chaos run is connected, the agent reports nothing and sends no traffic.
  */
 import { Resolver } from "node:dns/promises";
 import { fstatSync, openSync, writeSync } from "node:fs";
@@ -50,7 +51,7 @@ export class NodeAgent {
   #noteTargets: ReadonlySet<string> | undefined;
   #notesOpen = 0;
   #notesSent = 0;
-  /** The state that a blind agent keeps reporting. */
+  /** The frozen state that the agent keeps reporting while blind mode (`AgentCalls.blind`) is on. */
   #blindSnapshot: { readonly directory: readonly Listed[]; readonly stats: AgentOutput<"stats"> } | undefined;
   #burner: Worker | undefined;
   readonly #hoard: Buffer[] = [];
@@ -64,7 +65,8 @@ export class NodeAgent {
     node.handle("chaos.note", ({ body }) => {
       // Any member of the mesh can send test messages, so their size is limited.
       if (body.length > MAX_NOTE_BYTES || fstatSync(log).size > MAX_FILE_BYTES) throw new Error("no room for notes");
-      // A full disk may accept only part of a line. The next line starts with a newline, and the incomplete message counts as not received.
+      // A full disk may accept only part of a line, and the message then counts as not received. Each line starts with
+      // a newline, so that a partial line cannot corrupt the next one.
       const line = Buffer.from(`\n${Buffer.from(body).toString("utf8")}\n`);
       if (writeSync(log, line) < line.length) throw new Error("no room for notes");
       return undefined;
@@ -80,7 +82,7 @@ export class NodeAgent {
     for (const entry of this.#node.directory.entries()) this.#noteChange({ kind: "joined", entry, atMs: 0 });
   }
 
-  /** Called when the judge disconnects. Stops the traffic and the busy thread, and leaves blind mode. */
+  /** Called when the chaos run disconnects. Stops the traffic and the busy thread, and leaves blind mode. */
   shut(): void {
     clearInterval(this.#notesTimer);
     clearTimeout(this.#flushTimer);

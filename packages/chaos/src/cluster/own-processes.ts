@@ -277,7 +277,10 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
     return members.flatMap(({ slot, seed }) => (seed === undefined || slot === except ? [] : [seed])).slice(0, SEEDS);
   }
 
-  /** Returns seeds of the other meshes. As in the supervisor, only gateways get such contacts. */
+  /**
+   * Returns seeds of the other meshes if the node is a gateway. Nodes of other types have no contacts, just as under
+   * `mesh up`.
+   */
   #contactsOf({ mesh, type }: Entry): Contacts {
     const others = type === "gateway" ? new Set([...this.#entries.values()].map((entry) => entry.mesh)) : [];
     const contacts = [...others].map((other): [string, string[]] => [other, this.#seedsOf(other)]);

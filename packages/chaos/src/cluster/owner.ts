@@ -1,6 +1,7 @@
 /**
- * The owner of a cluster's processes, as the cluster sees it: the launcher of a running cluster, or this process for a temporary one
- * (own-processes.ts). If the process that asked a launcher for a change dies, the launcher reverts the change.
+ * The interfaces through which a `Cluster` controls its processes. The owner of the processes implements them: the
+ * launcher for a running cluster, or this process for a temporary cluster (own-processes.ts). If the process that asked
+ * a launcher for a change dies, the launcher reverts the change.
  */
 import type { NodeProcess } from "@meshwork/supervisor";
 import type { Abilities } from "../lab/abilities.js";
@@ -13,7 +14,7 @@ export type Conditions = "small-disk" | "own-clock";
 
 /** A second process with a copy of a node's identity. */
 export interface Twin {
-  /** The error code with which its node stopped by itself; undefined while the node runs. */
+  /** Resolves with the error code with which the duplicate node stopped itself, or with undefined while it runs. */
   failure(): Promise<string | undefined>;
   /** Kills the process and removes its copy of the identity. */
   end(): Promise<void>;
@@ -35,7 +36,7 @@ export interface RunningProcess {
   readonly observes: readonly string[];
   /** `ready` if the process runs, `frozen` if it was stopped by SIGSTOP. */
   readonly state: string;
-  /** The process holds other nodes, too. */
+  /** True if other nodes run in the same process. */
   readonly shared: boolean;
   /** True if the node is not a member of the cluster, for example because it is a duplicate. */
   readonly aside?: boolean;
@@ -69,7 +70,7 @@ export interface Processes {
   /** Sends SIGKILL. The identity is kept for `restart`. */
   crash(slot: string): Promise<void>;
   restart(slot: string, start?: NodeStart): Promise<void>;
-  /** Stops the node gracefully. The identity is kept for `restart`. Only the owner of a temporary cluster does this. */
+  /** Stops the node gracefully. The identity is kept for `restart`. Only a temporary cluster implements this method. */
   stop?(slot: string, reason: string): Promise<void>;
   freeze(slot: string): Promise<void>;
   thaw(slot: string): Promise<void>;
@@ -88,7 +89,7 @@ export type Contacts = Readonly<Record<string, readonly string[]>>;
 
 /** What faults need besides processes: the collector that nodes export to, temporary nodes, and the hosts of a lab. */
 export interface ChaosEnvironment {
-  /** Reasons why faults are not possible although the machine could do them, by fault name. */
+  /** Maps the name of a fault to the reason why this cluster cannot run it, even though the machine supports it. */
   readonly obstacles: Readonly<Record<string, string>>;
   /** The cluster's lab, or undefined if the cluster runs in the machine's own network. */
   readonly lab: LabEnvironment | undefined;
@@ -100,11 +101,14 @@ export interface ChaosEnvironment {
   /** Like `dismiss`, but also deletes the node's events. Use it only in a cluster that was started for the run. */
   destroy(slot: string): Promise<void>;
   /**
-   * Restarts the node gracefully under special conditions, with the same identity. The conditions apply until
-   * `release`. This method needs a lab.
+   * Restarts the node gracefully with the same identity, but with a small disk or a fake clock. These conditions apply
+   * until `release`. This method needs a lab.
    */
   settle(slot: string, conditions: Conditions): Promise<void>;
-  /** From its next start on, the node in this slot runs under its normal conditions again. Without a slot, this applies to all nodes. */
+  /**
+   * Undoes `settle`, so that the node in this slot uses its normal disk and clock from its next start on. If `slot` is
+   * omitted, all nodes are affected.
+   */
   release(slot?: string): Promise<void>;
   /** Starts a second process with the identity of the node in the slot. Rejects if that process does not start. */
   twin(slot: string): Promise<Twin>;

@@ -1,7 +1,8 @@
 /**
- * The directory in which the processes of a launcher keep their files for chaos. It contains a socket for each process and, for each node, a list of the
- * test messages that it received (notes.ts). Its name contains the launcher's pid, which the children know. The file `owner.json` tells whether
- * that launcher still runs, or whether another process has its pid.
+ * Manages the directory in which the processes of a launcher keep their files for chaos runs. It contains a socket for
+ * each process and, for each node, a list of the test messages that the node received (notes.ts). The directory's name
+ * contains the launcher's pid, so the launcher's children can find it. The file `owner.json` identifies the launcher,
+ * to distinguish it from a later process with the same pid.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

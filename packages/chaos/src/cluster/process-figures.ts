@@ -17,7 +17,7 @@ export interface ProcessFigures {
    */
   readonly connections: number | null;
   readonly sizes: Readonly<Record<string, number>>;
-  /** Ids of the node's neighbours, over all topics. */
+  /** Ids of the node's neighbours, over all gossip channels. */
   readonly links: readonly string[];
 }
 
@@ -33,9 +33,9 @@ export function readProcessFigures(collect: boolean): ProcessFigures {
 
 /**
  * The correction factor for V8's code statistics, which omit literals, dependency lists and feedback. Heap snapshots
- * show that compiled code takes 1.3 to 1.7 times the counted bytes (Node 20): 1.6 in a node of a soak with churn, 1.3
- * and 1.5 in the TypeScript compiler, 1.4 to 1.7 for generated functions. The remaining error stops growing when the
- * code stops growing.
+ * show that compiled code occupies 1.3 to 1.7 times the reported bytes (Node 20): 1.6 in a node of a soak with churn,
+ * 1.3 and 1.5 in the TypeScript compiler, 1.4 to 1.7 for generated functions. The error of this estimate grows only as
+ * long as V8 compiles more code.
  */
 const CODE_BYTES_PER_COUNTED = 1.5;
 

@@ -1,6 +1,6 @@
 /**
- * Services on the lab's network: a telemetry collector (OTLP over HTTP) and a name server. Both run in the hub and can be made to fail. The process
- * ends with its parent.
+ * Runs a telemetry collector (OTLP over HTTP) and a name server for the lab's hosts. Both services run in the network
+ * namespace of the lab's bridge, and can be made to fail. The process ends with its parent.
  */
 import { createSocket } from "node:dgram";
 import { stopSignals } from "@meshwork/telemetry/process";
@@ -14,7 +14,8 @@ names.on("message", (query, { port, address }) => {
   if (state.dns === "ok") names.send(answerTo(query), port, address);
 });
 names.on("error", ({ syscall }: NodeJS.ErrnoException) => {
-  // Exiting reports the failure, because the parent is waiting for this process to start.
+  // Exit if the port cannot be bound. The parent is waiting for this process to start, and treats the exit as a
+  // failure.
   if (syscall === "bind") process.exit(1);
 });
 

@@ -1,4 +1,4 @@
-/** Tells which faults are possible in a running cluster, and why the others are not. */
+/** Determines which faults are possible in a running cluster, and why the other faults are not. */
 import { type ChaosEnvironment, isNode, type RunningProcess } from "../cluster/owner.js";
 import type { Fault } from "../faults/fault.js";
 import { FAULTS } from "../faults/index.js";
@@ -14,7 +14,7 @@ export interface FaultCard extends Pick<Fault, "name" | "summary" | "expects" | 
   readonly obstacle: string | null;
 }
 
-/** The abilities of a cluster in the machine's own network. */
+/** Reports every lab ability as missing. It describes a cluster that runs in the machine's own network. */
 export const NO_LAB = Object.fromEntries(
   Object.keys(ABILITIES).map((ability) => [ability, { ability, ok: false, detail: NEEDS_LAB }]),
 ) as unknown as Abilities;

@@ -1,4 +1,7 @@
-/** Limits and refusals of the controller, without nodes. tests/integration runs faults on real nodes. */
+/**
+ * Tests, without nodes, the limits of `ChaosController` and the requests that it refuses. tests/integration runs faults
+ * on real nodes.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -120,7 +123,8 @@ test("rounds start at their interval, and a stop ends the wait for the next roun
   controller.start(every(1_000));
   await untilOver(controller);
   expect(controller.runs()[0]).toMatchObject({ state: "done", total: 2, counts: { skipped: 2 } });
-  // Timers may fire a little early. Without the wait, two rounds take a few milliseconds.
+  // The bound is slightly below the interval, because timers may fire early. If the run did not wait between its two
+  // rounds, it would take only a few milliseconds.
   expect(controller.runs()[0]?.tookMs).toBeGreaterThan(900);
   controller.start(every(3_600_000));
   expect(await controller.stop(2)).toMatchObject({ state: "stopped" });

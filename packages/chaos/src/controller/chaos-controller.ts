@@ -20,8 +20,8 @@ import { ChaosRun, type RunView } from "./run.js";
 
 const MAX_RUNS = 20;
 /**
- * Limits the size of the stored runs. Each verdict and each witness's waiting time counts as one line. A line takes
- * about 60 bytes in the API. A run of 200 faults in a cluster of 18 nodes has about 2,000 lines.
+ * Limits the size of the stored runs. Each verdict counts as one line, and so does each node's detection time in a
+ * verdict. A line takes about 60 bytes in the API. A run of 200 faults in a cluster of 18 nodes has about 2,000 lines.
  */
 const MAX_LINES = 10_000;
 
@@ -33,7 +33,7 @@ export interface ChaosEvent {
   readonly message: string;
 }
 
-/** What a run shall do. Without a seed, a random one is used. */
+/** The faults and options of a chaos run. If `seed` is undefined, a random seed is used. */
 export interface ChaosRequest {
   readonly specs: readonly ChaosSpec[];
   readonly seed: number | undefined;
@@ -43,10 +43,10 @@ export interface ChaosRequest {
 export interface ChaosControllerOptions {
   readonly processes: Processes;
   readonly environment: ChaosEnvironment;
-  /** The launcher's directory (places.ts). */
+  /** The directory that contains the sockets of the cluster's agents (places.ts). */
   readonly directory: string;
   readonly span?: ChaosSpan;
-  /** Nodes that the owner of the processes restored, because the previous controller died during a fault. */
+  /** The nodes that the launcher had to restore, because the previous controller died during a fault. */
   readonly undone?: readonly string[];
 }
 
@@ -184,8 +184,8 @@ export class ChaosController {
         const obstacle = cards.get(plan.fault.name)?.obstacle ?? null;
         const verdict =
           obstacle === null ? await this.#judge(run, plan, cluster, random) : skipped(plan.fault, obstacle);
-        // Release even if the fault was aborted before its injection, because its target may already run under special
-        // conditions.
+        // Release even if the fault was aborted before its injection, because its target may already run with a small
+        // disk or a fake clock.
         if (obstacle === null) await environment.release();
         run.verdicts.push(verdict);
         this.#tellVerdict(verdict);

@@ -46,7 +46,7 @@ export class ChaosRun {
     return this.#endedAtMs !== null;
   }
 
-  /** Number of lines that count towards the controller's limit. */
+  /** The number of verdicts and detection times in this run. The controller limits the total over all stored runs. */
   get size(): number {
     return this.verdicts.reduce((sum, { witnesses = [] }) => sum + 1 + witnesses.length, 0);
   }

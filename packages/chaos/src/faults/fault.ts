@@ -13,30 +13,36 @@ export interface Fault {
   readonly name: string;
   readonly summary: string;
   readonly needs: readonly Ability[];
-  /** The fault ends or restarts the process of its targets. */
+  /** True if the fault ends or restarts the processes of its targets. */
   readonly endsProcess?: boolean;
-  /** What every witness must detect, in words for users. */
+  /** Describes, for users, what the nodes that observe the fault must detect. */
   readonly expects: string;
-  /** The time within which the witnesses must detect the fault, counted from the injection. */
+  /** The time within which the observing nodes must detect the fault, measured from the injection. */
   readonly withinMs: number;
   /** Time limit from the revert until every node lists exactly the nodes that it should. */
   readonly healedWithinMs: number;
-  /** Picks the targets and prepares them for the fault. Runs before the judge starts to record. */
+  /**
+   * Picks the targets and prepares them for the fault. It is called before `judge` starts to record what the nodes
+   * report.
+   */
   prepare(stage: Stage): Promise<FaultRun> | FaultRun;
 }
 
 export interface FaultRun {
   readonly targets: readonly ClusterNode[];
-  /** The nodes that must detect the fault. Default: all others that list the mesh of the targets. */
+  /** The nodes that must detect the fault. Default: all other nodes whose directory includes the targets' mesh. */
   readonly witnesses?: readonly ClusterNode[];
   /** Overrides `Fault.withinMs` if the limit depends on the targets. */
   readonly withinMs?: number;
   /**
-   * Injects the fault. It may resolve with the monotonic time from which waiting times are measured. Default: the time
-   * when it resolves.
+   * Injects the fault. It may resolve with the monotonic time from which detection times are measured. Default: they
+   * are measured from the moment when the promise resolves.
    */
   inject(): Promise<number> | Promise<void>;
-  /** Resolves with the time at which the witness detected the fault, or with undefined if the deadline passed first. */
+  /**
+   * Resolves with the time at which the node `witness` detected the fault, or with undefined if the deadline passed
+   * first.
+   */
   detect(witness: ClusterNode, sinceMs: number, deadlineMs: number): Promise<number | undefined>;
   /**
    * Reverts the fault, whatever its state. The judge always calls this exactly once. If `signal` aborts, the fault is
@@ -45,9 +51,12 @@ export interface FaultRun {
   revert(signal: AbortSignal): Promise<void>;
   /** Checks further conditions once all directories are correct again. Resolves with an error message if one is violated. */
   verifyHealed?(): Promise<string | undefined>;
-  /** How often the fault has ended all connections of its target, which are then opened again. Default: once. */
+  /** Returns how many times the fault has forced its target to reopen all connections. Default: once. */
   interruptions?(): number;
-  /** Whether `observer` may consider the node `id` dead during the fault, because it is dead or out of reach. Default: nobody may. */
+  /**
+   * Whether `observer` may consider the node `id` dead during the fault, because the fault kills that node or cuts it
+   * off. Default: no node may be considered dead.
+   */
   excuses?(observer: { readonly id: string }, id: string): boolean;
 }
 
@@ -64,12 +73,12 @@ export interface LabStage extends Stage {
 
 const HEALED_WITHIN_MS = 30_000;
 
-/** A fault that needs no lab. */
+/** Defines a fault that needs no network lab. */
 export function processFault(fault: Omit<Fault, "needs" | "healedWithinMs">): Fault {
   return { ...fault, needs: [], healedWithinMs: HEALED_WITHIN_MS };
 }
 
-/** A fault of hosts and links. It needs a cluster in a lab. */
+/** Defines a fault that affects hosts or network links, and therefore needs a cluster in a network lab. */
 export function labFault(
   fault: Omit<Fault, "healedWithinMs" | "prepare"> & { prepare(stage: LabStage): ReturnType<Fault["prepare"]> },
 ): Fault {
@@ -92,9 +101,9 @@ export function hostOf({ host }: ClusterNode): LabHost {
 }
 
 /**
- * Detects that all targets have left the witness's directory. Resolves with the time at which the last target left.
- * Pass `beganAtMs` if the injection takes a while, because a witness may notice the fault before the injection has
- * finished.
+ * Returns a detector that waits until all targets have left an observing node's directory. The detector resolves with
+ * the time at which the last target left. Pass `beganAtMs` if the injection takes a while, because a node may notice
+ * the fault before the injection has finished.
  */
 export function goneFrom(targets: readonly { readonly id: string }[], beganAtMs?: () => number): FaultRun["detect"] {
   return async (witness, injectedAtMs, deadlineMs) => {
@@ -118,7 +127,7 @@ export function witnessesOf(cluster: Cluster, targets: readonly ClusterNode[]): 
   return [...new Set([...meshes].flatMap((mesh) => cluster.whoSee(mesh)))].filter((node) => !targets.includes(node));
 }
 
-/** The target's entry in the witness's own directory. */
+/** Returns the entry for the node `id` in the directory of the node `witness`. */
 export async function entryAt(witness: ClusterNode, { id }: { readonly id: string }): Promise<Listed | undefined> {
   return (await witness.call("directory", {})).find((entry) => entry.id === id);
 }

@@ -1,4 +1,4 @@
-/** Link faults: cut, slow, lossy and flapping links. They need a lab. */
+/** Faults that cut a network link, delay it, make it lose packets or make it flap. They need a network lab. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { monotonicMs } from "../clock.js";
 import type { Cluster } from "../cluster/cluster.js";
@@ -58,7 +58,7 @@ async function answersFrom(
 
 /**
  * Resolves with the time at which a request to `other` failed as unreachable or timed out. A request to an unlisted
- * node fails with a different code, so this also proves that the witness still lists `other`.
+ * node fails with a different code, so this also proves that `witness` still lists `other`.
  */
 async function refusalBy(witness: ClusterNode, other: ClusterNode): Promise<number | undefined> {
   try {
@@ -101,7 +101,7 @@ export const partitionSubset = labFault({
   },
 });
 
-/** Shapes all links between these nodes and all other hosts. */
+/** Returns a function that applies a `LinkShape` to all network links between these nodes and all other hosts. */
 function uplinksOf(cluster: Cluster, injector: HostFaultInjector, nodes: readonly ClusterNode[]) {
   const [hosts, others] = [nodes.map((node) => hostOf(node).name), cluster.hostsBut(nodes)];
   return (shape: LinkShape) => injector.shape(hosts, others, shape);
@@ -154,7 +154,10 @@ export function slowAnswerFrom(witness: ClusterNode, target: ClusterNode, leastM
   }, deadlineMs);
 }
 
-/** Chance decides which packets are lost, so a witness asks until enough answers were late. The deadline leaves time for hundreds of requests. */
+/**
+ * Sends requests to the target until enough answers were late. The number of requests is not fixed, because packets are
+ * lost at random. The deadline leaves time for hundreds of requests.
+ */
 async function lateAnswersFrom(
   witness: ClusterNode,
   target: ClusterNode,

@@ -3,7 +3,10 @@ import type { ClusterNode } from "../cluster/cluster-node.js";
 import type { Stage } from "./fault.js";
 import { cpuStarvation, diskFull } from "./resources.js";
 
-/** Runs the disk-full fault. Of its eight witnesses, `lostBy` drop the node before the fault kills it. */
+/**
+ * Runs the disk-full fault with eight observing nodes. `lostBy` is how many of them drop the target from their
+ * directories before the fault kills it.
+ */
 async function fillDiskOf(lostBy: number) {
   const did: string[] = [];
   const note = (what: string) => vi.fn(async () => void did.push(what));

@@ -1,4 +1,7 @@
-/** Resource faults: disk, clock, memory and CPU. They need a lab, whose ledger lists what they create. */
+/**
+ * Faults of a node's disk, clock, memory and CPU. They need a lab, because the lab records the resources that they
+ * create, so that these can be removed after a crash.
+ */
 import { monotonicMs } from "../clock.js";
 import type { ClusterNode } from "../cluster/cluster-node.js";
 import { goneFrom, hostOf, labFault, witnessesOf } from "./fault.js";
@@ -29,8 +32,8 @@ export const diskFull = labFault({
         await injector.fillDisk(host);
         const fullAtMs = monotonicMs();
         const lost = await Promise.all(witnesses.map((witness) => gone(witness, fullAtMs, fullAtMs + CRASH_KNOWN_MS)));
-        // Fail only if most witnesses drop the node, because in a soak, another fault may cut some witnesses off from
-        // it.
+        // Fail only if most observing nodes drop the target, because in a soak test, another fault may cut some of them
+        // off from the target.
         if (lost.filter((lostAtMs) => lostAtMs !== undefined).length > witnesses.length / 2)
           throw new Error("most witnesses dropped the node while it should have kept running on the full disk");
         return target.crash();
@@ -83,7 +86,7 @@ export const clockSkew = labFault({
         await cluster.release(target);
       },
       verifyHealed: async () => {
-        // Ask a witness that is still running, because another fault may have killed some witnesses.
+        // Ask an observing node that is still running, because another fault may have killed some of them.
         const seen = await aheadMs(witnesses.find(({ isRunning }) => isRunning) as ClusterNode);
         return Math.abs(seen.aheadMs) < 2_000 ? undefined : `the node's clock is still ${seen.aheadMs} ms off`;
       },
@@ -118,7 +121,8 @@ export const memoryPressure = labFault({
         const signal = await ended;
         if (signal !== "SIGKILL") throw new Error(`the node ended with ${signal} instead of SIGKILL`);
       },
-      // A node that is short of memory may hang, and its peers may give up on it before the kernel kills it.
+      // Count from the start of the injection. A node that is short of memory may hang, so its peers may declare it
+      // dead before the kernel kills it.
       detect: goneFrom([target], () => beganAtMs),
       revert: async () => {
         if (target.isRunning) await target.crash();
@@ -133,8 +137,8 @@ export const memoryPressure = labFault({
 const CPU_SHARE = 0.1;
 const STARVED_ECHO_MS = 40;
 /**
- * The share of time in which the kernel must have throttled the node. With the busy thread, it is nearly 1. On a machine too busy to give the node
- * its quota, it is about 0.5.
+ * The minimum fraction of the time during which the kernel must have throttled the node. The busy thread normally
+ * brings the fraction close to 1. On a machine too busy to give the node its quota, the fraction is about 0.5.
  */
 const LEAST_THROTTLED = 0.2;
 

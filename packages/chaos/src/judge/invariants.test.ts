@@ -65,7 +65,8 @@ test("the other mesh must lose neither members nor messages", async () => {
     "mesh2 was affected: 1 messages of c failed (to d: MESH_E_TIMEOUT)",
   ]);
   expect(await violationsOf([a, c], undefined, ["d"])).toEqual([]);
-  // An observer may report changes of the affected mesh. That does not affect its own mesh.
+  // A node of another mesh may observe changes in the mesh that the fault hit. Such reports do not mean that the fault
+  // has spread to the observer's mesh.
   expect(
     await violationsOf([a, { name: "c", mesh: "mesh2", changes: [{ kind: "left", id: "a", mesh: "mesh1" }] }]),
   ).toEqual([]);

@@ -21,7 +21,8 @@ import type { FaultRun } from "../faults/fault.js";
 
 /**
  * Each time a fault closes a node's connections, the node may open this many connections per node of the cluster. That
- * allows two to each peer for requests, and some for link repairs. A connection storm opens hundreds per second.
+ * allows two connections to each peer for requests, and some more to replace gossip neighbours. A connection storm
+ * opens hundreds per second.
  */
 const CONNECTIONS_PER_NODE = 6;
 const MAX_LINES = 20;
@@ -145,8 +146,9 @@ export function countNotes(cluster: Cluster): Pick<InvariantReport, "notes" | "c
 }
 
 /**
- * By how much each queue may exceed its length from before the fault. The keys are those of `NodeStats.sizes`. In a
- * quiet cluster all queues are empty. A backlog of five seconds of the judge's traffic has at least 15 entries.
+ * How far each queue may exceed the length that it had before the fault. The keys are those of `NodeStats.sizes`. In a
+ * quiet cluster all queues are empty. For comparison, a backlog of five seconds of test traffic has at least 15
+ * entries.
  */
 const ROOM: Readonly<Record<string, number>> = {
   gossipWaitingFrames: 8,
@@ -164,9 +166,10 @@ const POLL_MS = 250;
 type Sizes = NodeStats["sizes"];
 
 /**
- * Checks the queues of a node: frames to send, calls to answer, telemetry to deliver. They may grow during a fault. A few seconds after the cluster
- * has recovered and the judge's traffic has ended, they must be as short as before. Otherwise work arrives faster than it is done. Resolves with a line
- * for each queue that was too long at every reading.
+ * Checks that a node's queues drain: frames to send, calls to answer, telemetry to deliver. The queues may grow during
+ * a fault. A few seconds after the cluster has recovered and the test traffic has ended, they must be as short as
+ * before. A queue that stays longer shows that work arrives faster than the node handles it. Resolves with an error
+ * message for each queue that was too long at every reading.
  */
 export async function findGrowingQueues(
   node: ClusterNode,

@@ -1,7 +1,8 @@
 /**
- * Runs a fault and judges it by what the other nodes report. The steps are: wait until the cluster has converged, inject the fault, wait until every
- * witness detects it, revert it, wait until the cluster has converged again, and check the invariants (invariants.ts). The fault is always reverted, also
- * if the run was interrupted or failed.
+ * Runs a fault and judges it by what the other nodes report. The nodes that must detect the fault are called its
+ * witnesses. The steps are: wait until the cluster has converged, inject the fault, wait until every witness detects
+ * it, revert it, wait until the cluster has converged again, and check the invariants (invariants.ts). The fault is
+ * always reverted, even if the run was interrupted or failed.
  */
 import { availableParallelism, loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,7 +22,10 @@ export interface Verdict {
   readonly expects: string;
   readonly targets: readonly string[];
   readonly withinMs?: number;
-  /** `waitedMs` is null if the witness did not detect the fault in time. */
+  /**
+   * The nodes that had to detect the fault, and how long each took. `waitedMs` is null if the node did not detect the
+   * fault in time.
+   */
   readonly witnesses?: readonly { readonly name: string; readonly waitedMs: number | null }[];
   readonly waitedMs?: Waits;
   readonly reverted?: boolean;
@@ -30,7 +34,10 @@ export interface Verdict {
   readonly notes?: NoteFigures;
   readonly maxConnectionsOpened?: number;
   readonly tookMs?: number;
-  /** Processes that wanted CPU time over the last minute, per core. Above 2 or 3, blame the machine for slow results, not the mesh. */
+  /**
+   * The machine's one-minute load average, divided by its number of cores. If it is above 2 or 3, slow results are due
+   * to the machine and not to the mesh.
+   */
   readonly loadPerCore?: number;
 }
 
@@ -42,13 +49,14 @@ export interface JudgeOptions {
   /** Multiplies every time limit, for busy machines. Default 1. */
   readonly patience?: number;
   /**
-   * A self-test of the judge: from the injection on, the agents of all nodes keep reporting their old state. A fault
-   * that still passes does not depend on any evidence from the nodes.
+   * Turns on a self-test of the checks: from the injection on, the agents of all nodes keep reporting their old state.
+   * If a fault still passes, its checks do not depend on any evidence from the nodes.
    */
   readonly blind?: boolean;
   readonly signal?: AbortSignal;
   /**
-   * Aborting this signal reverts the fault at once. Witnesses that have not detected the fault by then count as failed.
+   * Aborting this signal reverts the fault at once. Each node that should have detected the fault, but has not yet, is
+   * reported as a failure.
    */
   readonly hurry?: AbortSignal;
   readonly log?: (line: string) => void;
@@ -114,7 +122,8 @@ export async function judge(fault: Fault, options: JudgeOptions): Promise<Verdic
     const prepared = await fault.prepare(stage);
     run = { witnesses: witnessesOf(cluster, prepared.targets), ...prepared };
     const wholeWithinMs = WHOLE_BEFORE_MS * patience;
-    // Nodes must also answer, so that the fault hits links in use and the end state can be compared with the start.
+    // The targets must also answer requests before the fault. The fault then hits connections that are in use, and the
+    // same check after the fault is a fair comparison.
     const unanswered = () => answering(run as PreparedRun, cluster, monotonicMs() + wholeWithinMs);
     const before = (await cluster.whole(wholeWithinMs, signal)) ?? (await unanswered());
     if (signal.aborted) return failed("interrupted");
@@ -220,7 +229,10 @@ async function observe(fault: Fault, run: PreparedRun, options: JudgeOptions) {
   return { reasons, withinMs, witnesses, waitedMs, reverted };
 }
 
-/** When each witness detected the fault; undefined if the wait was aborted. */
+/**
+ * Resolves with the time that each observing node needed to detect the fault, or with undefined if the wait was
+ * aborted.
+ */
 async function detecting(
   run: PreparedRun,
   cluster: Cluster,
@@ -257,8 +269,8 @@ async function heal(run: FaultRun, cluster: Cluster, revertedAtMs: number, withi
 }
 
 /**
- * Waits until every running target answers all other members of its mesh, because being listed is not enough. Resolves with an error message if one
- * of them never does.
+ * Waits until every running target answers all other members of its mesh, because a node can be listed and still be
+ * unreachable. Resolves with an error message if a target does not answer in time.
  */
 async function answering({ targets }: FaultRun, cluster: Cluster, deadlineMs: number): Promise<string | undefined> {
   const ask = async (target: ClusterNode, member: ClusterNode) => {

@@ -1,7 +1,9 @@
 /**
- * Complete chaos runs: they start a lab and a cluster, run one fault after the other, and remove everything. All faults share the cluster.
+ * Performs a chaos run from start to finish: starts a lab and a cluster, runs one fault after the other, and removes
+ * everything. All faults share the cluster.
  *
- * Without root or namespaces, the cluster runs on loopback. Faults that need a lab are then skipped, and the verdict gives the reason.
+ * Without root or network namespaces, the cluster runs on loopback. Faults that need a lab are then skipped, and the
+ * verdict states the reason.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { Cluster } from "../cluster/cluster.js";
@@ -13,7 +15,10 @@ import { type ChaosSpec, DEFAULT_FOR_MS, planOf, timetable, yieldWhenDue } from 
 import { judge, type Verdict } from "./judge.js";
 import { stageOf } from "./targets.js";
 
-/** A lab needs both namespaces and cuts. Without one of them, all faults that need a lab are skipped for that reason. */
+/**
+ * Reports namespaces as unavailable if the machine cannot cut network links, because a lab needs both abilities. All
+ * faults that need a lab are then skipped with the reason why cuts are unavailable.
+ */
 export function forLab(abilities: Abilities): Abilities {
   const { namespaces, cuts } = abilities;
   return namespaces.ok && !cuts.ok ? { ...abilities, namespaces: { ...cuts, ability: "namespaces" } } : abilities;
@@ -28,7 +33,7 @@ export interface RunningLab extends AsyncDisposable {
   readonly abilities: Abilities;
   /** Resolves with one verdict for each spec and round, in the order in which they were due. Throws MESH_E_BAD_OPTION, MESH_E_NO_SUCH_FAULT. */
   run(specs: ChaosSpec | readonly ChaosSpec[], options?: RunningLabOptions): Promise<readonly Verdict[]>;
-  /** Resolves with what could not be removed. */
+  /** Removes the cluster and the lab. Resolves with a description of each resource that could not be removed. */
   down(): Promise<readonly string[]>;
 }
 
@@ -118,7 +123,7 @@ export interface SessionReport {
   readonly seed: number;
   readonly nodes: number;
   readonly verdicts: readonly Verdict[];
-  /** What could not be removed afterwards. */
+  /** The resources that could not be removed after the run. */
   readonly left: readonly string[];
   readonly abilities: Abilities;
 }

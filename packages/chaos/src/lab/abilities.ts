@@ -1,6 +1,7 @@
 /**
- * Detects what this machine can do for a lab by trying each ability in a scratch namespace: a kernel may refuse what its version supports. An ability
- * that is missing comes with the reason and, if a package provides it, with the command that installs it.
+ * Detects which features of a network lab this machine supports. Each feature is tried in a scratch namespace, because
+ * a kernel may refuse a feature that its version should support. The report on a missing feature includes the reason
+ * and, if a package provides the feature, the command that installs it.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
@@ -90,7 +91,7 @@ export function detectAbilities(): Abilities {
 
 interface Problem {
   readonly why: string;
-  /** Name of the Debian package that provides it. */
+  /** The name of the Debian package that provides the missing feature. */
   readonly install?: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A control group that limits the memory or the CPU time of a lab process. The ledger lists the group. It is removed when the fault ends, at the
- * latest with the lab.
+ * A control group that limits the memory or the CPU time of a lab process. The group is recorded in the lab's `Ledger`,
+ * and is removed when the fault ends, or at the latest with the lab.
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -51,7 +51,10 @@ export class ControlGroup {
     return new ControlGroup(path, origin.directory);
   }
 
-  /** The share (0 to 1) of the periods with runnable processes in which the group had used up its CPU quota. It is 0 without a quota. */
+  /**
+   * Returns the fraction (0 to 1) of the scheduler periods in which the group used up its CPU quota. Only periods with
+   * runnable processes are considered. Returns 0 if the group has no quota.
+   */
   throttledShare(): number {
     const file = join(this.#path, "cpu.stat");
     return existsSync(file) ? throttledShareOf(readFileSync(file, "utf8")) : 0;
@@ -64,7 +67,8 @@ export class ControlGroup {
       try {
         writeFileSync(join(this.#origin, "cgroup.procs"), pid);
       } catch {
-        // The process has ended. Otherwise the group is still in use, and the next line fails.
+        // The process has probably ended. If the write failed for another reason, the group is still in use, and
+        // `rmdirSync` below throws.
       }
     }
     rmdirSync(this.#path);

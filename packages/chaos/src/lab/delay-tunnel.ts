@@ -41,7 +41,10 @@ export class DelayTunnel {
     return this.#hosts.has(host);
   }
 
-  /** Applies a shape to a link. The switch is told the shape before any packet of the link is routed to it. */
+  /**
+   * Applies a `LinkShape` to a network link. The switch process receives the shape before any of the link's packets are
+   * routed through the switch.
+   */
   async shape(from: LabHost, to: LabHost, shape: LinkShape): Promise<void> {
     this.#switch ??= HubProcess.start(this.#hub, "switch", this.#note);
     await (await this.#switch).tell({ from: from.address, to: to.address, shape });

@@ -1,4 +1,7 @@
-/** What another process may ask the lab to do, and what the lab refuses. tests/lab checks the effects. */
+/**
+ * Tests which calls from another process `LabFaultInjector` accepts, and which it refuses. tests/lab checks the effects
+ * of the calls.
+ */
 import { expect, test } from "vitest";
 import {
   callFaultInjector,

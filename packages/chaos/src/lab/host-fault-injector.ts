@@ -1,11 +1,14 @@
 /**
- * Injects faults into the hosts of a lab, which are named by host, and reverts them. Arguments and results are JSON, because the caller may be
- * another process than the lab's owner: in a running cluster the console injects faults, and the launcher owns the lab.
+ * Injects faults into the hosts of a lab, and reverts them. Callers identify a host by its name. Arguments and results
+ * are JSON, because the caller may be in a different process from the lab's owner: in a running cluster the console
+ * injects faults, and the launcher owns the lab.
  *
  * 1. Only hosts of the lab and the processes of its nodes can be changed.
- * 2. The injector keeps track of active faults. Reverting a fault that is not active does nothing, and `undoAll` reverts all that are.
+ * 2. The injector keeps track of active faults. Reverting a fault that is not active does nothing, and `undoAll`
+ * reverts all active faults.
  *
- * Owner: the lab's owner. Bounds: one entry per host and kind of fault, removed when the fault is reverted; at most two small disks per host.
+ * Owner: the lab's owner. Bounds: one entry per host and kind of fault, removed when the fault is reverted; at most two
+ * small disks per host.
  */
 import { appendFileSync, mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -39,10 +42,10 @@ const CALLS = [
   "setNameServer",
 ] as const;
 
-/** The faults of a `LabFaultInjector`, which may be in another process. */
+/** The methods of `LabFaultInjector` that another process may call. */
 export type HostFaultInjector = Pick<LabFaultInjector, (typeof CALLS)[number]>;
 
-/** An injector in another process: `carry` transmits each call with its arguments. */
+/** Returns a proxy for an injector in another process. `carry` transmits each call with its arguments. */
 export function remoteFaultInjector(
   carry: (call: string, args: readonly unknown[]) => Promise<unknown>,
 ): HostFaultInjector {
@@ -86,7 +89,10 @@ export class LabFaultInjector {
     this.#pidOf = pidOf;
   }
 
-  /** Sets the shape of the links between `hosts` and `others`, in both directions. */
+  /**
+   * Applies `shape` to the network links between the hosts in `names` and the hosts in `otherNames`, in both
+   * directions.
+   */
   async shape(names: readonly string[], otherNames: readonly string[], shape: LinkShape): Promise<void> {
     const checked = checkedShape(shape);
     const hosts = names.map((name) => this.#host(name));
@@ -120,8 +126,8 @@ export class LabFaultInjector {
   }
 
   /**
-   * Blocks inbound UDP, except for flows that the host opens from now on. Earlier flows are forgotten. The hub sends a packet to `port` at once, so
-   * that the counter of dropped packets shows whether the block works.
+   * Blocks inbound UDP, except for flows that the host opens from now on. Earlier flows are blocked too. A test packet
+   * is sent to `port` at once, so that the counter of dropped packets shows whether the block works.
    */
   async blockInboundUdp(name: string, port: number): Promise<void> {
     const host = this.#host(name);
@@ -243,7 +249,8 @@ export class LabFaultInjector {
   }
 
   #move({ namespace }: LabHost, from: string, to: string): void {
-    // The order matters: when the first address of a network is removed, the kernel removes all other addresses of that network.
+    // Delete the old address before adding the new one. When the first address of a network is removed, the kernel also
+    // removes all other addresses of that network.
     runCommand("ip", ["-n", namespace, "addr", "del", `${from}/16`, "dev", "eth0"]);
     runCommand("ip", ["-n", namespace, "addr", "add", `${to}/16`, "dev", "eth0"]);
     runCommand("ip", ["-n", namespace, "route", "replace", "default", "via", this.#lab.hub.address]);

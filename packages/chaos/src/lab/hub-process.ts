@@ -1,6 +1,7 @@
 /**
- * A program of this package that runs in the hub of a lab. It sends a message when it is ready, and one after each message that it has handled.
- * Owner: the caller. The program ends with this process at the latest.
+ * Runs a program of this package in the lab's hub, which is the network namespace of the lab's bridge. The program
+ * sends a message when it is ready, and acknowledges each message that it has handled. Owner: the caller. The program
+ * ends with this process at the latest.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

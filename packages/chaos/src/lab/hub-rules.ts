@@ -1,6 +1,7 @@
 /**
- * nftables rules of the bridge in the hub. They drop packets that a cut, a loss rate or an MTU forbids. Each rule looks up a set or map of address
- * pairs, so the number of rules does not grow with the number of links.
+ * The nftables rules of the bridge that connects the lab's hosts. The rules drop packets to simulate a cut, packet loss
+ * or a small MTU. Each rule looks up a set or map of address pairs, so the number of rules does not grow with the
+ * number of network links.
  */
 import type { LinkShape } from "./shape.js";
 
@@ -52,7 +53,10 @@ export function lostPackets(rules: string): number {
 export class HubRules {
   readonly #chains = new Set<string>();
 
-  /** Returns the rules that turn one shape of a link into the next; empty if nothing changes here. */
+  /**
+   * Returns the nftables commands that change a network link from `before` to `shape`, or an empty string if no rule
+   * has to change.
+   */
   change(from: string, to: string, before: LinkShape, shape: LinkShape): string {
     const pair = `${from} . ${to}`;
     let rules = "";

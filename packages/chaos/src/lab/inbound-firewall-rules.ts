@@ -12,5 +12,8 @@ add rule inet door leaving meta l4proto udp ct zone set ${zone}
 add rule inet door input meta l4proto udp ct state new counter drop
 `;
 
-/** Zones are used in turn, because a zone remembers its flows for two minutes after their last packet. */
+/**
+ * The number of conntrack zones. The firewall rotates through them instead of reusing one zone, because a zone
+ * remembers its flows for two minutes after their last packet.
+ */
 export const MAX_ZONES = 65_535;

@@ -1,9 +1,10 @@
 /**
- * The lab: separate hosts on one Linux machine. Each host is a network namespace. A bridge in a namespace of the lab connects them, so the machine's
- * own network is not touched. Links can be shaped while nodes run.
+ * The lab simulates separate hosts on one Linux machine. Each host is a network namespace. A bridge in a further
+ * namespace, the hub, connects the hosts, so the machine's own network is not touched. Network links can be cut or
+ * slowed down while nodes run.
  *
- * Everything is written to the ledger before it is created. `down` removes the lab. If the owner's process dies, the lab's processes die with it
- * (pdeathsig), and `mesh lab down` or the next lab removes the rest.
+ * Each resource is recorded in a file (`Ledger`) before it is created. `down` removes the lab. If the owner's process
+ * dies, the lab's processes die with it (pdeathsig), and `mesh lab down` or the next lab removes the rest.
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -136,7 +137,10 @@ export class Lab {
     writeFileSync(join(directory, "resolv.conf"), `nameserver ${HUB_ADDRESS}\n`);
   }
 
-  /** Resolves with what could not be removed; empty if everything is gone. Calling it again is harmless. */
+  /**
+   * Removes the lab. Resolves with a description of each resource that could not be removed. Calling it again is
+   * harmless.
+   */
   down(): Promise<string[]> {
     this.#down ??= removeLab(this.ledger.state);
     return this.#down;

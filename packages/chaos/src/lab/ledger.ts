@@ -26,9 +26,12 @@ export interface LedgerEntries {
 export interface LedgerState extends LedgerEntries {
   readonly id: string;
   readonly createdAt: string;
-  /** The process that owns the lab. Absent for a lab that `mesh lab up` created to stay. */
+  /** The process that owns the lab. Absent for a lab of `mesh lab up`, which outlives the command that created it. */
   readonly owner?: ProcessMark;
-  /** A `mesh up --lab` cluster runs in this lab. `mesh chaos stop` leaves the lab alone; it ends with the cluster. */
+  /**
+   * True if a `mesh up --lab` cluster runs in this lab. Such a lab ends with its cluster, and `mesh chaos stop` does
+   * not remove it.
+   */
   cluster?: boolean;
 }
 
@@ -42,7 +45,10 @@ function ledgersDir(): string {
   return join(tmpdir(), "meshwork-labs");
 }
 
-/** All names in a lab begin with this prefix. Nothing without it is removed. */
+/**
+ * Returns the prefix of the names of all resources of a lab. Cleanup never removes a resource whose name lacks this
+ * prefix.
+ */
 export function labPrefix(id: string): string {
   return `mwl${id}`;
 }
@@ -135,7 +141,8 @@ export function parseLedger(id: string, text: string): LedgerState {
     ...(isMark(raw.owner) ? { owner: raw.owner } : {}),
     ...(raw.cluster === true ? { cluster: true } : {}),
     namespaces: names(raw.namespaces, (name) => name.startsWith(prefix) && !name.includes("/")),
-    // In a container, pid 1 can own a lab. It is never killed.
+    // Never list pid 1 among the processes to kill. `isMark` accepts that pid, because in a container, pid 1 can own a
+    // lab.
     processes: marks.filter(({ pid }) => pid > 1),
     mounts: names(raw.mounts, inLab),
     controlGroups: names(raw.controlGroups, (name) => name.startsWith("/sys/fs/cgroup/") && inLab(name)),

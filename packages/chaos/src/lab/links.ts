@@ -1,10 +1,11 @@
 /**
- * Shapes the links between a lab's hosts, each direction separately. Three mechanisms do the work:
- * - nftables in the hub drops packets for cuts, loss and MTU (hub-rules.ts).
- * - A class in the sender's queue limits the rate (`Queues`).
+ * Shapes the traffic on the network links between a lab's hosts, each direction separately. Three mechanisms do the
+ * work:
+ * - nftables on the lab's bridge drops packets for cuts, loss and MTU (hub-rules.ts).
+ * - A traffic class in the sender's queue limits the rate (`Queues`).
  * - netem in that class delays and reorders packets. Kernels without netem use the user-space switch (delay-tunnel.ts).
  *
- * Owner: the lab. Bounds: one entry per link that is not perfect.
+ * Owner: the lab. Bounds: one entry per impaired link.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Abilities } from "./abilities.js";
@@ -29,7 +30,7 @@ export class Links {
   readonly #abilities: Abilities;
   readonly #tunnel: DelayTunnel;
   readonly #hubRules = new HubRules();
-  /** The links that have a shape, keyed by source and destination address. */
+  /** The impaired network links, keyed by source and destination address. */
   readonly #shapes = new Map<string, Link>();
   readonly #queues: Queues;
 
@@ -40,7 +41,7 @@ export class Links {
     this.#queues = new Queues(abilities.netem.ok);
   }
 
-  /** Number of links that are not perfect. */
+  /** The number of network links that are impaired in any way. */
   get size(): number {
     return this.#shapes.size;
   }
@@ -121,7 +122,8 @@ export class Links {
       if (isRated || isDelayed(before) || isDelayed(shape)) this.#queues.shape(from, "eth0", to, shape);
       return;
     }
-    // Packets that take the user-space switch bypass the hub's rules, so the switch must apply cut, loss and MTU too.
+    // Packets that pass through the user-space switch bypass the bridge's nftables rules, so the switch must apply cut,
+    // loss and MTU too.
     if (isDelayed(shape) || this.#tunnel.has(from, to)) await this.#tunnel.shape(from, to, shape);
     if (!isRated) return;
     for (const device of this.#tunnel.isOpen(from) ? ["eth0", TUNNEL_DEVICE] : ["eth0"]) {
@@ -149,10 +151,10 @@ const UNLIMITED_RATE = "10gbit";
 const MAX_CLASSES = 4_000;
 
 /**
- * Traffic classes in the senders' queues. A host's device has a class for each destination with a rate limit, or with a delay if the kernel has
- * netem.
+ * Manages the `tc` traffic classes of the sending hosts. A host's device has a class for each destination with a rate
+ * limit, or with a delay if the kernel has netem.
  *
- * Owner: Links. A class stays when its link is perfect again, but without a limit.
+ * Owner: Links. When a link is restored, its class is kept, and only the limit is removed.
  */
 class Queues {
   readonly #netem: boolean;

@@ -1,6 +1,7 @@
 /**
- * The environment of a run without a lab: the machine's own network. The run has a ledger like a lab, so that `mesh chaos stop` can find it, and can
- * remove the frozen processes and the directory that a killed run leaves behind.
+ * The environment of a run without a lab, which uses the machine's own network. Like a lab, the run records its
+ * resources in a file (`Ledger`). `mesh chaos stop` uses that file to find the run, and to remove the frozen processes
+ * and the directory that a killed run leaves behind.
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
@@ -27,7 +28,10 @@ export class Loopback {
     mkdirSync(this.directory, { recursive: true, mode: 0o700 });
   }
 
-  /** Resolves with what could not be removed. Calling it again is harmless. */
+  /**
+   * Removes the run's processes and files. Resolves with a description of each resource that could not be removed.
+   * Calling it again is harmless.
+   */
   down(): Promise<string[]> {
     return removeLab(this.ledger.state);
   }

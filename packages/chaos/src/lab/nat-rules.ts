@@ -29,13 +29,18 @@ export interface NatSides {
   readonly device: string;
   /** Seed of the port hash (32 bits). It gives each NAT different ports. */
   readonly seed: number;
-  /** The hub's address. The router accepts UDP from it, because the user-space switch runs in the hub. */
+  /**
+   * The address of the lab's bridge. The router accepts UDP from this address, because the user-space switch, which
+   * delays packets, sends from it.
+   */
   readonly hubAddress: string;
 }
 
 /** How long a mapping lives without outgoing packets. RFC 4787, REQ-5, demands at least two minutes. */
 const MAPPING_LIFETIME_S = 120;
-/** Shell commands for the router. These kernel settings belong to a namespace. */
+/**
+ * Shell commands that configure the router's kernel settings. The settings affect only the router's network namespace.
+ */
 export const ROUTER_SETTINGS = [
   "echo 1 > /proc/sys/net/ipv4/ip_forward",
   `echo ${MAPPING_LIFETIME_S} > /proc/sys/net/netfilter/nf_conntrack_udp_timeout`,
@@ -54,7 +59,10 @@ export function natRules(kind: NatKind, sides: NatSides): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** Returns rules that track all packets in this conntrack zone. nftables cannot delete flows, but a new zone has none. */
+/**
+ * Returns rules that track all packets in this conntrack zone. Switching to a new, empty zone makes the router forget
+ * its flows, which nftables cannot delete directly.
+ */
 export function zoneRules(zone: number): string {
   const chains = ["prerouting", "output"].flatMap((hook) => [
     `add chain ip zones ${hook} { type filter hook ${hook} priority raw; }`,

@@ -1,6 +1,6 @@
 /**
- * Removes a lab by its ledger alone. The owner, `mesh lab down` or the next lab after a crash may do so. Calling it
- * again is harmless.
+ * Removes a lab, using only the list of its resources (`LedgerState`). This works for the lab's owner, for `mesh lab
+ * down`, and for the next lab after a crash. Removing a lab twice is harmless.
  */
 import { existsSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -11,7 +11,10 @@ import { isLeftOver, type LedgerState, labPrefix, readLedgers, removeLedger } fr
 const KILL_WAIT_MS = 5_000;
 const POLL_MS = 20;
 
-/** Returns a description of everything that could not be removed; empty if all is gone. In case of leftovers the ledger stays. */
+/**
+ * Removes the lab, and returns a description of each resource that could not be removed. If any resource remains, the
+ * file that lists the lab's resources is kept too.
+ */
 export async function removeLab(state: LedgerState): Promise<string[]> {
   const left: string[] = [];
   for (const { pid, startTime } of state.processes) signalExactly(pid, startTime, "SIGKILL");

@@ -10,7 +10,9 @@ export interface LinkShape {
   /** The percentage of packets that the link drops, from 0 to 100. */
   readonly lossPercent?: number;
   readonly delayMs?: number;
-  /** Each packet's delay varies uniformly by up to this much in both directions. Packets may overtake each other. */
+  /**
+   * Each packet's delay varies uniformly by up to this much above or below `delayMs`. Packets may overtake each other.
+   */
   readonly jitterMs?: number;
   /**
    * The percentage of packets (0 to 100) that skip the delay and so overtake delayed packets. It requires `delayMs`.

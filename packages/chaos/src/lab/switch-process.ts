@@ -1,6 +1,7 @@
 /**
- * The user-space switch, a process in the hub's namespace. Hosts send it the packets of delayed links over UDP (socat with a TUN device). The switch
- * forwards them late or drops them. It receives link shapes over IPC and ends with its parent.
+ * The user-space switch is a process that delays packets on kernels without netem. It runs in the namespace of the
+ * lab's bridge. Hosts send it the packets of delayed links over UDP (socat with a TUN device). The switch forwards them
+ * late or drops them. It receives each `LinkShape` over IPC and ends with its parent.
  */
 import { createSocket } from "node:dgram";
 import { stopSignals } from "@meshwork/telemetry/process";

@@ -1,6 +1,6 @@
 /**
- * Two real endpoints in this process, connected by QUIC over loopback. A third endpoint sends its hello by hand and can then write any bytes. Owner:
- * the test; `close` ends all three.
+ * Creates two real endpoints in this process, connected by QUIC over loopback. A third, raw endpoint sends only the
+ * handshake (`Hello`), after which a test can write arbitrary bytes. Owner: the test; `close` ends all three endpoints.
  */
 import { randomBytes } from "node:crypto";
 import { decodeHello, encodeFrame, encodeHello, FrameDecoder, type Hello, PROTOCOL_VERSION } from "@meshwork/protocol";
@@ -18,7 +18,7 @@ const READ_BYTES = 65_536;
 
 export interface RawPeer {
   readonly link: LinkConnection;
-  /** The hello of the other endpoint. */
+  /** The handshake message that the other endpoint sent. */
   readonly hello: Hello;
 }
 
@@ -78,5 +78,5 @@ async function dialByHand(endpoint: LinkEndpoint, target: Transport): Promise<Ra
   }
 }
 
-/** A stream tag from the range for extensions. Tests use it and the next one. */
+/** A stream tag from the range for extensions. Tests use this tag and `TEST_TAG + 1`. */
 export const TEST_TAG = 0x90;

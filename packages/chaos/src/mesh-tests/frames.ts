@@ -9,7 +9,7 @@ import { expectNone, type TestStage } from "./mesh-test.js";
 
 const CASES = 256;
 const MAX_FRAME_BYTES = 1 << 20;
-/** Lengths around the limits of a header, of the decoder's first buffer and of a single read. */
+/** Frame lengths close to the sizes of a frame header, of the decoder's first buffer and of a single read. */
 const LENGTHS = [0, 1, 3, 4, 5, 1_023, 1_024, 1_025, 65_532, 65_536, 70_000];
 /** The timeout for an answer. Only an endpoint that never answers takes this long, even on a slow machine. */
 export const ANSWER_LIMIT_MS = 60_000;
@@ -58,7 +58,7 @@ export function truncationProblems(framing: Framing, seed: number, cases = CASES
     const payloads = drawPayloads(random);
     const frames = payloads.map((payload) => framing.encode(payload));
     const last = frames.at(-1) as Uint8Array;
-    // In every other case only the last byte is missing, the smallest possible truncation.
+    // In every second test case only the last byte is missing, which is the smallest possible truncation.
     const missing = index % 2 === 0 ? 1 : 1 + random.int(last.length - 1);
     const stream = Buffer.concat(frames);
     const decoder = framing.decoder(MAX_FRAME_BYTES);

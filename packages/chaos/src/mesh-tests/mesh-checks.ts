@@ -44,7 +44,7 @@ export interface SwarmObservation {
   readonly gossipReceived: number;
 }
 
-/** Checks that all nodes form a single overlay of two-way links and that gossip reached each of them. */
+/** Checks that the neighbour relations are mutual and connect all nodes, and that gossip has reached each node. */
 export function swarmProblems(swarm: readonly SwarmObservation[], maxNeighbors: number): string[] {
   const problems: string[] = [];
   const byId = new Map(swarm.map((observation) => [observation.id, observation]));
@@ -64,7 +64,10 @@ export function swarmProblems(swarm: readonly SwarmObservation[], maxNeighbors: 
   return problems;
 }
 
-/** Checks that nodes never listed members of a mesh that they do not observe, and that those without a contact could not reach them by name. */
+/**
+ * Checks that no node ever listed members of a foreign mesh that it does not observe. Also checks that a node without a
+ * contact in another mesh could not reach that mesh's members by name.
+ */
 export function isolationProblems(
   nodes: readonly ObservedNode[],
   listings: readonly { readonly observer: ObservedNode; readonly ids: readonly string[] }[],

@@ -54,7 +54,7 @@ export async function halfRemoved(stage: TestStage): Promise<string> {
   });
 }
 
-/** Injects a fault into members of the last mesh. It must pass like in `mesh chaos`. */
+/** Injects a fault into members of the last mesh. Throws if the fault fails any check of `mesh chaos`. */
 async function pass(fault: Fault, cluster: Cluster, { seed, signal }: TestStage, targets = 1): Promise<Verdict> {
   const pick = () => pickTargets(cluster, new Random(seed, fault.name), targets, cluster.meshes.at(-1));
   const verdict = await judge(fault, { abilities: NO_LAB, stage: { cluster, pick }, signal });
@@ -74,7 +74,7 @@ export async function swarmForms(stage: TestStage): Promise<string> {
         }),
       );
       const problems = swarmProblems(swarm, MAX_NEIGHBORS);
-      // Retry, because a link that is being opened or closed is briefly known to only one of its ends.
+      // Retry, because while two nodes become or cease to be neighbours, only one of them may list the other.
       if (problems.length > 0 && monotonicMs() < deadlineMs) {
         await sleep(POLL_MS);
         continue;
@@ -183,7 +183,9 @@ export async function shortSoak(times: Pick<SoakPlan, "durationMs" | "intervalMs
   return `${report.state.faults.length} faults passed, ${acknowledged} messages acknowledged, ${verified} verified, ${report.counts.passed} checks passed, ${report.counts.skipped} skipped because they need more time`;
 }
 
-/** Reports every failed check, a soak without a passed fault, and a soak that ended early. */
+/**
+ * Returns an error message for each failed check. It is also an error if no fault passed, or if the soak ended early.
+ */
 export function soakProblems({ checks, state }: Pick<SoakReport, "checks" | "state">): string[] {
   const failed = checks.filter(({ outcome }) => outcome === "failed").map(({ id, detail }) => `${id}: ${detail}`);
   const none = state.faults.some(({ passed }) => passed) ? [] : ["no fault passed"];

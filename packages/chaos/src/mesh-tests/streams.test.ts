@@ -92,7 +92,7 @@ test("missing back-pressure and a stream that blocks others are found", async ()
   const eager = withMemory((pair) => {
     const { b } = pair;
     const handle = b.handleStreams.bind(b);
-    // Reads ahead of the handler.
+    // Break back-pressure on purpose, by reading the stream before the handler asks for data.
     b.handleStreams = (tag, handler) =>
       handle(tag, tag === TEST_TAG ? handler : (stream) => handler({ ...stream, recv: readAhead(stream.recv) }));
     return backPressureProblems(pair, { stillMs: 50 });

@@ -21,7 +21,7 @@ export async function biStreamEcho(stage: TestStage): Promise<string> {
   });
 }
 
-/** The handler of a typical application. */
+/** A stream handler that sends each frame back, written as a typical application would write it. */
 export async function echo({ recv, send }: InboundStream): Promise<void> {
   for (let frame = await recv.next(); frame !== null; frame = await recv.next()) await send?.write(frame);
   await send?.finish();

@@ -1,9 +1,12 @@
-/** The controller of test runs with a fake process: one run at a time, its progress and its end. */
+/**
+ * Tests the controller of test runs with a fake process. The controller must allow one run at a time, and report the
+ * run's progress and end.
+ */
 import { expect, test } from "vitest";
 import { MESH_TESTS } from "./index.js";
 import { type StartTests, TestController, type TestMessage } from "./test-controller.js";
 
-/** A process whose messages and end the test decides. */
+/** Creates a fake test process. The test decides which messages it sends and when it ends. */
 function fakeProcess() {
   const orders: Parameters<StartTests>[0][] = [];
   let say: (message: TestMessage) => void = () => {};

@@ -20,7 +20,7 @@ export type TestMessage =
   | { readonly kind: "done" };
 
 export interface TestProcess {
-  /** Asks the process to end everything it has started, and itself. */
+  /** Asks the process to stop everything that it has started, and then to exit. */
   stop(): void;
   /** Resolves when the process has ended: with the reason if it ended too early, with undefined if it had reported `done`. */
   readonly ended: Promise<string | undefined>;
@@ -76,7 +76,7 @@ export class TestController {
     return run && viewOf(run);
   }
 
-  /** The first name that belongs to no test. */
+  /** Returns the first of `names` that is not the name of a test. */
   stranger(names: readonly string[]): string | undefined {
     return names.find((name) => !MESH_TESTS.some((test) => test.name === name));
   }

@@ -35,8 +35,8 @@ const KINDS: Readonly<Record<string, CountKind>> = {
 };
 
 /**
- * The size limits that these collections enforce themselves, for a single topic. A limit does not say how quickly its
- * collection fills.
+ * The size limits that these collections enforce themselves, for a single gossip channel. A limit does not indicate how
+ * quickly its collection fills.
  */
 const FLOW_CAPS: Readonly<Record<string, number>> = {
   receivedIds: 20_000,
@@ -52,9 +52,9 @@ const FLOW_CAPS: Readonly<Record<string, number>> = {
   gossipTimers: 10_000,
   /** Peers that have left the mesh but are still finishing their work. */
   leavers: 1_024,
-  /** Regular checks of members. */
+  /** The periodic checks of whether members are still alive. */
   auditEntries: 64,
-  /** Telemetry from 64 nodes to the console, over shared connections that stay open between uses. */
+  /** The connections over which up to 64 nodes send telemetry to the console. They stay open between uses. */
   tcpConnections: 64,
 };
 const PAST_CAPS: Readonly<Record<string, number>> = {
@@ -68,7 +68,7 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
   verifierKeys: 4_096,
   knownPeers: 32_768,
   refusingPeers: 1_024,
-  /** What members of other meshes answered within the last minute. */
+  /** The answers from members of other meshes, which are cached for a minute. */
   remoteAnswers: 256,
   /** Meshes that this node has called. */
   remoteMeshes: 1_000,
@@ -114,7 +114,10 @@ export interface Difference {
   readonly returned: boolean;
 }
 
-/** A process's counts during a quiet time: the minimum of each over a window, and the number of neighbours. */
+/**
+ * A process's resource counts while the cluster is idle. `counts` holds the minimum of each count over several
+ * readings, and `links` is the number of gossip neighbours.
+ */
 export interface QuietCounts {
   readonly counts: Readonly<Record<string, number>>;
   readonly links: number;
@@ -126,7 +129,7 @@ export function kindOf(count: string): CountKind {
   return KINDS[count] ?? "exact";
 }
 
-/** The cap for a single topic; undefined if the collection has none. */
+/** Returns the collection's size limit for a single gossip channel, or undefined if it has no limit. */
 export function capOf(count: string): number | undefined {
   return PAST_CAPS[count] ?? FLOW_CAPS[count];
 }

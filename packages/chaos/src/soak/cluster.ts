@@ -1,4 +1,7 @@
-/** What a soak needs of its cluster. The `mesh` command implements it with `mesh up` in a separate process. */
+/**
+ * The interface through which a soak test uses its cluster. The `mesh` command implements it by running `mesh up` in a
+ * separate process.
+ */
 import type { Cluster } from "../cluster/cluster.js";
 import type { Abilities } from "../lab/abilities.js";
 
@@ -13,7 +16,10 @@ export interface SoakCluster {
   readonly consolePid: number;
   /** Sizes of the console's own collections, including those of its node. */
   consoleSizes(): Promise<Readonly<Record<string, number>>>;
-  /** Resolves with the reason if the cluster ends by itself, otherwise at the latest with `close`. */
+  /**
+   * Resolves with the reason when the cluster ends by itself. If that never happens, it resolves when `close` is
+   * called.
+   */
   readonly ended: Promise<string>;
   close(): Promise<void>;
 }

@@ -16,7 +16,7 @@ import type { ConfirmedEvent, ReadEvents } from "../cluster/agent-protocol.js";
 import { KEEPER_TYPE } from "../cluster/event-traffic.js";
 import { type MessageTotals, noMessages } from "./state.js";
 
-/** A permanent node that reads the events of its mesh. */
+/** A node that reads the events of its mesh, and that no fault of the soak kills. */
 export interface EventReader {
   readonly mesh: string;
   read(): Promise<ReadEvents>;
@@ -43,7 +43,7 @@ interface Confirmed extends EventDisk {
 }
 
 export class EventCheck {
-  /** The totals from earlier parts of a continued soak. */
+  /** The totals from earlier runs, if the soak was resumed with `--continue`. */
   readonly #before: MessageTotals;
   readonly #lost: string[];
   readonly #confirmed = new Map<string, Confirmed>();
@@ -57,7 +57,7 @@ export class EventCheck {
   }
 
   confirmed({ mesh, type, dataDir }: EventDisk, { life, number }: ConfirmedEvent): void {
-    // Nobody reads events that are confirmed after the end.
+    // Ignore events that are confirmed after the check has finished, because no reader will read them.
     if (this.#isOver) return;
     const none = { numbers: new RangeSet(), withoutWriter: new Set<number>(), withoutKeeper: new Set<number>() };
     const known = this.#confirmed.get(life) ?? { mesh, type, dataDir, ...none };

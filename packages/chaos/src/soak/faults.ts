@@ -1,7 +1,7 @@
 /**
- * The faults of a soak. Most are faults of `mesh chaos` that leave the rest of the cluster alone, some under a shorter
- * name. Three more need the soak's traffic or data directories. docs/how-to/keep-events.md states the guarantees that
- * must hold for events.
+ * The faults that a soak test injects. Most are faults of `mesh chaos` that affect only their targets; some of them
+ * have a shorter name here. Three further faults exist only in a soak, because they need its traffic or data
+ * directories. docs/how-to/keep-events.md states the guarantees that must hold for events.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -27,7 +27,10 @@ export interface SoakStage extends Stage {
   dataDirOf(node: ClusterNode): string;
   /** Call this after the events in `dataDir` were deleted, or replaced by an older backup. */
   diskLost(node: ClusterNode, dataDir: string): Promise<void>;
-  /** Records that a keeper has confirmed an event that a second process with this node's identity appended. */
+  /**
+   * Records that a keeper has confirmed an event from a clone of `node`, which is a second process with the same
+   * identity.
+   */
   confirmed(node: ClusterNode, dataDir: string, event: ConfirmedEvent): void;
 }
 
@@ -213,7 +216,7 @@ export const SOAK_FAULTS: readonly SoakFault[] = [
   faults.cpuStarvation,
 ];
 
-/** What a soak's plan stores of a fault. */
+/** Returns the fields of a fault that are stored in a soak's plan. */
 export const plannedFault = ({ name, endsProcess = false, strikes }: SoakFault): PlannedFault => ({
   name,
   endsProcess,

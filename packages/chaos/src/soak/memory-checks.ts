@@ -1,6 +1,6 @@
 /**
- * Checks of a soak's memory. Each series gets a verdict (statistics/leak-verdict.ts). A node that leaks on purpose has its own check and does not
- * count in the general one.
+ * Checks a soak's memory measurements for leaks. Each time series is judged separately (statistics/leak-verdict.ts). A
+ * node that leaks on purpose has its own check, and is excluded from the general check.
  */
 import type { Check } from "./check.js";
 import type { SoakState } from "./state.js";
@@ -32,7 +32,7 @@ export interface SlopeRow extends LeakFinding {
 export function slopesOf({ series }: SoakState): SlopeRow[] {
   const all = Object.entries(series).flatMap(([process, { label, parts }]) =>
     (Object.keys(METRICS) as MemoryMetric[])
-      // Older soaks did not record external memory.
+      // The saved state of a soak from an older version has no figures for external memory.
       .filter((metric) => metric !== "externalBytes" || parts.some((part) => metric in part))
       .map((metric) => ({ process, label, metric, parts: parts.map((part) => pointsOf(part[metric] ?? [])) })),
   );
@@ -78,7 +78,10 @@ export function leakCheck(state: SoakState, slopes: readonly SlopeRow[], directo
   return { id, outcome: "skipped", detail };
 }
 
-/** Lists the series whose whole interval is above the limit without being a leak, grouped by the reason. */
+/**
+ * Lists the series that are not judged as leaks although the whole confidence interval of their growth is above the
+ * limit. They are grouped by the reason.
+ */
 function excusedText(rows: readonly SlopeRow[]): string[] {
   const highWater = `memory outside the heap may still rise to its high-water mark before minute ${HIGH_WATER_MINUTE}`;
   const reasons = [
@@ -98,7 +101,7 @@ function hoursToTell(open: readonly SlopeRow[]): number {
   return open.some(({ metric }) => METRICS[metric].hasHighWater) ? HIGH_WATER_MINUTE / 60 + 2 : 2;
 }
 
-/** The self-test: the node that leaks on purpose must be found. */
+/** Checks the leak detection itself: it must find the node that leaks on purpose. */
 export function plantedLeakChecks(state: SoakState, slopes: readonly SlopeRow[]): Check[] {
   if (state.plantedLeak === null) return [];
   const id = "the planted leak";

@@ -66,8 +66,9 @@ function linkOf(path: string): string {
 const LISTENING = "0A";
 
 /**
- * Returns the inodes of connected TCP sockets: the tenth field of /proc/net/tcp, without listeners (proc(5)). In a lab, the console also has
- * connections that the launcher passed to it. They belong to the machine's network, which is this process's own.
+ * Returns the inodes of connected TCP sockets: the tenth field of /proc/net/tcp, without listeners (proc(5)). In a lab,
+ * the console also has connections that the launcher passed to it. Those connections are in this process's network
+ * namespace instead of the console's, so the tables of both namespaces are read.
  */
 function connectedInodes(pid: number): Set<string> {
   const isElsewhere = linkOf(`/proc/${pid}/ns/net`) !== linkOf("/proc/self/ns/net");

@@ -1,4 +1,7 @@
-/** Reads the counts of all permanent processes while the soak is quiet, and compares them with the baseline from before the first fault. */
+/**
+ * Reads resource counts, such as handles and collection sizes, while the cluster is idle, and compares them with the
+ * baseline from before the first fault. Only processes that run throughout the soak are compared.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { compareCounts, type QuietCounts, QuietWindow } from "./baseline.js";
 import { readProc } from "./proc.js";

@@ -7,7 +7,10 @@ import { leakCheck, plantedLeakChecks, type SlopeRow, slopesOf } from "./memory-
 import type { SoakState } from "./state.js";
 import { quantileOf } from "./statistics/slope.js";
 
-/** Waiting times in milliseconds over all pairs of an event and a survivor. `never` counts survivors that exceeded the timeout. */
+/**
+ * How long the surviving nodes needed to notice a change such as a kill, in milliseconds, with one value for each
+ * change and survivor. `never` is the number of cases in which a survivor did not notice before the timeout.
+ */
 export interface WaitFigures {
   readonly count: number;
   readonly p50: number | null;
@@ -37,10 +40,16 @@ export interface SoakReport {
 }
 
 export const DEATH_BOUND_MS = 5_000;
-/** The minute of the second reading in the project's original measurements. */
+/**
+ * The minute of the report's second resource reading. It matches the project's original measurements, so that the
+ * figures can be compared.
+ */
 const SECOND_READING_MINUTE = 32;
 
-/** `directory` is where the state is, as the user would write it in the command that the report suggests. */
+/**
+ * Builds a soak's report. `directory` is the path of the soak's state, and appears in the command that the report
+ * suggests.
+ */
 export function buildReport(state: SoakState, directory = "DIR"): SoakReport {
   const slopes = slopesOf(state);
   const deaths = figuresOf([
@@ -82,7 +91,10 @@ function faultChecks({ faults }: SoakState): Check[] {
   }));
 }
 
-/** Judges all events together: a few late detections are tolerated, but none may be missing. */
+/**
+ * Checks how quickly the survivors noticed all kills or all leaves. A few late detections are tolerated, but no
+ * detection may be missing.
+ */
 function learntCheck(what: "kills" | "leaves", { count, p50, p99, max, never }: WaitFigures): Check {
   const id = `survivors learn of ${what}`;
   if (count === 0) return { id, outcome: "skipped", detail: `the soak had no ${what}` };
@@ -143,7 +155,7 @@ function respawnChecks({ plan, respawns }: SoakState): Check[] {
 function returnCheck({ quiet, status }: SoakState): Check {
   const id = "return to the baseline";
   const kept = quiet?.differences.filter(({ returned }) => !returned) ?? [];
-  // A soak that was continued after its end keeps the leaks that were found then.
+  // If a finished soak was continued and then stopped, still report the leaks that were found when it first finished.
   if (quiet === null || (status !== "finished" && kept.length === 0))
     return { id, outcome: "skipped", detail: "the soak was stopped before this check" };
   const { compared, settledMs } = quiet;

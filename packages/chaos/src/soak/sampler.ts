@@ -1,8 +1,9 @@
 /**
- * Records the resource usage of the cluster's processes: figures from /proc every 5 s, figures from the monitors every 10 s, and after a forced
- * garbage collection every 20 s. Permanent processes get a series per metric with the minimum of each minute. The others only count in the totals.
+ * Records the resource usage of the cluster's processes. It reads /proc every 5 s, queries each process's agent every
+ * 10 s, and forces a garbage collection every 20 s. For a process that runs throughout the soak, each metric is stored
+ * as a time series of per-minute minima. Other processes contribute only to the totals.
  *
- * Owner: a part of a soak. Bounds: one entry per running process, plus the series in the state.
+ * Owner: one uninterrupted run of a soak. Bounds: one entry per running process, plus the series in the state.
  */
 import type { ProcessFigures } from "../cluster/process-figures.js";
 import { type ProcFigures, readProc } from "./proc.js";
@@ -62,7 +63,7 @@ export class Sampler {
     await Promise.all(processes.map((process) => this.#sampleMonitor(process, minute, collect)));
     const consoleProcess = processes.find(({ kind }) => kind === "console");
     if (consoleProcess === undefined) return;
-    // A busy console may answer too late. The next reading makes up for it.
+    // Skip this sample if the console is too busy to answer in time. Another sample follows soon.
     const sizes = await this.#soak.consoleSizes().catch(() => ({}));
     for (const [name, size] of Object.entries(sizes)) this.#add(consoleProcess, `size.${name}`, minute, size);
   }

@@ -99,7 +99,10 @@ export function seriesPlot(state: SoakState, series: SeriesState): string {
 }
 
 const ROW = 20;
-/** Longer intervals are cut off here, because only their position relative to the limit matters. */
+/**
+ * The plot clips confidence intervals at this growth rate, in MB per hour, because only their position relative to the
+ * leak threshold matters.
+ */
 const MAX_SHOWN = 8;
 
 export function slopesPlot(rows: readonly SlopeRow[], title: string): string {
