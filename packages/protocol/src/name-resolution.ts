@@ -26,7 +26,7 @@ interface Query {
   readonly idPrefix: string;
 }
 
-/** Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME. */
+/** Returns the one entry that a name or id prefix matches. Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME. */
 export function resolveName<T extends Named>(entries: Iterable<T>, text: string): T {
   const query = parseNameQuery(text);
   const matches: T[] = [];
@@ -35,8 +35,8 @@ export function resolveName<T extends Named>(entries: Iterable<T>, text: string)
 }
 
 /**
- * An index of names, for callers that resolve one per message. The owner adds and removes entries as its directory
- * changes.
+ * An index of node names, for callers that resolve a name for every message. The owner adds and removes entries as its
+ * directory changes.
  */
 export class NameIndex<T extends Named> {
   /** The entries, indexed by the first six digits of their ids. */
@@ -56,7 +56,7 @@ export class NameIndex<T extends Named> {
     else this.#byDigits.set(key, rest);
   }
 
-  /** Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME. */
+  /** Returns the one entry that a name or id prefix matches. Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME. */
   resolve(text: string): T {
     const query = parseNameQuery(text);
     if (query === undefined || query.idPrefix.length < NAME_ID_DIGITS) return resolveName(this.values(), text);

@@ -3,7 +3,10 @@
  * spaces do not matter.
  */
 
-/** `ms` accepts a time, or a plain number of milliseconds. */
+/**
+ * The kinds of value that `readQuantity` parses. The kind `ms` accepts a time with a unit, or a plain number of
+ * milliseconds.
+ */
 export type Quantity = "number" | "whole" | "time" | "ms" | "bytes";
 
 export interface Misread {
@@ -66,7 +69,7 @@ function time(given: string): number {
   return Math.round(Number(digits) * (UNIT_MS.find(([names]) => names.test(unit))?.[1] ?? Number.NaN));
 }
 
-/** `kB` counts in thousands, `KiB` in steps of 1,024. */
+/** Parses a size into bytes. `kB` means 1,000 bytes, and `KiB` means 1,024 bytes. */
 function size(given: string): number {
   const [, digits, prefix = "", binary] = /^(\d+(?:\.\d+)?)\s*([kmgt]?)(i?)b$/.exec(given) ?? [];
   if (prefix === "" && binary === "i") return Number.NaN;

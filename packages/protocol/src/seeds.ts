@@ -17,7 +17,10 @@ export interface Seed {
   readonly relay?: string | undefined;
 }
 
-/** Throws MESH_E_BAD_SEED, which names the wrong part and the character where it starts, counted from 1. */
+/**
+ * Parses a seed. Throws MESH_E_BAD_SEED, which reports the invalid part and the character at which that part starts,
+ * counted from 1.
+ */
 export function parseSeed(text: string): Seed {
   return parseSeedAt(text, JSON.stringify(text.length > 120 ? `${text.slice(0, 120)}…` : text));
 }

@@ -9,7 +9,7 @@ import type { HealingTarget } from "./healing.js";
 import type { DirectoryChange } from "./types.js";
 
 export type MembershipEvent =
-  /** The topic is open. A member publishes its first record. */
+  /** The node has joined the mesh's gossip topic. If the node is a member, it now publishes its first record. */
   | { readonly kind: "boot" }
   /** This node leaves the mesh. It publishes nothing after its leave. */
   | { readonly kind: "leaving" }
@@ -23,7 +23,7 @@ export type MembershipEvent =
   /** `foreign` means that the peer runs another implementation, which has no directory and answers no probes. */
   | { readonly kind: "neighbor-up"; readonly peer: string; readonly foreign?: boolean }
   | { readonly kind: "neighbor-down"; readonly peer: string }
-  /** The peer has sent a ping as a neighbour. */
+  /** The peer has sent a ping which shows that it treats this node as its neighbour. */
   | { readonly kind: "probed"; readonly peer: string }
   | { readonly kind: "broadcast"; readonly content: Uint8Array; readonly deliveredBy: string }
   /** A peer has sent an obituary directly. */
@@ -39,14 +39,17 @@ export type MembershipEvent =
       readonly accusation: Accusation;
       readonly budgetMs: number;
     }
-  /** A helper has answered an `ask`. */
+  /** The member `helper` has reported whether it could reach the suspect, in answer to an `ask`. */
   | {
       readonly kind: "answered";
       readonly helper: string;
       readonly accusation: Accusation;
       readonly reply: IndirectReply;
     }
-  /** The result of a `try`. `heardAgoMs` is the time since the peer's last sign of life, or undefined without any. */
+  /**
+   * The result of a `try`. `heardAgoMs` is the time since the peer's last sign of life, or undefined if there was no
+   * sign of life.
+   */
   | { readonly kind: "tried"; readonly ask: number; readonly heardAgoMs?: number | undefined }
   /**
    * A `dial` has succeeded. `shared` means that the peer has joined this mesh's topic. `observer` means that the peer
@@ -69,9 +72,9 @@ export type MembershipOutput =
    * considers it a neighbour.
    */
   | { readonly kind: "ping"; readonly peer: string; readonly dial: boolean; readonly asNeighbor: boolean }
-  /** Ask the helper whether it can reach the accused, and report the answer with the event `answered`. */
+  /** Ask the member `helper` whether it can reach the suspect, and report the answer with the event `answered`. */
   | { readonly kind: "ask"; readonly helper: string; readonly accusation: Accusation; readonly budgetMs: number }
-  /** Ping the peer until it answers or the budget is used up, then report the event `tried`. */
+  /** Ping the peer until it answers or `budgetMs` has passed, then report the event `tried`. */
   | { readonly kind: "try"; readonly ask: number; readonly peer: string; readonly budgetMs: number }
   /** The answer to `asked`. */
   | { readonly kind: "reply"; readonly ask: number; readonly reply: IndirectReply }
@@ -84,11 +87,13 @@ export type MembershipOutput =
   | Extract<GossipInput, { readonly kind: "replenish" | "repair" | "contacts" }>
   /** Join the topic through this peer, and protect the peer from eviction for `protectMs`. */
   | { readonly kind: "join"; readonly peer: string; readonly protectMs?: number }
-  /** Pass `drop` to gossip, which ends the link to the peer. If `cut` is true, also close the peer's connections. */
+  /**
+   * Pass `drop` to gossip, which removes the peer as a neighbour. If `cut` is true, also close the peer's connections.
+   */
   | { readonly kind: "drop"; readonly peer: string; readonly cut: boolean }
   /** Pass `peer-lost` to gossip, because the peer is gone. If `cut` is true, also close the peer's connections. */
   | { readonly kind: "forget"; readonly peer: string; readonly cut: boolean }
-  /** A contact turned out to belong to another mesh. */
+  /** A dialled peer turned out to belong to another mesh. */
   | { readonly kind: "mismatch"; readonly peer: string }
   /** Another process that started earlier uses the same identity. This process has to stop. */
   | { readonly kind: "duplicate-identity"; readonly bootNonce: string }

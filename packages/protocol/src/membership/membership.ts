@@ -71,7 +71,7 @@ export interface MembershipOptions extends DirectoryOptions {
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
-/** The maximum number of members that are offered to gossip as contacts for rejoining. */
+/** The maximum number of members that are passed to gossip as peers through which to rejoin. */
 const MAX_CONTACTS = 16;
 const EXPIRE_EVERY_MS = 5_000;
 /**
@@ -81,13 +81,15 @@ const CATCH_UP_MS = 15_000;
 /** An obituary that arrives by sync and is younger than this is treated like a fresh broadcast. */
 const NEWS_MS = 5_000;
 /**
- * A broadcast normally arrives within this time. If a sync delivers an older record, the record's broadcast has missed
- * this node, and perhaps its neighbours too.
+ * A broadcast normally arrives within this time. If a sync delivers an unknown record that is older than this, the
+ * record's broadcast has missed this node, and perhaps its neighbours too.
  */
 const LATE_AFTER_MS = 2_000;
 /** A new node publishes its record after its first sync, or at the latest after this time. */
 const INTRODUCTION_MS = 5_000;
-/** How many nodes answer an outdated record, on average. */
+/**
+ * The average number of nodes that answer an outdated record of a departed member with that member's leave or obituary.
+ */
 const ANSWERS_TO_BURIED = 3;
 
 interface ObituarySource {
@@ -318,7 +320,10 @@ export class Membership implements HealingView {
     this.#viewChanged(nowMs);
   }
 
-  /** Tells the other parts that the neighbours or the members have changed. */
+  /**
+   * Notifies the record's publication schedule, `NeighborSupply` and `Healing` that the neighbours or the members have
+   * changed.
+   */
   #viewChanged(nowMs: number): void {
     this.#own?.publication.live(this.live);
     this.#supply.changed(this.#neighbors, nowMs);
@@ -377,8 +382,8 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Handles an obituary from another node. `isNews` means that the death is recent, so a proven obituary takes effect
-   * at once.
+   * Handles an obituary from another node. If `isNews` is true, the death is recent, and an obituary that enough live
+   * members have signed takes effect at once.
    */
   #hear(obituary: Obituary, { isNews, ageMs, from }: ObituarySource, nowMs: number): void {
     const { accused } = obituary;
@@ -403,8 +408,8 @@ export class Membership implements HealingView {
 
   /**
    * Whether a broadcast obituary may be outdated because it was delayed. That happens after a stall of this node, and
-   * after a network split. A split is recognized by signers that have rejoined too recently to have examined the
-   * accused since then.
+   * after a network split. A split is assumed if a signer rejoined this directory so recently that it cannot have
+   * probed the accused since then.
    */
   #hasWaited({ issuer, witness = issuer }: Obituary, nowMs: number): boolean {
     const listedAtMs = ({ id }: ObituarySigner) => this.directory.get(id)?.firstSeenAtMs ?? nowMs;
@@ -412,7 +417,7 @@ export class Membership implements HealingView {
     return nowMs - this.#resumedAtMs <= STALL_MS || nowMs - signersSinceMs < EXAMINATION_MS;
   }
 
-  /** A node that has left examines nobody. */
+  /** Begins to check whether a member is dead, unless this node has left the mesh. */
   #examine(peer: string, nowMs: number, report?: Obituary): void {
     if (this.#own?.isPublishing !== false) this.#examinations.begin(peer, nowMs, report);
   }

@@ -20,7 +20,10 @@ const OFFERED = 8;
 
 export interface NeighborSupplyOptions {
   readonly members: Directory;
-  /** The number of member neighbours that is enough. An observer sets a lower number, because it has few slots. */
+  /**
+   * No candidates are offered once this many neighbours are members. An observer sets a lower number, because its
+   * active view is small.
+   */
   readonly enough?: number;
   readonly random: () => number;
   /** Returns a neighbour's role, or undefined while the neighbour is still connecting. */

@@ -18,7 +18,10 @@ import { type ApplyOutcome, DUPLICATE, OLDER } from "./apply-outcome.js";
 import { versionToExceed } from "./obituary-rules.js";
 import { Publication, type PublicationOptions } from "./publication.js";
 
-/** What the record says besides identity, version and interval. It is read when a record is published. */
+/**
+ * The fields of this node's record that the driver supplies, such as addresses and neighbours. They are read each time
+ * a record is published.
+ */
 export type RecordDescription = Omit<
   NodeRecord,
   "id" | "mesh" | "bootNonce" | "generation" | "sequence" | "loadClass" | "refreshIntervalMs" | "status"
@@ -46,7 +49,7 @@ export class OwnRecord {
   readonly #options: OwnRecordOptions;
   #generation: number;
   #sequence = 0;
-  /** The highest version that an obituary has named. */
+  /** The highest version of this node's record that an obituary has declared dead. */
   #toExceed: RecordVersion = { generation: 0, sequence: 0 };
   #loadClass: LoadClass = "normal";
   #state: "silent" | "publishing" | "left" = "silent";
@@ -120,7 +123,8 @@ export class OwnRecord {
     this.#sequence++;
     const { id, mesh, bootNonce, describe, sign, unpublishable } = this.#options;
     const described = describe();
-    // A leave omits the neighbours, which halves its size. That matters because every member stores it for a day.
+    // The record that announces a leave omits the neighbours, which halves its size. That matters because every member
+    // stores this record for a day.
     const neighbors = status === "leaving" ? [] : described.neighbors;
     this.#declared = [...neighbors];
     const record: NodeRecord = {

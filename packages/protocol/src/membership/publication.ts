@@ -44,7 +44,7 @@ export class Publication {
     this.#options = options;
   }
 
-  /** The interval that a record declares now. */
+  /** The refresh interval that a record would declare if it were published now. */
   get refreshIntervalMs(): number {
     return refreshIntervalMs(this.#liveMembers, this.#options.stalenessMs);
   }

@@ -13,8 +13,8 @@ export const REFRESH_JITTER = 0.1;
 const INTERVALS_UNTIL_STALE = 3;
 const MIN_STALENESS_MS = 10_000;
 /**
- * A record lives for at most this many of the receiver's intervals, because a hostile record could declare any
- * interval.
+ * A record stays valid for at most this many of the receiver's own refresh intervals, because a hostile record could
+ * declare any interval.
  */
 const MAX_OWN_INTERVALS = 12;
 /** A refresh can take this multiple of its interval to arrive, allowing for jitter and network delay. */

@@ -22,7 +22,7 @@ const LARGER_WAITS_MS = 1_000;
 const SETTLING_DELAYS_MS = [3_000, 10_000];
 const FIRST_RETRY_MS = 500;
 const MAX_RETRIES = 4;
-/** A sync that happened within this time before another sync was requested also satisfies that request. */
+/** A requested sync is skipped if a sync with the same peer succeeded at most this long before the request. */
 const RECENT_MS = 500;
 const SPREAD_WITHIN_MS = 2_000;
 const SLOW_AFTER_MS = 5_000;

@@ -219,8 +219,8 @@ export class SyncSession {
   }
 
   /**
-   * The responder sends the records of which it has a newer version, and requests those of which the initiator has a
-   * newer version.
+   * Runs on the responder. It sends the records that are newer here, and requests the records that are newer at the
+   * initiator.
    */
   #offer(nowMs: number): void {
     const newerHere: string[] = [];

@@ -20,7 +20,10 @@ import { buries } from "./tombstones.js";
 
 const MAX_ATTEMPTS = 64;
 const MAX_BUDGET_MS = 5_000;
-/** If an attempt took this much longer than planned, this node stalled, and the attempt proves nothing. */
+/**
+ * If an attempt to reach a suspect took this much longer than planned, this node itself has stalled, and the failed
+ * attempt proves nothing.
+ */
 const LATE_MS = 500;
 const QUESTIONS_BURST = 32;
 const QUESTIONS_PER_SECOND = 16;

@@ -33,7 +33,10 @@ export type DirectoryChange =
   | { readonly kind: "left"; readonly entry: DirectoryEntry; readonly atMs: number }
   /** The member does not answer this node, which now tries other paths. Other nodes may still reach it. */
   | { readonly kind: "suspected"; readonly entry: DirectoryEntry; readonly atMs: number }
-  /** This node no longer suspects the member: it heard from it, had stalled itself, or no longer watches the link. */
+  /**
+   * This node no longer suspects the member. Either the member has shown a sign of life, or this node itself had
+   * stalled, or this node has stopped watching the member.
+   */
   | { readonly kind: "refuted"; readonly entry: DirectoryEntry; readonly atMs: number }
   /**
    * The member was declared dead. `by` lists the signers of the obituary, the issuer first. A member that is in fact

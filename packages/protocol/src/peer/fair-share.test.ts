@@ -1,4 +1,4 @@
-/** Tests that other peers can still open lanes while one peer opens as many as it can. */
+/** Tests that other peers can still open probe and sync streams while one peer opens as many as it can. */
 import { describe, expect, test } from "vitest";
 import { Directory } from "../membership/directory.js";
 import type { MembershipEvent } from "../membership/membership-events.js";
@@ -10,7 +10,7 @@ import { SyncLanes } from "./sync-lanes.js";
 
 const [SELF, ACCUSED] = [testId(0), testId(1)];
 
-/** Returns a fake port. `ended` lists the peers whose lanes this node has ended. */
+/** Returns a fake `PeerPort`. `ended` lists the peers whose streams this node has ended. */
 function port() {
   const ended: string[] = [];
   const refusing = (peer: string) => void ended.push(peer);

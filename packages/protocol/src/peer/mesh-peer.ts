@@ -73,7 +73,10 @@ export class MeshPeer {
     else this.#probes.onFrame(from, lane, frame.frame);
   }
 
-  /** Call this when a lane has ended before its work was done. The connection may still be open. */
+  /**
+   * Call this when a probe or sync stream (a lane) has ended before its work was done. The connection may still be
+   * open.
+   */
   laneLost(peer: string, lane: number): void {
     this.#sync.laneLost(peer, lane);
     this.#probes.laneLost(peer, lane);
@@ -91,8 +94,8 @@ export class MeshPeer {
   }
 
   /**
-   * Call this when no connection to the peer is left, or the peer has restarted. It ends the peer's syncs and
-   * questions.
+   * Ends all syncs and indirect probes with a peer. Call this when no connection to the peer is left, or the peer has
+   * restarted.
    */
   peerLost(peer: string): void {
     this.#sync.peerLost(peer);

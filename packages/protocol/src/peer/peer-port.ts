@@ -2,8 +2,8 @@
  * The I/O interface of a `MeshPeer`. It has two implementations: `packages/node` uses the real transport, and
  * `packages/simulator` uses a simulated network.
  *
- * A **lane** is a two-way stream of frames. It carries one question and its answer, one notice, or one sync. Each end
- * numbers the lanes that it opens.
+ * A **lane** is a two-way stream of frames. It carries one indirect probe and its answer, one obituary, or one sync.
+ * Each end numbers the lanes that it opens.
  */
 
 import type { GossipInput } from "../gossip/events.js";
@@ -20,7 +20,10 @@ export type LaneFrame =
   /** The sender has finished its half of the sync, with or without an error. */
   | { readonly kind: "sync-end" };
 
-/** Identifies a lane. Its number is unique only among the lanes with the same peer. */
+/**
+ * Returns the map key of a lane (a probe or sync stream). The key includes the peer, because lane numbers are unique
+ * only per peer.
+ */
 export const laneKey = (peer: string, lane: number): string => `${peer}/${lane}`;
 
 export interface PeerTimer {
@@ -48,9 +51,9 @@ export interface PeerPort {
   contact(peer: string): { readonly shared: boolean; readonly observer: boolean };
 
   newLane(peer: string): number;
-  /** Sends the first frame of a lane. Connects first if necessary. */
+  /** Opens a lane (a probe or sync stream) and sends its first frame. Connects first if necessary. */
   open(peer: string, lane: number, frame: LaneFrame): void;
-  /** Sends another frame. Does nothing if the lane has ended. */
+  /** Sends a further frame on an open stream. Does nothing if the stream has ended. */
   answer(peer: string, lane: number, frame: LaneFrame): void;
   endLane(peer: string, lane: number): void;
 

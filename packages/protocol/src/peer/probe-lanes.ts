@@ -1,9 +1,10 @@
 /**
- * Carries questions to helpers, their answers, and obituaries that are sent directly. Each question and each obituary
- * uses its own lane. The membership machine decides what is asked and answered.
+ * Sends and receives indirect probes, which ask another member whether it can reach a suspect. It also carries the
+ * obituaries that are sent directly. Each probe and each obituary uses its own stream (lane). The membership machine
+ * decides what is asked and answered.
  *
- * Owner: MeshPeer. Bounds: 64 outgoing questions, and 64 unanswered incoming questions. A question ends when it is
- * answered, times out, or loses its peer. An incoming question can also lose its slot to another peer (fair-share.ts).
+ * Owner: MeshPeer. Bounds: 64 outgoing probes, and 64 unanswered incoming probes. A probe ends when it is answered,
+ * times out, or loses its peer. An incoming probe can also lose its slot to another peer (fair-share.ts).
  */
 import { ANSWER_SLACK_MS } from "../detection-times.js";
 import type { MembershipEvent } from "../membership/membership-events.js";
@@ -57,7 +58,7 @@ export class ProbeLanes {
     this.#send(helper, lane, { kind: "indirect-request", accusation, budgetMs });
   }
 
-  /** Answers the question that `asked` reported under this number. */
+  /** Answers an incoming indirect probe. `ask` is the number from that probe's `asked` event. */
   reply(ask: number, reply: IndirectReply): void {
     const asker = this.#in.get(ask);
     if (asker === undefined) return;
@@ -104,7 +105,7 @@ export class ProbeLanes {
     return true;
   }
 
-  /** Call this if a lane could not be opened, or has ended without an answer. */
+  /** Call this if a probe's stream could not be opened, or has ended without an answer. */
   laneLost(peer: string, lane: number): void {
     this.#end(laneKey(peer, lane), undefined);
   }

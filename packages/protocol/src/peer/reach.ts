@@ -1,8 +1,8 @@
 /**
- * Checks whether peers can be reached. Connects if necessary, and pings every 500 ms until the peer answers or the budget is
- * used up.
+ * Checks whether peers can be reached. Connects if necessary, and pings every 500 ms until the peer answers or the
+ * attempt times out.
  *
- * Owner: MeshPeer. Each attempt ends within its budget, and the membership machine bounds their number.
+ * Owner: MeshPeer. Each attempt ends within its `budgetMs`, and the membership machine bounds the number of attempts.
  */
 import { PING_GAP_MS } from "../detection-times.js";
 import type { PeerPort } from "./peer-port.js";
@@ -26,7 +26,10 @@ export class Reach {
     return this.#tries.size;
   }
 
-  /** `ended` gets the time since the peer's last sign of life, or undefined if there was none. */
+  /**
+   * Tries to reach a peer for up to `budgetMs`. Then calls `ended` with the time since the peer's last sign of life, or
+   * with undefined if there was none.
+   */
   try(peer: string, budgetMs: number, ended: (heardAgoMs: number | undefined) => void): void {
     const sinceMs = this.#port.now();
     const attempt: Try = { peer, sinceMs, untilMs: sinceMs + budgetMs, ended };

@@ -1,5 +1,5 @@
 /**
- * Carries sync sessions, each on its own lane. The membership machine decides when to sync and with which peer.
+ * Runs directory syncs, each on its own stream (lane). The membership machine decides when to sync and with which peer.
  *
  * Received records are applied one by one. After `maxAtOnce` records, the rest waits for the next turn of the event
  * loop, so that a large sync does not block the node. A session has succeeded when both sides have finished sending.
@@ -87,7 +87,7 @@ export class SyncLanes {
     this.#carryOut(running, running.session.handle(frame, port.now()));
   }
 
-  /** Call this when the peer has finished sending on this lane. */
+  /** Call this when the peer has finished sending on the stream of this sync. */
   onPeerEnd(from: string, lane: number): void {
     const running = this.#running.get(laneKey(from, lane));
     if (running === undefined) return;
@@ -193,7 +193,7 @@ export class SyncLanes {
     running.opens = false;
   }
 
-  /** Returns false if some records wait for the next turn. */
+  /** Applies received records. Returns false if some of them were deferred to the next turn of the event loop. */
   #apply(running: Running, records: readonly ReceivedRecord[]): boolean {
     const { port, same, maxAtOnce = Number.POSITIVE_INFINITY } = this.#options;
     const now = records.length > maxAtOnce ? records.slice(0, maxAtOnce) : records;

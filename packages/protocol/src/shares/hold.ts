@@ -1,8 +1,9 @@
 /**
- * A hold is a reservation that a user's share has in one pool. Its amount can change, for example while a body arrives.
+ * A `Hold` is an amount that a peer or client has reserved in one pool. The amount can change, for example while a
+ * request body arrives.
  */
 
-/** What a hold needs from its share. */
+/** The operations of a `Share` that a `Hold` calls to check and record its amount. */
 export interface HoldOwner {
   readonly hasRoom: (amount: number) => boolean;
   readonly add: (amount: number) => void;
@@ -21,21 +22,21 @@ export class Hold {
     return this.#amount;
   }
 
-  /** Returns false, and changes nothing, if the user has no room for the new amount. */
+  /** Changes the reserved amount. Returns false, and changes nothing, if the share has no room for the new amount. */
   tryResize(amount: number): boolean {
     if (amount > this.#amount && !this.#owner.hasRoom(amount - this.#amount)) return false;
     this.set(amount);
     return true;
   }
 
-  /** Throws MESH_E_OVERLOADED if the user has no room for the new amount. */
+  /** Changes the reserved amount. Throws MESH_E_OVERLOADED if the share has no room for the new amount. */
   resize(amount: number): void {
     if (!this.tryResize(amount)) throw this.#owner.refusal(amount - this.#amount);
   }
 
   /**
-   * Sets the amount without checking for room, for resources that are already in use. If the user is then over its
-   * share, its further reservations are refused.
+   * Sets the amount without checking for room. Use it for resources that are already in use. If the peer or client then
+   * exceeds its share, its further reservations are refused.
    */
   set(amount: number): void {
     const change = amount - this.#amount;

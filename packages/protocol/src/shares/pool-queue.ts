@@ -1,8 +1,9 @@
 /**
- * Work that waits for room in a pool. The work of one user keeps its order, and users take turns.
+ * Queues work that waits for room in a pool. The work of each user (a peer or client) stays in order, and users are
+ * served in turn.
  *
- * A user that holds nothing of the pool never waits. So every user makes progress, even with work that is larger than
- * its share.
+ * A user that has reserved nothing in the pool never waits. So every user makes progress, even with work that is larger
+ * than its share.
  *
  * Owner: Shares. Bound: each connection or stream has at most one piece of work here.
  */

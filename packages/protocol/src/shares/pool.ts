@@ -1,11 +1,11 @@
 /**
- * A pool counts how much of one resource each user holds, and decides who may have more.
+ * A pool tracks how much of one resource each user (a peer or client) has reserved, and decides who may reserve more.
  *
- * 1. A user may hold no more than it leaves free, so a single user cannot exhaust the pool.
+ * 1. A user may reserve at most as much as then remains free, so a single user cannot exhaust the pool.
  * 2. Each linked mesh is limited to a fixed part of the total, because a linked mesh can create as many nodes as it
  * likes.
  *
- * Owner: Shares. Bound: one entry for each user that holds something.
+ * Owner: Shares. Bound: one entry for each user with a reservation.
  */
 import { MeshError } from "../errors.js";
 import type { PoolLimits } from "./pools.js";
@@ -13,7 +13,7 @@ import type { PoolLimits } from "./pools.js";
 /** The fractions of a pool that one linked mesh may use, and that all linked meshes may use together. */
 export const LINKED_MESH_SHARES = { one: 1 / 4, all: 1 / 2 };
 
-/** Each user keeps its full guaranteed minimum (`least`) until the pool's `scale` falls below this value. */
+/** Each peer or client keeps its full guaranteed minimum (`least`) until the pool's `scale` falls below this value. */
 const RESERVE_SCALE = 1 / 8;
 
 /** A user is a peer, an HTTP client, an MQTT user, or the address of a client that has not logged in yet. */
@@ -27,11 +27,13 @@ export interface User {
 export class Pool {
   limits: PoolLimits;
   taken = 0;
-  /** While the node is short of memory, only this part of the total is handed out. */
+  /** The fraction of the total that may be reserved. It is below 1 while the node is short of memory. */
   scale = 1;
-  /** The enclosing memory pool. Each unit of this pool also takes some bytes from it. */
+  /**
+   * The enclosing memory pool. Each unit that is reserved in this pool also reserves some bytes in the enclosing pool.
+   */
   readonly outer: Pool | undefined;
-  /** Called after a user has released some amount. */
+  /** Called after a reservation has been released or reduced. */
   onRelease: (() => void) | undefined;
   readonly #name: string;
   readonly #byUser = new Map<string, number>();
@@ -44,7 +46,7 @@ export class Pool {
     this.outer = outer;
   }
 
-  /** Counts the users that hold something. */
+  /** The number of peers and clients that have a reservation in this pool. */
   get users(): number {
     return this.#byUser.size;
   }
@@ -53,13 +55,16 @@ export class Pool {
     return this.#byUser.get(name) ?? 0;
   }
 
-  /** Returns this pool or its outer pool if it has no room for the amount, and undefined if both have room. */
+  /**
+   * Returns the pool that lacks room for the amount: this pool or its `outer` pool. Returns undefined if both have
+   * room.
+   */
   lacking(user: User, amount: number): Pool | undefined {
     if (!this.fits(user, amount)) return this;
     return this.outer?.lacking(user, amount * this.limits.within!.bytes);
   }
 
-  /** Like `lacking`, but it does not ask the outer pool. */
+  /** Whether this pool has room for the amount. Unlike `lacking`, it does not check the `outer` pool. */
   fits(user: User, amount: number): boolean {
     const { total, perUser = total, leaves = 1, least = 0 } = this.limits;
     const own = this.takenBy(user) + amount;
@@ -76,7 +81,7 @@ export class Pool {
     return ofMesh + amount <= one * total && this.#takenByGuests + amount <= all * total;
   }
 
-  /** Counts the amount without checking for room. A negative amount is a release. */
+  /** Adds the amount to the usage of `user`, without checking for room. A negative amount is a release. */
   add(user: User, amount: number): void {
     this.taken += amount;
     change(this.#byUser, user.name, amount);
@@ -89,8 +94,8 @@ export class Pool {
   }
 
   /**
-   * Returns the error for a user that has no room. It reveals only the user's own amount, because nodes of other meshes
-   * get this error too.
+   * Returns the error for a peer or client that has no room. The error reveals only that caller's own usage, because
+   * nodes of other meshes receive it too.
    */
   refusal(user: User): MeshError {
     const taken = this.takenBy(user);

@@ -1,4 +1,7 @@
-/** Lists every resource that users can hold at a node. The limits in docs/security.md are generated from this table. */
+/**
+ * Lists every resource that peers and clients can reserve at a node. The limits in docs/security.md are generated from
+ * this table.
+ */
 
 const KIB = 2 ** 10;
 const MIB = 2 ** 20;
@@ -11,17 +14,18 @@ export interface PoolLimits {
   readonly total: number;
   /** Caps the total at this fraction of the node's memory, which matters on a small machine. */
   readonly partOfMemory?: number;
-  /** One user holds at most this much, even if more is free. */
+  /** One peer or client may reserve at most this much, even if more is free. */
   readonly perUser?: number;
-  /** For each unit that a user holds, this many units of the pool must remain free. Default: 1. */
+  /** For each unit that a peer or client reserves, this many units of the pool must remain free. Default: 1. */
   readonly leaves?: number;
   /**
-   * The minimum that each user gets even if the pool is exhausted. It comes from an extra reserve of half the total.
+   * The minimum that each peer or client may reserve even if the pool is exhausted. This minimum comes from an extra
+   * reserve of half the total.
    */
   readonly least?: number;
   /** If true, a lack of room in this pool only slows work down, and is not counted as a refusal. */
   readonly isOptional?: boolean;
-  /** Each unit also takes `bytes` of another pool. */
+  /** Each unit that is reserved in this pool also reserves `bytes` in the named pool. */
   readonly within?: { readonly pool: "memory" | "overhead" | "stored"; readonly bytes: number };
 }
 
@@ -105,7 +109,7 @@ export function limitsFor(limits: PoolLimits, memoryBytes: number): PoolLimits {
   return { ...limits, total: Math.min(limits.total, Math.floor(part)) };
 }
 
-/** Returns how much a user can hold while no other user holds anything. */
+/** Returns how much one peer or client can reserve in an otherwise empty pool. */
 export function shareOf({ total, leaves = 1, perUser = total }: PoolLimits): number {
   return Math.min(perUser, Math.floor(total / (1 + leaves)));
 }

@@ -18,7 +18,7 @@ import type { PoolQueue } from "./pool-queue.js";
 import type { PoolName } from "./pools.js";
 import type { TimeSlices } from "./time-slices.js";
 
-/** What all shares of a node have in common. */
+/** The node-wide state that every `Share` uses: the pools, their queues and the scheduler of CPU time. */
 export interface SharedParts {
   readonly pools: Readonly<Record<PoolName, Pool>>;
   readonly queueOf: (pool: PoolName) => PoolQueue;
@@ -26,8 +26,8 @@ export interface SharedParts {
   /** The shares that may be closed in order to free memory, by user name. */
   readonly yielding: Map<string, Set<Share>>;
   /**
-   * For each object that was passed to `countOnce`: each user's hold, and how many of the user's shares refer to the
-   * object.
+   * For each object that was passed to `countOnce`, maps each peer or client to its memory reservation, and to the
+   * number of its shares that refer to the object.
    */
   readonly common: WeakMap<object, Map<string, { shares: number; readonly hold: Hold }>>;
   readonly onRefused: (pool: Pool) => void;
@@ -70,7 +70,10 @@ export class Share {
     this.user = user;
   }
 
-  /** A second share of the same user, which never closes. Each of its holds must therefore be released explicitly. */
+  /**
+   * A second share of the same peer or client, which never closes. Each reservation in that share must therefore be
+   * released explicitly.
+   */
   get account(): Share {
     this.#account ??= new Share(this.#parts, this.user);
     return this.#account;
@@ -87,7 +90,7 @@ export class Share {
     if (this.#isClosed) throw CLOSED;
   }
 
-  /** Returns how much the user holds with all its shares. */
+  /** Returns how much of a pool the peer or client has reserved through all its shares. */
   takenOf(pool: PoolName): number {
     return this.#parts.pools[pool].takenBy(this.user);
   }
@@ -96,7 +99,10 @@ export class Share {
     return this.#parts.pools[pool].lacking(this.user, amount) === undefined;
   }
 
-  /** Whether the user holds more than half of its allowance. The caller should then release whatever is optional. */
+  /**
+   * Whether the peer or client uses more than half of its allowance. The caller should then release whatever is
+   * optional.
+   */
   isTight(pool: PoolName): boolean {
     const { pools } = this.#parts;
     const { perUser = Number.POSITIVE_INFINITY } = pools[pool].limits;
@@ -104,27 +110,32 @@ export class Share {
     return 2 * taken > perUser || !pools[pool].fits(this.user, taken);
   }
 
-  /** Reserves an amount. If the user has no room, throws MESH_E_OVERLOADED, which names the user and the pool. */
+  /**
+   * Reserves an amount. If there is no room, throws MESH_E_OVERLOADED with the names of the pool and of the peer or
+   * client.
+   */
   hold(pool: PoolName, amount = 1): Hold {
     const hold = new Hold(this.#holdingOf(pool));
     hold.resize(amount);
     return hold;
   }
 
-  /** Returns undefined if the user has no room. */
+  /** Reserves an amount, or returns undefined if there is no room. */
   tryHold(pool: PoolName, amount = 1): Hold | undefined {
     const hold = new Hold(this.#holdingOf(pool));
     return hold.tryResize(amount) ? hold : undefined;
   }
 
-  /** Counts an amount that is already in use, even if it exceeds the user's allowance. */
+  /** Records an amount that is already in use, even if it exceeds the allowance of the peer or client. */
   count(pool: PoolName, amount = 0): Hold {
     const hold = new Hold(this.#holdingOf(pool));
     hold.set(amount);
     return hold;
   }
 
-  /** Counts the memory of an object once for the user, however many of its shares refer to it. */
+  /**
+   * Charges the memory of an object to the peer or client only once, however many of its shares refer to the object.
+   */
   countOnce(object: object, bytes: number): void {
     if (this.#isClosed || this.#objects?.has(object)) return;
     const users = this.#parts.common.get(object) ?? new Map();
@@ -156,7 +167,7 @@ export class Share {
   }
 
   /**
-   * Reserves an amount, and returns a promise if the user has to wait for room. The wait also ends when the share
+   * Reserves an amount, and returns a promise if the caller has to wait for room. The wait also ends when the share
    * closes or the signal aborts.
    */
   queue(pool: PoolName, amount: number, signal?: WaitSignal): Hold | Promise<Hold> {
@@ -189,26 +200,26 @@ export class Share {
     });
   }
 
-  /** Returns the error that explains why the user cannot have this amount. */
+  /** Returns the error that explains why this amount cannot be reserved. */
   refusal(pool: PoolName, amount = 1): MeshError {
     const wanted = this.#parts.pools[pool];
     return (wanted.lacking(this.user, amount) ?? wanted).refusal(this.user);
   }
 
   /**
-   * Call this before each piece of work for the user. Returns a promise if other users come first. Otherwise the work
-   * has to follow at once, without an `await`.
+   * Call this before each piece of work for the peer or client. Returns a promise if the work has to wait for CPU time.
+   * Otherwise the work has to follow at once, without an `await`.
    */
   step(): Promise<void> | undefined {
     return this.#parts.time.step(this.user.name, this.#onWait);
   }
 
-  /** Like `step`, for code that awaits in any case. */
+  /** Like `step`, but always returns a promise. Use it in code that would await anyway. */
   turn(): Promise<void> {
     return this.#parts.time.turn(this.user.name, this.#onWait);
   }
 
-  /** Charges the user for time that Node.js has spent internally on the user's behalf. */
+  /** Charges the peer or client for CPU time that Node.js has spent internally on its behalf. */
   spend(ms: number): void {
     this.#parts.time.spend(this.user.name, ms);
   }
@@ -238,8 +249,8 @@ export class Share {
   }
 
   /**
-   * Closes the user's largest shares until the user has room for this much memory. Returns false if that is not
-   * possible.
+   * Closes the largest shares of this peer or client until it has room for `bytes` of memory. Returns false if that is
+   * not possible.
    */
   makeRoom(bytes = 0): boolean {
     if (this.#isClosed) return false;
@@ -284,7 +295,7 @@ export class Share {
     return holding;
   }
 
-  /** Releases everything that this share holds. Holds that are made afterwards are not counted. */
+  /** Releases all reservations of this share. Later reservations are not charged to any pool. */
   close(): void {
     if (this.#isClosed) return;
     const { pools, yielding } = this.#parts;

@@ -1,5 +1,5 @@
 /**
- * The pools and the time of one node, which its peers, guests, HTTP clients and MQTT users share (docs/security.md).
+ * Divides one node's pools and CPU time among its peers, guests, HTTP clients and MQTT users (docs/security.md).
  *
  * Owner: the node. Bounds: `POOLS`.
  */
@@ -10,12 +10,15 @@ import { Share, type SharedParts } from "./share.js";
 import { NO_TIME, type ShareClock, TimeSlices } from "./time-slices.js";
 
 export const peerUser = (id: string, linkedMesh?: string): User => ({ name: `the node ${id}`, linkedMesh });
-/** An HTTP client and the MQTT user of the same name are one user. The name is empty for programs without a login. */
+/**
+ * Returns the `User` of a client. An HTTP client and an MQTT user with the same name share their limits. The name is
+ * empty for programs without a login.
+ */
 export const clientUser = (name: string): User => ({ name: name === "" ? "the local user" : `the client ${name}` });
 export const addressUser = (address: string): User => ({ name: `the address ${address}` });
 
 export interface SharesOptions {
-  /** Measures the time that users consume. Default: work takes no time. */
+  /** Measures the CPU time that peers and clients consume. Default: work takes no time. */
   readonly clock?: ShareClock;
   /** The memory of the machine. Default: enough for the full total of every pool. */
   readonly memoryBytes?: number;
@@ -25,7 +28,8 @@ export class Shares {
   /** The share of the node's own programs. */
   readonly own: Share;
   /**
-   * The share for data that was already on the disk when the node started, because the users who stored it are unknown.
+   * The share for data that was already on the disk when the node started, because it is unknown which peer or client
+   * stored that data.
    */
   readonly inherited: Share;
   readonly #parts: SharedParts;
@@ -74,7 +78,7 @@ export class Shares {
     this.pool(name).limits = { ...this.pool(name).limits, ...limits };
   }
 
-  /** Shrinks each pool that has `partOfMemory` to this fraction of its total. Users keep what they already hold. */
+  /** Shrinks each pool that has `partOfMemory` to this fraction of its total. Existing reservations stay. */
   scale(scale: number): void {
     for (const pool of Object.values(this.#parts.pools)) {
       if (pool.limits.partOfMemory === undefined) continue;
@@ -83,7 +87,7 @@ export class Shares {
     }
   }
 
-  /** Returns what is taken of each pool, with names such as `pool.memory`. */
+  /** Returns the reserved amount of each pool, under names such as `pool.memory`. */
   sizes(): Record<string, number> {
     const taken = Object.entries(this.#parts.pools).map(([name, pool]) => [`pool.${name}`, pool.taken]);
     const { pools, time } = this.#parts;

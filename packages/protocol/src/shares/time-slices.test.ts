@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { clientUser, Shares } from "./shares.js";
 import { HURRIED_TURNS, SLICE_MS } from "./time-slices.js";
 
-/** An event loop whose time passes only while a user works. */
+/** A simulated event loop whose clock advances only while work runs. */
 class Loop {
   nowMs = 0;
   readonly #turns: (() => void)[] = [];

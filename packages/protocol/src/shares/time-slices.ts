@@ -21,7 +21,7 @@ export interface ShareClock {
   readonly nextTurn: (run: () => void) => void;
   /** Calls back after the running callback, and after all promise callbacks that it has triggered. */
   readonly afterWork: (run: () => void) => void;
-  /** Called after work for a user. The time spent in this callback is not charged to any user. */
+  /** Called after work for a peer or client. The time spent in this callback is charged to nobody. */
   readonly onWorkDone?: (nowMs: number) => void;
 }
 
@@ -29,35 +29,39 @@ export interface ShareClock {
 export const NO_TIME: ShareClock = { nowMs: () => 0, nextTurn: () => {}, afterWork: () => {} };
 
 export const SLICE_MS = 10;
-/** The size of each user's token bucket of time. An ordinary request takes less than this. */
+/** The size of the token bucket of CPU time that each peer or client has. An ordinary request takes less than this. */
 const BURST_MS = 2;
 /**
- * A bucket refills by this fraction of the elapsed time, so even fifty busy users leave half of the time for slices.
+ * A token bucket refills by this fraction of the elapsed time. So even fifty busy peers or clients leave half of the
+ * CPU time for queued work.
  */
 const REFILL = 1 / 100;
-/** The limit of a user's debt. A user that stops working is out of debt within five seconds. */
+/**
+ * A token bucket can be overdrawn by at most this much. Once its peer or client is idle, the bucket is back at zero
+ * within five seconds.
+ */
 const MAX_DEBT_MS = 50;
 /**
- * A user's recently used time is halved by a pause of this length. Waiting users are ranked by that time and not by
- * debt, because all busy users have the maximum debt.
+ * The recent CPU usage of a peer or client is halved by a pause of this length. Waiting work is ranked by that usage.
+ * The token buckets would not do for ranking, because all busy buckets are overdrawn to the limit.
  */
 const HALF_LIFE_MS = 5_000;
 /**
- * While new connections arrive, up to this many turns in a row skip their slice. A higher number would empty the
- * operating system's accept queue sooner, but would delay all waiting work.
+ * While new connections arrive, up to this many consecutive turns of the event loop run no queued work. A higher number
+ * would empty the operating system's accept queue sooner, but would delay all queued work.
  */
 export const HURRIED_TURNS = 16;
 /**
- * No slice is skipped while this many pieces of work of closed connections wait. Otherwise they could pile up without
- * limit.
+ * Queued work is never postponed for new connections while this many pieces of it belong to closed connections.
+ * Otherwise those pieces could pile up without limit.
  */
 const MANY_URGENT = 1_000;
 const SWEEP_FROM = 4_096;
 
 interface Account {
-  /** The time in the bucket at `atMs`. It is negative for a user in debt. */
+  /** The CPU time left in the token bucket at `atMs`. It is negative if the bucket is overdrawn. */
   leftMs: number;
-  /** The time that the user has used recently, decayed up to `atMs`. */
+  /** The CPU time that the peer or client has used recently, decayed up to `atMs`. */
   recentMs: number;
   atMs: number;
   readonly waiting: Set<() => void>;
@@ -71,20 +75,25 @@ const recentAt = ({ recentMs, atMs }: Account, nowMs: number) => recentMs / (1 +
 export class TimeSlices {
   readonly #clock: ShareClock;
   readonly #accounts = new Map<string, Account>();
-  /** These accounts have work that waits. */
+  /** The peers and clients whose work waits for CPU time. */
   readonly #queued = new Set<Account>();
-  /** The waiting work that `hasten` has moved to the front, with the account to which each piece belongs. */
+  /**
+   * The waiting work that `hasten` has moved to the front, each piece with the `Account` to which its CPU time is
+   * charged.
+   */
   readonly #urgent = new Map<() => void, Account>();
   #lastTurn = Promise.resolve();
   #running: Account | undefined;
   #sinceMs = 0;
-  /** This account may use the slice of the current turn. */
+  /** The peer or client that may use the time slice of the current turn of the event loop. */
   #holder: Account | undefined;
   #usedMs = 0;
   #isTurnAwaited = false;
   #isEndAwaited = false;
   #hasNewConnection = false;
-  /** The number of consecutive turns that have skipped their slice. */
+  /**
+   * The number of consecutive turns of the event loop that ran no queued work, because connections were being accepted.
+   */
   #hurriedTurns = 0;
 
   constructor(clock: ShareClock) {
@@ -95,14 +104,14 @@ export class TimeSlices {
     return this.#accounts.size;
   }
 
-  /** Counts the pieces of work that wait for a slice. */
+  /** The number of pieces of work that wait for CPU time. */
   get waiting(): number {
     return [...this.#queued].reduce((sum, { waiting }) => sum + waiting.size, 0);
   }
 
   /**
-   * Returns a promise if the user has to wait for its slice. `onWait` then gets the waiter, which can be passed to
-   * `hasten`.
+   * Returns a promise if the peer or client has to wait for a time slice. In that case `onWait` is called with the
+   * waiter, which can be passed to `hasten`.
    */
   step(user: string, onWait?: OnWait): Promise<void> | undefined {
     const nowMs = this.#clock.nowMs();
@@ -142,13 +151,16 @@ export class TimeSlices {
     this.#debit(this.#accounts.get(user) ?? this.#open(user, nowMs), spentMs, nowMs);
   }
 
-  /** Lets this work go before all other work, if it still waits. */
+  /** Moves this work to the front of the queue, if it is still waiting. */
   hasten(user: string, waiter: () => void): void {
     const account = this.#accounts.get(user);
     if (account?.waiting.has(waiter)) this.#urgent.set(waiter, account);
   }
 
-  /** Call this for each accepted connection. It keeps the next turn short, because more connections may be waiting. */
+  /**
+   * Call this for each accepted connection. It keeps the next turn of the event loop short, because more connections
+   * may be waiting.
+   */
   hurry(): void {
     this.#hasNewConnection = true;
   }
@@ -212,7 +224,7 @@ export class TimeSlices {
     this.#resumeNext();
   };
 
-  /** Resumes one piece of work, so that its time is known before the next piece begins. */
+  /** Resumes only one piece of work, so that its duration is measured before the next piece begins. */
   #resumeNext(): void {
     if (this.#queued.size === 0 || this.#usedMs >= SLICE_MS) return;
     const nowMs = this.#clock.nowMs();

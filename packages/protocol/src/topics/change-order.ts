@@ -11,7 +11,10 @@ export interface ChangeStamp {
   readonly id: string;
 }
 
-/** The later time wins. One writer can give many events the same time, so the higher id decides between equal times. */
+/**
+ * Whether `one` is the later of two changes. If their times are equal, as is common for events of one writer, the
+ * higher id wins.
+ */
 export function isLaterChange(one: ChangeStamp, other: ChangeStamp): boolean {
   if (one.changedAtMs !== other.changedAtMs) return one.changedAtMs > other.changedAtMs;
   const [[writer, n], [otherWriter, otherN]] = [partsOf(one.id), partsOf(other.id)];

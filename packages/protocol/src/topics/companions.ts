@@ -44,10 +44,10 @@ export const isGroupsTopic = (topic: string): boolean => !topic.includes("@") &&
 
 export type RecordKind = "group" | "alone" | "again" | "reader";
 
-/** Returns the key of a record in the topic of groups, such as `group/fraud`. */
+/** Returns the key of a record in the companion topic `mesh.groups.<topic>`, such as `group/fraud`. */
 export const recordKey = (kind: RecordKind, name: string): string => `${kind}/${name}`;
 
-/** Returns the group whose failed events a topic of this name holds, or undefined. */
+/** If this is the name of a dead-letter topic, returns the name of its group. Otherwise returns undefined. */
 export const groupOfFailed = (topic: string): string | undefined =>
   isGroupsTopic(topic) ? undefined : OF_GROUP.exec(topic)?.[2];
 
@@ -65,8 +65,8 @@ export const FAILED_HEADER = {
 } as const;
 
 /**
- * Returns the owner of a companion topic, or undefined if the topic is not a companion. `isMqtt` says whether hubs use
- * a topic. Callers that check rights or limits must pass `isMqtt`.
+ * Returns the topic to which a companion topic belongs, or undefined if the topic is not a companion. `isMqtt` returns
+ * whether hubs use a topic. Callers that check rights or limits must pass `isMqtt`.
  */
 export function ownerOfTopic(topic: string, isMqtt: (topic: string) => boolean = () => false): string | undefined {
   if (topic.includes("@")) return undefined;

@@ -16,15 +16,15 @@ export interface EventSource {
   /** The key of the source topic: "<mesh>/<topic>". */
   readonly topic: string;
   /**
-   * An encoded position of the source events that this event settles. These are its own source event, and the preceding
-   * source events that produced no result.
+   * An encoded position of the source events that this event marks as processed. These are its own source event, and
+   * the preceding source events that produced no result.
    */
   readonly settles: Uint8Array;
   /** The topics from which the source event was itself derived. */
   readonly earlier?: readonly string[] | undefined;
   /**
-   * An encoded position in the derived topic. This event also settles everything that the events in that position
-   * settle.
+   * An encoded position in the derived topic. This event also marks as processed all source events that the events in
+   * that position have marked.
    */
   readonly covers?: Uint8Array | undefined;
 }
@@ -48,5 +48,8 @@ const RESERVED = "$meshwork/";
 
 export const isReservedKey = (key: string): boolean => key.startsWith(RESERVED);
 
-/** Returns the event key of the checkpoints that settle everything so far. `source` is the key of the source topic. */
+/**
+ * Returns the event key of the checkpoints of `derive`, which list all source events processed so far. `source` is the
+ * key of the source topic.
+ */
 export const settlingKeyOf = (source: string): string => `${RESERVED}derived/${source}`;

@@ -1,7 +1,10 @@
-/** An event of a kept topic can have labels besides its body. labelled-event.ts encodes and decodes such events. */
+/**
+ * Defines the labels of an event: the metadata besides its body, such as a key, headers or an expiry. labelled-event.ts
+ * encodes and decodes events with labels.
+ */
 import type { EventSource } from "./derived-event.js";
 
-/** Readers and workers see the label `appendedFor` as this header. */
+/** The header under which readers and workers see the field `appendedFor` of an event. */
 export const APPENDED_FOR_HEADER = "appended-for";
 
 export interface EventLabels {
@@ -11,7 +14,7 @@ export interface EventLabels {
   readonly expiresAtMs?: number | undefined;
   /** The time of a change in a table. The change with the latest time wins. */
   readonly changedAtMs?: number | undefined;
-  /** In a derived topic, this label says from which source events the event was made. */
+  /** In a derived topic, this field identifies the source events from which the event was made. */
   readonly source?: EventSource | undefined;
   /**
    * True if a program, a client or a device has chosen the topic or the headers of this event, so that meshwork must

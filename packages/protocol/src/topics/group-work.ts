@@ -1,6 +1,7 @@
 /**
- * How a keeper hands the events of a topic to the programs of a group (docs/protocol/topics.proto). A program opens a byte stream to the keeper, and says
- * which events it still runs or has finished. Then both sides send messages, each with its length in front.
+ * The messages with which a keeper hands the events of a topic to the workers of a group (docs/protocol/topics.proto).
+ * A worker opens a byte stream to the keeper, and reports which events it is still processing or has finished. Then
+ * both sides send length-prefixed messages.
  */
 import { DecodeError } from "../errors.js";
 import { isOperationName } from "../names.js";
@@ -23,14 +24,14 @@ import { isKey, MAX_KEY_BYTES } from "./keys.js";
 import { EVENT_LIMITS } from "./labelled-event.js";
 
 export const WORK_LIMITS = {
-  /** The maximum number of events that one program processes at the same time. */
+  /** The maximum number of events that one worker processes at the same time. */
   parallel: 1_000,
   /**
-   * The maximum number of recently finished events that a joining program reports, in case the keeper does not know of
+   * The maximum number of recently finished events that a joining worker reports, in case the keeper does not know of
    * them.
    */
   finished: 2_000,
-  /** The longest grace period that a program can ask for. */
+  /** The highest `graceMs` that a worker can ask for when it joins. */
   graceMs: 86_400_000,
   /** The maximum size of a message. For comparison, one event has up to 1 MiB. */
   messageBytes: 4 * 1024 * 1024,
@@ -39,11 +40,13 @@ const MAX_ID_BYTES = 128;
 const MAX_ERROR_BYTES = 4_096;
 const LENGTH_BYTES = 4;
 
-/** The message with which a program joins a group. */
+/** The message with which a worker joins a group. */
 export interface JoinGroup {
   readonly topic: string;
   readonly group: string;
-  /** Identifies the program for as long as it runs, so that the keeper recognizes it when it reconnects. */
+  /**
+   * The worker's id. It stays the same while the worker runs, so that the keeper recognizes a worker that reconnects.
+   */
   readonly member: string;
   readonly parallel: number;
   readonly retries: number;
@@ -51,21 +54,21 @@ export interface JoinGroup {
   readonly fromNow?: boolean | undefined;
   /** A new group begins with the events from this Unix time on. This field takes precedence over `fromNow`. */
   readonly fromMs?: number | undefined;
-  /** The program keeps its assigned events for this long, even if the mesh declares its node dead. */
+  /** The worker keeps its assigned events for this long, even if the mesh declares its node dead. */
   readonly graceMs?: number | undefined;
-  /** If true, the group acts as a lock: one member at a time holds it, and no events are delivered. */
+  /** If true, the group acts as a lock: one worker at a time holds the lock, and no events are delivered. */
   readonly isAlone?: boolean | undefined;
   /**
-   * If true, events with the same key may run at the same time. The value that counts is that of the member whose join
-   * starts the group's leader.
+   * If true, events with the same key may be processed at the same time. The group's leader uses the value of the first
+   * worker that joins it.
    */
   readonly isUnordered?: boolean | undefined;
-  /** The ids of the events that the program is still processing, and of those that it has recently finished. */
+  /** The ids of the events that the worker is still processing, and of those that it has recently finished. */
   readonly running: readonly string[];
   readonly finished: readonly string[];
 }
 
-/** An event that is assigned to a program for processing. */
+/** An event that is assigned to a worker for processing. */
 export interface GroupJob {
   readonly id: string;
   readonly timeMs: number;
@@ -79,12 +82,12 @@ export interface GroupJob {
   readonly isOfProgram?: boolean;
 }
 
-/** A program's report on the outcome of one job. */
+/** A worker's report on the outcome of one job. */
 export interface GroupResult {
   readonly id: string;
   /** The error message, if the handler has failed. */
   readonly error?: string;
-  /** True if the program returns the job without having tried it. */
+  /** True if the worker returns the job without having tried it. */
   readonly isBack?: boolean;
 }
 
@@ -150,7 +153,7 @@ export const encodeJobs = (jobs: readonly GroupJob[]): Uint8Array => framed(JOBS
 export const decodeJobs = (content: Uint8Array): readonly GroupJob[] =>
   JOBS.decode(content, WORK_LIMITS.messageBytes, "events of a group").jobs;
 
-/** `isLeaving` tells the keeper that the program accepts no further events. */
+/** Encodes a worker's results. `isLeaving` tells the keeper that the worker accepts no further events. */
 export const encodeResults = (results: readonly GroupResult[], isLeaving = false): Uint8Array =>
   framed(RESULTS.encode({ results, isLeaving: isLeaving || undefined }));
 export const decodeResults = (content: Uint8Array) =>

@@ -28,7 +28,10 @@ const MAX_MESSAGE_BYTES = 2 * 1024 * 1024;
 export const MAX_TIME_MS = 253_402_300_799_999;
 
 const MARKER = Uint8Array.of(0xe3, 0x91, 0x5c, 0x0f, 0x7a, 0xd8, 0x26, 0xb4);
-/** An event that begins with another byte has no labels. */
+/**
+ * The first byte of every event with labels (a key, headers or other metadata). An event that begins with another byte
+ * is a plain body.
+ */
 export const FIRST_LABEL_BYTE: number = MARKER[0]!;
 const HEADER = new Message({
   key: text(1, EVENT_LIMITS.headerNameBytes, "name of a header"),

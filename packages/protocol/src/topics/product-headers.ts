@@ -10,7 +10,7 @@ import type { EventLabels } from "./event-labels.js";
 export const PRODUCT_HEADER = {
   /** Identifies an HTTP client, and the idempotency key of its request. */
   requestName: "idempotency-key",
-  /** What a hub knows of an MQTT message: its sender, its QoS, and whether it is retained. */
+  /** In this header, a hub records an MQTT message's sender, its QoS, and whether it is retained. */
   mqtt: "mqtt",
   /** The index of a part of a large MQTT message. */
   mqttPart: "mqtt-part",
@@ -25,8 +25,8 @@ const OF_HUBS: readonly string[] = [PRODUCT_HEADER.mqtt, PRODUCT_HEADER.mqttPart
 const NO_HEADERS: Headers = Object.freeze({});
 
 /**
- * Returns the labels that an event needs if a program has chosen its headers. Most events need none.
- * `hasOwnRequestName` says that this node has added the name of an HTTP request to these headers.
+ * Returns the flags that keep meshwork from interpreting headers that a program has chosen. Most events need none.
+ * `hasOwnRequestName` is true if this node has added the idempotency key of an HTTP request to these headers.
  */
 export function labelsForHeaders(headers: Headers | undefined, hasOwnRequestName = false): Authorship | undefined {
   if (headers === undefined) return undefined;
@@ -39,7 +39,10 @@ export function labelsForHeaders(headers: Headers | undefined, hasOwnRequestName
 export const hasForeignHeaders = ({ isOfProgram, appendedFor }: EventLabels): boolean =>
   isOfProgram === true || appendedFor !== undefined;
 
-/** Returns the name of the HTTP request that has stored the event, or undefined if no named request has. */
+/**
+ * Returns the client and the idempotency key of the HTTP request that stored the event. Returns undefined if the event
+ * was not stored with such a key.
+ */
 export function requestNameOf(labels: EventLabels): string | undefined {
   const { headers = NO_HEADERS, hasOwnRequestName, appendedFor } = labels;
   // If an MQTT hub has appended the event, this header is only a user property that a device has set.

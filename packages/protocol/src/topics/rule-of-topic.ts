@@ -11,8 +11,8 @@ import { SITES_TOPIC } from "./sites.js";
 const NOBODY = "nobody";
 
 /**
- * Returns the owner of a companion topic under these rules, or undefined if the topic is not a companion. `mqttTopic`
- * is the topic of this node's own hub.
+ * Returns the topic to which a companion topic belongs under these rules, or undefined if the topic is not a companion.
+ * `mqttTopic` is the topic of this node's own hub.
  */
 export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: string): string | undefined {
   const isMqtt = (name: string) =>
@@ -20,14 +20,15 @@ export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: st
   const owner = ownerOfTopic(topic, isMqtt);
   const own = owner === undefined || groupOfFailed(topic) === undefined ? undefined : ruleFor(rules, topic);
   if (owner === undefined || own === undefined) return owner;
-  // A name such as `orders.payment.failed` is an ordinary topic if a rule names it, or covers it but not `orders`.
+  // A topic such as `orders.payment.failed` is not a companion if it has a rule of its own, or if a wildcard rule
+  // covers it while `orders` has no rule.
   return own.topic === topic || rightsRuleFor(rules, owner, mqttTopic) === undefined ? undefined : owner;
 }
 
 /**
- * Returns the rule that defines a topic's rights. A companion topic has the rights of its owner. If the companion's
- * name also matches a more specific rule, such as `orders.*`, both rules must permit an access. So a new rule for the
- * owner can never widen access to that companion.
+ * Returns the rule that defines a topic's rights. A companion topic inherits the rights of its owner, the topic to
+ * which it belongs. If the companion's name also matches a more specific rule, such as `orders.*`, both rules must
+ * permit an access. So a new rule for the owner can never widen access to that companion.
  */
 export function rightsRuleFor(rules: readonly Rule[], topic: string, mqttTopic?: string): Rule | undefined {
   const [owner, own] = [ownerUnder(rules, topic, mqttTopic), ruleFor(rules, topic)];

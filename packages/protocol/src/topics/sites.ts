@@ -19,13 +19,16 @@ export const SITE_LIMITS = {
   sites: 20_000,
   /** The memory that the roster's records may take at a keeper, including the records of retired sites. */
   bytes: 64 * 1024 * 1024,
-  /** A label has to fit into a tag. */
+  /** The maximum size of a node's label, which has to fit into a tag of the node's record. */
   labelBytes: 64,
   /** A site or a type can be declared as a writer of this many topics. */
   writes: 32,
 } as const;
 
-/** A label is shown in terminals and pages, so it has no control characters and no marks that reorder text. */
+/**
+ * Whether the string is a valid node label. Labels are shown in terminals and web pages, so control characters and
+ * bidirectional overrides are not allowed.
+ */
 export const isSiteLabel = (text: string): boolean =>
   text.trim() === text &&
   text !== "" &&

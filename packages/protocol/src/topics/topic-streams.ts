@@ -34,7 +34,7 @@ export const TOPIC_OPERATIONS = {
   figures: "mesh.topic.figures",
   /** Asks for the recent history of a topic. The answer is a `TopicActivity` as JSON. */
   activity: "mesh.topic.activity",
-  /** A program takes part in a group, whose events this keeper hands out (`group-work.ts`). */
+  /** A worker joins a group that this keeper leads (`group-work.ts`). */
   work: "mesh.topic.work",
   /** An operator asks a keeper to change a group or a named reader of a topic that has a rule. */
   change: "mesh.topic.change",
@@ -80,7 +80,7 @@ export interface TopicStatus {
 /** A keeper cuts the address and the error in its `ArchiveFigures` to this many characters. */
 export const MAX_ARCHIVE_TEXT = 1_000;
 
-/** What a keeper knows of a topic's archive, as of its last listing. */
+/** The figures of a topic's archive, as of the last time that the keeper listed the archive's objects. */
 export interface ArchiveFigures {
   /** The address of the bucket or directory. It contains no secret. */
   readonly url: string;
@@ -107,9 +107,9 @@ export interface GroupFigures {
   readonly waiting: number;
   /** The number of dead-lettered events. */
   readonly failed: number;
-  /** The number of programs in the group. */
+  /** The number of workers in the group. */
   readonly members: number;
-  /** The time since an event was last finished, or a program last joined or left. */
+  /** The time since an event was last finished, or a worker last joined or left. */
   readonly idleMs: number;
   /** How long the oldest unfinished event has waited. */
   readonly oldestMs?: number;
@@ -154,11 +154,14 @@ export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "wai
   readonly writers: number;
   /** Ids of writers whose events have branches, because an old backup was restored or a disk was copied. */
   readonly forks: readonly string[];
-  /** The number of files found damaged since the node started, whose events no other node has supplied again. */
+  /**
+   * The number of files that were found damaged since the node started, and whose lost events have not been recovered
+   * from other nodes.
+   */
   readonly damagedFiles: number;
   /**
-   * True if the topic may need an alert. Earlier versions omit this field, and do not list troubled topics and groups
-   * first.
+   * True if the topic may need an alert. Earlier versions omit this field, and do not sort such topics and groups to
+   * the front of their lists.
    */
   readonly isTroubled?: boolean;
   /** The readers of the last week, beginning with the reader that is furthest behind. */
@@ -330,8 +333,8 @@ export interface WriterPass {
 /** The limits by which a keeper deletes events. */
 export interface TopicLimits {
   /**
-   * True if a full disk makes this keeper delete events, which can happen at any size. Other keepers are told this as a
-   * `maxBytes` of 1.
+   * True if this keeper deletes events when its disk is full, which can happen at any topic size. This limit is sent to
+   * other keepers as a `maxBytes` of 1.
    */
   readonly deletesWhenFull?: boolean;
   /** If the keeper compacts, this is how long it keeps the old values of keys. */
@@ -357,14 +360,17 @@ export interface TopicSeen {
    */
   readonly takenEveryMs?: number;
   /**
-   * The number of events that the reader lacks and that a limit of bytes or days has deleted. It is sent only for a
-   * read that is not live and asks for the last 0 events. A keeper omits it if the keeper compacts, has no such limit,
-   * or runs an earlier version.
+   * The number of events that the reader lacks and that retention has deleted. It is sent only for a read that is not
+   * live and asks for the last 0 events. A keeper omits it if the keeper compacts, has no retention limit, or runs an
+   * earlier version.
    */
   readonly dropped?: number;
-  /** Tells a writer that the keeper is still pulling from other keepers. Earlier versions count as complete. */
+  /**
+   * Tells a writer that the keeper is still pulling from other keepers. Keepers of earlier versions omit this field,
+   * and are assumed to have caught up.
+   */
   readonly isCatchingUp?: boolean;
-  /** In its first answer, the keeper agrees that the batches travel in compressed frames. */
+  /** True in the keeper's first answer if it agrees to compress the batches of this stream. */
   readonly isFramed?: boolean;
   /** These three fields tell another keeper the `TopicLimits`. A keeper without limits leaves all of them out. */
   readonly maxAgeMs?: number;

@@ -7,7 +7,8 @@ import { reportOfFigures } from "./topic-report.js";
 import { type GroupFigures, MAX_FIGURES, type TopicFigures } from "./topic-streams.js";
 
 /**
- * The thresholds for a delay, and for the space that waiting events fill. No alert rule of the console has lower ones.
+ * A topic may need an alert above these thresholds: a delay, and the fraction of a writer's size limit that is used
+ * while events wait for a keeper. No alert rule of the console has lower thresholds.
  */
 const DELAY_MS = 300_000;
 const OWN_SHARE = 0.8;
@@ -29,8 +30,8 @@ export function isTopicTroubled(figures: TopicFigures): boolean {
 }
 
 /**
- * Whether a list that has reached its limit may have left out troubled entries. That is possible if its last entry is
- * troubled, or if it comes from an earlier version, which does not list troubled entries first.
+ * Whether a truncated list may have omitted topics or groups that need an alert. Such entries are sorted first, so that
+ * is possible only if the last entry is one of them, or if the list comes from an earlier version, which does not sort.
  */
 export function mayHideTrouble(topics: readonly TopicFigures[]): boolean {
   if (topics.length >= MAX_FIGURES.topics && topics.at(-1)!.isTroubled !== false) return true;

@@ -1,6 +1,6 @@
 /**
- * Decodes the broadcasts of a mesh's topic: node records, obituaries and merged digests. Charters (kind 0x03) are
- * decoded as `unknown`, because `Admission` handles them before they reach the membership.
+ * Decodes the gossip broadcasts of a mesh: node records, obituaries, and announcements that a split mesh has merged.
+ * Charters (kind 0x03) are decoded as `unknown`, because `Admission` handles them before they reach the membership.
  *
  * A record has no kind byte. It starts with a protobuf tag, which is at least 0x08. The other kinds start with a byte
  * from 0x00 to 0x07, which is never a valid tag. A node that knows only records therefore rejects the other kinds.

@@ -70,7 +70,10 @@ export class Message<F extends Table> {
     for (const [name, field] of this.#fields) if (given[name] !== undefined) field.write(writer, given[name]);
   }
 
-  /** Throws only `DecodeError`, also if a field is missing. */
+  /**
+   * Decodes a message. Throws `DecodeError` if the bytes are malformed or a required field is missing, and throws
+   * nothing else.
+   */
   decode(bytes: Uint8Array, maxBytes: number, what: string): Read<F> {
     return decodeProto(bytes, maxBytes, what, (reader) => this.read(reader));
   }

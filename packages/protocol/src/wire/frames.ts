@@ -130,7 +130,10 @@ export class FrameDecoder {
     this.#bodyFilled = 0;
   }
 
-  /** The buffer never exceeds the announced length, so that a complete frame fills it exactly. */
+  /**
+   * Grows the buffer of an incomplete frame. The buffer never exceeds the announced length, so that a complete frame
+   * fills it exactly.
+   */
   #reserve(neededBytes: number): Uint8Array {
     const held = this.#body;
     if (held !== undefined && held.length >= neededBytes) return held;

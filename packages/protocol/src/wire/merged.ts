@@ -25,9 +25,9 @@ export interface MergedDigest {
   readonly mesh: string;
   /** The node that dialled the other part of the split mesh. */
   readonly issuer: string;
-  /** The node that the issuer found in the other part. */
+  /** The node that `issuer` reached in the other part of the split mesh. */
   readonly contact: string;
-  /** A counter of the issuer, which makes each digest unique. */
+  /** A counter of the announcing node, which makes each announcement unique. */
   readonly nonce: number;
   /** A bitmap of 1,024 bits for the members that were considered dead. `buriedBit` returns the bit of an id. */
   readonly buried: Uint8Array;

@@ -106,7 +106,10 @@ export function verifyObituary(obituary: Obituary, verify: Verify): boolean {
   return witness === undefined || verifyWitness(obituary, witness, verify);
 }
 
-/** True if the witness signed exactly this accusation. Checks the answers of helpers before they are used. */
+/**
+ * Whether `witness`, the second signer of an obituary, has signed exactly this accusation. Answers to indirect probes
+ * are checked with this function before they are used.
+ */
 export function verifyWitness(accusation: Accusation, witness: ObituarySigner, verify: Verify): boolean {
   return verify(witness.id, obituarySignatureInput(accusation, "witness"), witness.signature);
 }

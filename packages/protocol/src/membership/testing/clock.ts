@@ -1,4 +1,7 @@
-/** Drives one machine of `handle(event, now) → { outputs, nextAtMs }` through virtual time, ticking it when it asks for that. */
+/**
+ * Runs a state machine in virtual time. The machine has the form `handle(event, now) → { outputs, nextAtMs }`, and
+ * receives a tick at each `nextAtMs`.
+ */
 export interface Machine<Event, Output> {
   handle(event: Event, nowMs: number): { readonly outputs: readonly Output[]; readonly nextAtMs: number };
 }

@@ -1,6 +1,6 @@
 /**
- * Runs the membership of one topic in virtual time, with real codecs. The test acts as the driver. `answer` is called
- * for each output, so that the test can simulate the rest of the network.
+ * Runs one node's `Membership` in virtual time, with real codecs. The test acts as the driver. `answer` is called for
+ * each output, so that the test can simulate the rest of the network.
  */
 import { Random } from "../../testing/random.js";
 import { type Broadcast, decodeBroadcast } from "../../wire/broadcast.js";
@@ -93,7 +93,8 @@ export function makeTopic(setup: TopicSetup = {}): Topic {
 }
 
 /**
- * Simulates a network in which no ping is answered, and every helper signs that it could not reach the suspect either.
+ * Simulates a network in which no ping is answered, and every asked member confirms by signature that it cannot reach
+ * the suspect either.
  */
 export function nobodyReaches(output: MembershipOutput, topic: Topic): void {
   if (output.kind === "try") topic.hand({ kind: "tried", ask: output.ask });
