@@ -1,4 +1,7 @@
-/** A connection that another server accepted is served like the console's own. */
+/**
+ * Tests that the console serves a connection that another server accepted, just like a connection that it accepted
+ * itself.
+ */
 import { type AddressInfo, connect, createServer } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterEach, expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** The console shows passes, invites nodes and removes them. The node and the authority files are fakes. */
+/**
+ * Tests that the console shows passes, invites nodes and revokes them. The console's node and the authority files are
+ * fakes.
+ */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { entryOf, SECRET } from "../test/fake-node.js";
 import { type Harness, startHarness } from "../test/harness.js";

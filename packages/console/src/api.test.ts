@@ -239,7 +239,8 @@ test("the console asks a node over the mesh for its own directory", async () => 
   const silent = await harness.call(`/api/directory?as=${broker.name}`);
   expect([silent.status, (await silent.json()).code]).toEqual([504, "MESH_E_TIMEOUT"]);
   expect((await harness.call("/api/directory?as=mesh7.none.aaaaaa")).status).toBe(404);
-  // The console's node lists no members of a mesh that it only calls.
+  // The console can query a node that its own directory does not list, as happens for meshes that it calls but does not
+  // observe.
   harness.node.directories.set("shop.broker.aaaaaa", [remoteOf(broker)]);
   const elsewhere = await harness.get<DirectoryView>("/api/directory?as=shop.broker.aaaaaa");
   expect(elsewhere).toMatchObject({ as: "shop.broker.aaaaaa", entries: [{ name: broker.name }] });

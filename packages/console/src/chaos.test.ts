@@ -1,4 +1,7 @@
-/** `/api/chaos/*` refuses unless chaos is enabled, limits its input, and passes on the controller's answers unchanged. */
+/**
+ * Tests that `/api/chaos/*` refuses requests unless chaos is enabled, validates its input, and returns the controller's
+ * answers unchanged.
+ */
 import { afterEach, expect, test } from "vitest";
 import { FakeChaos, runOf } from "../test/fake-chaos.js";
 import { type Harness, startHarness } from "../test/harness.js";

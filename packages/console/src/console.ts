@@ -21,7 +21,7 @@ import { type ConsoleClock, systemClock } from "./ports/clock.js";
 import { ConsoleError } from "./schemas/errors.js";
 
 export interface ConsoleOptions extends ConsoleTokens, Omit<ModelOptions, "clock" | "keep" | "journal"> {
-  /** 0 picks any free port. */
+  /** The port to listen on. 0 picks any free port. */
   readonly port: number;
   /** Build directory of the dashboard. If it is absent or empty, the page says that the dashboard is not built. */
   readonly staticDir?: string;
@@ -44,13 +44,16 @@ export interface ConsoleOptions extends ConsoleTokens, Omit<ModelOptions, "clock
   /** Finds the process that holds a taken port, e.g. the supervisor's `findPortOwner`. */
   readonly portOwner?: (port: number) => { readonly pid: number; readonly command: string } | undefined;
   readonly limits?: HttpLimits & {
-    /** Scales the usual bounds of traces, edges between nodes, events and history. Default 1. */
+    /**
+     * A factor for how many traces, edges between nodes, events and history entries the console keeps in memory.
+     * Default 1.
+     */
     readonly keep?: number;
-    /** Default 4 MiB. */
+    /** The maximum body size of an OTLP request. Default 4 MiB. */
     readonly maxOtlpBodyBytes?: number;
-    /** Default 32. */
+    /** How many clients may have the live stream open at once. Default 32. */
     readonly maxStreamClients?: number;
-    /** Time between two deltas of a stream. Default 250. */
+    /** The time between two updates of the live stream. Default 250. */
     readonly streamTickMs?: number;
     /** How many nodes get their own series in `GET /metrics`. Default 250. */
     readonly maxMetricNodes?: number;
@@ -87,7 +90,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const { token, readToken, telemetryToken } = options;
   if (![token, readToken ?? token, telemetryToken ?? token].every((each) => /^[!-~]{16,512}$/.test(each)))
     throw new ConsoleError("MESH_E_INVALID_INPUT", "the token must have 16 to 512 printable characters");
-  // Check all names before anything is opened.
+  // Validate the allowed host names before any file or socket is opened.
   for (const name of options.allowRemote?.hosts ?? []) allowedUrlOf(name, options.port);
   const { limits = {}, node } = options;
   if (limits.keep !== undefined && !(limits.keep > 0 && limits.keep <= MAX_KEEP))
@@ -176,7 +179,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const { port } = server.address() as AddressInfo;
   guard = createGuard({ port, token, readToken, telemetryToken, ...options.allowRemote });
 
-  /** Sockets from `accept()`, until they close. The server limits them like its own. */
+  /** The open sockets that were passed to `accept()`. They count towards the server's connection limit. */
   const accepted = new Set<Socket>();
   const endAll = async () => {
     const timer = setTimeout(() => {
@@ -206,13 +209,16 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     accepted.add(socket);
     socket.once("close", () => accepted.delete(socket));
     server.emit("connection", socket);
-    // The other server accepted the socket without reading from it.
+    // Resume the socket, because the server that accepted it has left it paused.
     socket.resume();
   };
   return { url: `http://${shownHost}:${port}`, port, accept, sizes, close };
 }
 
-/** Removes the trailing slash. The page makes a link of the address, so schemes that could run code are refused. */
+/**
+ * Validates Jaeger's URL and removes its trailing slash. The dashboard links to this URL, so schemes that could run
+ * code are refused.
+ */
 function checkedJaegerUrl(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url?.protocol !== "http:" && url?.protocol !== "https:")

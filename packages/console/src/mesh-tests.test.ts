@@ -1,4 +1,7 @@
-/** `/api/tests/*` refuses unless test runs are enabled, limits its input, and passes on the controller's answers unchanged. */
+/**
+ * Tests that `/api/tests/*` refuses requests unless test runs are enabled, validates its input, and returns the
+ * controller's answers unchanged.
+ */
 import { afterEach, expect, test } from "vitest";
 import { FakeTests, testRunOf } from "../test/fake-tests.js";
 import { type Harness, openStream, startHarness } from "../test/harness.js";

@@ -1,6 +1,8 @@
 /**
- * Checks the alert rules regularly: collects the facts, judges them and passes the verdicts to the AlertTracker. It does so every 2 s while a client
- * watches the console, every 10 s otherwise, and at once when a client begins to watch or a keeper comes or goes. Owner: startConsole; ends with `close`.
+ * Checks the alert rules regularly: collects the mesh's figures, evaluates the rules on them, and passes the verdicts
+ * to the AlertTracker. A check runs every 2 s while a client watches the console, and every 10 s otherwise. It also
+ * runs at once when a client begins to watch, or when a keeper joins or departs. Owner: startConsole; ends with
+ * `close`.
  */
 import { type IntervalHistogram, monitorEventLoopDelay } from "node:perf_hooks";
 import type { DirectoryChange } from "@meshwork/node";
@@ -14,7 +16,10 @@ import { lastingVerdicts } from "./lasting-alerts.js";
 
 const JUDGE_MS = 2_000;
 const UNWATCHED_FACTOR = 5;
-/** Answers that arrive within this time share one judgement, because each judgement covers all nodes. */
+/**
+ * The delay between a node's answer about its topics and the next check of the alert rules. Each check covers all
+ * nodes, so answers that arrive within this time share one check.
+ */
 const ANSWERS_MS = 250;
 /** How often the delay of the event loop is measured. A measurement wakes the thread but runs no JavaScript. */
 const LOOP_RESOLUTION_MS = 500;
@@ -30,7 +35,7 @@ export class AlertWatch {
   #dueMs = 0;
   /** Whether something has happened that the alerts do not reflect yet. */
   #isOutdated = true;
-  /** These callers wait for the next judgement. */
+  /** The callers that wait for the next check of the alert rules. */
   readonly #waiting: (() => void)[] = [];
 
   constructor(model: ConsoleModel, reports: ReadonlyMap<string, AgedReport>, judgeMs = JUDGE_MS) {
@@ -76,7 +81,10 @@ export class AlertWatch {
     this.#timer.unref();
   }
 
-  /** `lateMs` is how late this check itself runs. While no client watches, nothing else is known of the event loop's delay. */
+  /**
+   * Checks all alert rules once. `lateMs` is how late this check runs. It serves as the event loop's delay while no
+   * client watches, because the delay is not measured then.
+   */
   #judge(lateMs: number): void {
     this.#model.live.sync();
     this.#model.topicChecks.askDue();

@@ -1,4 +1,7 @@
-/** Faults during a chaos run count as expected. After the run, only faults that persist affect the health status. */
+/**
+ * Tests that faults during a chaos run count as expected, and that they affect the health status only if they persist
+ * after the run.
+ */
 import { expect, test } from "vitest";
 import { FakeChaos, runOf } from "../../test/fake-chaos.js";
 import { entryOf, FakeNode } from "../../test/fake-node.js";

@@ -1,4 +1,4 @@
-/** Which departures count as deaths, who reported them, and how long their alerts last. */
+/** Tests which departures count as deaths, which nodes are named as their reporters, and how long their alerts last. */
 import { beforeEach, expect, test } from "vitest";
 import { entryOf, FakeNode } from "../../test/fake-node.js";
 import { FakeSupervisor, processOf } from "../../test/fake-supervisor.js";

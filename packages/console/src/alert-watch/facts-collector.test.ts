@@ -1,4 +1,7 @@
-/** The facts come from three sources that the console has anyway. For each figure the newest source wins. A figure that is too old is unknown. */
+/**
+ * Tests that `FactsCollector` reads each figure from the newest of three sources (a node's record, report and stats),
+ * and that it treats an outdated figure as unknown.
+ */
 import type { DirectoryEntry } from "@meshwork/node";
 import { beforeEach, expect, test } from "vitest";
 import { entryOf, FakeNode, idOf, statsOf } from "../../test/fake-node.js";
@@ -156,7 +159,8 @@ test("a lasting one-sided link counts for one of its ends, and is unknown withou
   node.join({ ...third, receivedAtMs: nowMs, firstSeenAtMs: nowMs });
   const ofNodes = () => facts.collect(0).nodes.map(({ name, oneSidedLinks }) => [name, oneSidedLinks?.value]);
   for (const endMs = nowMs + LASTING_MS; nowMs <= endMs; nowMs += 10_000) {
-    // These two nodes also share a link as observers of another mesh. That link does not count.
+    // These two nodes are also neighbours as observers of another mesh. The check for one-sided links must ignore that
+    // mesh.
     for (const [entry, mesh1] of [
       [broker, [other.id, third.id]],
       [other, []],

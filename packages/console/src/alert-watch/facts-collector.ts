@@ -1,8 +1,9 @@
 /**
- * Collects the facts that the alert rules judge. They come from data that the console has anyway: records of the directory, the reports that nodes
- * push once a minute, and the stats that nodes send while a client watches. Only the figures of topics are asked for.
+ * Collects the figures on which the alert rules are evaluated. They come from data that the console has anyway: records
+ * of the directory, the reports that nodes push once a minute, and the stats that nodes send while a client watches.
+ * The console queries nodes only for the figures of topics.
  *
- * Owner: AlertWatch. Holds three counter windows per live node, which leave with their node.
+ * Owner: AlertWatch. Holds three `CounterWindow`s per live node, which are removed when the node departs.
  */
 
 import { CounterWindow } from "../alerts/counter-window.js";
@@ -42,7 +43,7 @@ export class FactsCollector {
   readonly #reports: ReadonlyMap<string, AgedReport>;
   readonly #windows = new Map<string, ReturnType<typeof newWindows>>();
   readonly #oneSided = new OneSidedLinks();
-  /** Members that joined since the oldest report that counts, the newest first. */
+  /** The members that joined too recently to appear in all current reports, newest first. */
   #newcomers: readonly NodeRow[] = [];
   readonly #topics: TopicReports;
   readonly #keptTopics = new KeptTopics();
@@ -257,7 +258,7 @@ function neighborsOf(rows: readonly NodeRow[], nowMs: number): Map<string, Neigh
   return new Map(rows.map((row) => [row.id!, saidBy(row)]));
 }
 
-/** How much a counter has grown within its window, up to this figure. */
+/** Adds the newest value of a counter to `window`, and returns how much the counter has grown within the window. */
 function growthOf(window: CounterWindow, newest: Figure | undefined, nowMs: number) {
   if (newest === undefined) return undefined;
   window.add(nowMs - newest.ageMs, newest.value);
@@ -271,7 +272,10 @@ function rateOf(window: CounterWindow, newest: Figure | undefined, nowMs: number
   return { value: (grown.value / grown.overMs) * 60_000, ageMs: grown.ageMs };
 }
 
-/** Live members that at least two observers doubt. An observer counts only if it is not doubted in the same way itself. */
+/**
+ * Returns the live members that at least two other nodes doubt, i.e. report as suspected or dead. A node's doubt is
+ * ignored if two nodes doubt that node too.
+ */
 function doubtedOf(rows: readonly NodeRow[], doubtersOf: (id: string) => readonly string[]): NodeRow[] {
   const doubters = new Map(rows.map((row) => [row.id!, doubtersOf(row.id!)]));
   const isDoubted = (id: string) => (doubters.get(id)?.length ?? 0) >= 2;

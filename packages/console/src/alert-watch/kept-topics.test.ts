@@ -1,4 +1,4 @@
-/** A topic that loses its last keeper is reported at once. */
+/** Tests that the console reports at once when a topic loses its last keeper. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { entryOf, FakeNode } from "../../test/fake-node.js";
 import { ConsoleModel } from "../model/model.js";

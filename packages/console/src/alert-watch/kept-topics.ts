@@ -11,7 +11,7 @@ import { CONSOLE_TYPE, type NodeRow } from "../live/node-row.js";
 
 const MAX_TOPICS = 1_000;
 
-/** Filters out the roster's topic, because the health sentence reports a roster without a keeper separately. */
+/** Filters out the roster's topic, because the health summary has a separate message for a roster without a keeper. */
 const userTopics = (keeps: readonly string[] = []): string[] => keeps.filter((topic) => !isSitesTopic(topic));
 
 interface Known {
@@ -24,7 +24,10 @@ interface Known {
 export class KeptTopics {
   readonly #known = new Map<string, Known>();
 
-  /** `rows` are the live nodes. `departures` name keepers that went before the console saw them, the newest first. */
+  /**
+   * Returns each known topic, and how long it has had no keeper. `rows` are the live nodes. `departures`, newest first,
+   * reveal keepers that departed before the console saw them.
+   */
   collect(
     rows: readonly NodeRow[],
     departures: ReturnType<MeshNode["directory"]["departed"]>,
@@ -41,7 +44,7 @@ export class KeptTopics {
         if (this.#known.has(key) || this.#known.size >= MAX_TOPICS) continue;
         this.#known.set(key, { mesh: entry.mesh, topic, lastKeeper: entry.name, lostAtMs: sinceMs });
       }
-    // In a mesh without nodes, nobody needs a keeper.
+    // Report a lost keeper only in meshes that still have a node other than a console.
     const running = new Set(rows.filter(({ type }) => type !== CONSOLE_TYPE).map(({ mesh }) => mesh));
     return [...this.#known].map(([key, known]) => {
       const { mesh, topic, lastKeeper } = known;

@@ -1,7 +1,7 @@
 /**
- * An alert without a verdict resolves as gone. Two conditions outlast the facts that showed them, so their open alerts
- * get verdicts here: events wait on the disk of a node that does not answer, and a topic lost its keeper before the
- * console restarted.
+ * Keeps two kinds of alerts open when the console no longer has figures for them. Normally, an alert resolves as soon
+ * as no rule returns a verdict for it. That would be wrong if events wait on the disk of a node that does not answer,
+ * or if a topic lost its keeper before the console restarted.
  */
 import { keepsTopic } from "@meshwork/protocol";
 import type { AlertCode } from "../alerts/catalogue.js";
@@ -10,7 +10,10 @@ import { isWell } from "../live/deaths.js";
 import { CONSOLE_TYPE } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
 
-/** `judged` are the verdicts on the current facts. */
+/**
+ * Returns verdicts for the open alerts about waiting events (M019) and lost keepers (M028) that have no verdict in
+ * `judged`.
+ */
 export function lastingVerdicts(model: ConsoleModel, judged: readonly Verdict[]): Verdict[] {
   const unjudged = (code: AlertCode) => {
     const subjects = new Set(judged.filter((verdict) => verdict.code === code).map(({ subject }) => subject));
@@ -36,6 +39,6 @@ function stillWithoutKeeper({ live }: ConsoleModel, last: Verdict): Verdict[] {
   const topic = last.subject.slice(`${last.mesh}/`.length);
   if (rows.some(({ entry }) => keepsTopic(entry?.record.keeps, topic)))
     return [{ ...last, judgement: "good", value: 1 }];
-  // In a mesh without nodes, nobody needs a keeper.
+  // Keep the alert only while the mesh has a node other than a console, because otherwise nobody needs a keeper.
   return rows.some(({ type }) => type !== CONSOLE_TYPE) ? [{ ...last, judgement: "bad", value: 0 }] : [];
 }

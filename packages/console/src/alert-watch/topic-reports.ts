@@ -1,9 +1,11 @@
 /**
- * Facts about kept topics, from the answers of nodes, or else from the reports that they push once a minute.
+ * Collects the figures of topics for the alert rules. It uses the nodes' answers to the console's queries, or else the
+ * reports that nodes push once a minute.
  *
- * Reports come at different times, and a busy topic grows between them. So a keeper is behind only if it lacks events that another one had in an earlier report.
+ * Keepers report at different times, and a busy topic grows in between. So a keeper counts as behind only if it lacks
+ * events that another keeper had in an earlier report.
  *
- * Owner: FactsCollector. Bound: `MAX_COUNTS` counts for each topic that a live keeper reports.
+ * Owner: FactsCollector. Bound: `MAX_COUNTS` event counts for each topic that a live keeper reports.
  */
 import { knowsMore, reportOfFigures, type TopicReport } from "@meshwork/protocol";
 import type { ArchiveFacts, GroupFacts, ReaderFacts, TopicFacts } from "../alerts/facts.js";
@@ -11,7 +13,7 @@ import type { NodeRow } from "../live/node-row.js";
 import type { TopicAnswer } from "../live/topic-checks.js";
 import type { AgedReport } from "../metrics/node-reports.js";
 
-/** The time that an event gets to reach all keepers. After a change, keepers compare their events every 10 s. */
+/** The time within which an event should reach all keepers. After a change, keepers compare their events every 10 s. */
 const SETTLED_MS = 30_000;
 /** How long a report counts as current. A node sends two more reports within this time. */
 const FRESH_MS = 150_000;
@@ -23,12 +25,15 @@ const MAX_COUNTS = FRESH_MS / SETTLED_MS + 2;
 
 const NOTHING_DONE = { done: 0, running: 0, waiting: 0, failed: 0, programs: 0, standstillSeconds: 0 };
 
-/** What one node has said of one topic. */
+/** The figures that one node has reported for one topic. */
 interface Entry {
   readonly row: NodeRow;
   readonly topic: string;
   readonly said: TopicReport;
-  /** Only answers have the address of the archive, and pushed reports do not. */
+  /**
+   * The address of the topic's archive. A node includes it when it answers a query, but not in the reports that it
+   * pushes.
+   */
   readonly archiveUrl?: string | undefined;
   readonly atMs: number;
 }
@@ -42,7 +47,10 @@ const keyInMesh = ({ row, topic }: Entry): string => `${row.mesh}/${topic}`;
 const keyAtNode = ({ row, topic }: Entry): string => `${row.id}/${topic}`;
 
 export class TopicReports {
-  /** The counts of one keeper and topic are at least `SETTLED_MS` apart, however often the keeper answers. */
+  /**
+   * The recent event counts of each keeper and topic. They are at least `SETTLED_MS` apart, however often the keeper
+   * answers.
+   */
   #counts = new Map<string, readonly Count[]>();
   readonly #answerOf: (id: string) => TopicAnswer | undefined;
 
@@ -132,8 +140,8 @@ function archiveOf({ said, archiveUrl }: Entry, keepers: readonly Entry[]): Arch
 }
 
 /**
- * Returns the readers that are least behind at this keeper. A reader can switch keepers, and its earlier keepers do not
- * see its later progress.
+ * Returns the readers for which this keeper reports a smaller lag than the other keepers do. A reader can switch
+ * keepers, and its earlier keepers then report an outdated lag.
  */
 function readersOf({ row, said }: Entry, keepers: readonly Entry[]): ReaderFacts[] {
   return [...(said.readers ?? [])].flatMap(([name, { behind = 0, delaySeconds = 0 }]) => {

@@ -1,4 +1,7 @@
-/** The life of an alert: raised after some time, kept while its figure is unknown, acknowledged and resolved. The number of alerts is bounded. */
+/**
+ * Tests the life cycle of an alert: it is raised after a delay, stays open while its figure is unknown, and is
+ * acknowledged and resolved. Also tests the limits on the number of alerts.
+ */
 import { beforeEach, expect, test } from "vitest";
 import type { EventInput } from "../history/event-log.js";
 import { AlertView } from "../schemas/alert-schemas.js";

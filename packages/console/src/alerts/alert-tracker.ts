@@ -41,16 +41,16 @@ export class AlertTracker {
   readonly #versions: VersionClock;
   readonly #clock: ConsoleClock;
   readonly #onEvent: (event: EventInput) => void;
-  /** Conditions that are not yet bad for long enough: when they began, by code and subject. */
+  /** The start times of conditions that have not been bad for long enough to raise an alert, by code and subject. */
   #pending = new Map<string, number>();
   /** Unresolved alerts, by code and subject. */
   readonly #active = new Map<string, Alert>();
   #resolved: Alert[] = [];
-  /** Resolved alerts that open pages no longer get, oldest first. */
+  /** Older resolved alerts, which are no longer streamed to the dashboard, oldest first. */
   #past: Alert[] = [];
   /** Dismissed alerts whose conditions have not ended yet, by code and subject. */
   readonly #dismissed = new Map<string, Alert>();
-  /** How many subjects the last verdicts could judge, by code. */
+  /** For each alert code, how many subjects the last check could evaluate, and how many lacked a figure. */
   #coverage = new Map<AlertCode, { judged: number; unknown: number }>();
   #leftOut = 0;
   #nextId = 1;
@@ -188,7 +188,7 @@ export class AlertTracker {
     this.onNotice(this.#event(alert.verdict, ...event), viewOf(alert, this.#clock.nowMs()));
   }
 
-  /** Returns the event's message. */
+  /** Logs an event about an alert, and returns the event's message. */
   #event({ code, node, mesh }: Verdict, kind: string, severity: EventInput["severity"], what: string): string {
     const subject = node ?? mesh ?? "";
     const message = `${code} ${ALERT_RULES[code].title}: ${subject}: ${what}`;
@@ -196,7 +196,7 @@ export class AlertTracker {
     return message;
   }
 
-  /** The nodes whose death is an unresolved alert. */
+  /** Returns the dead nodes that have an unresolved alert. */
   deaths(): KnownDeath[] {
     return [...this.#active.values()]
       .filter(({ verdict }) => verdict.code === "M012")

@@ -1,5 +1,5 @@
 /**
- * Pure functions that judge the newest calls of an operation.
+ * The alert rules for failed and slow calls, as pure functions of an operation's newest calls.
  *
  * A fault counts as over when the run of good calls since the last bad call would be unlikely at the earlier failure
  * rate. If all calls failed, one good call is enough. If every tenth call failed, about thirty good calls are needed.

@@ -74,7 +74,7 @@ export const ALERT_RULES = {
     advice:
       "Check whether the peer was restarted or frozen. Unused connections are closed within 30 s; please report one that stays.",
     unit: "connections",
-    // Two reports have to say so, and a node sends one a minute.
+    // A node reports once a minute, so this delay requires two bad reports in a row.
     raiseAfterMs: 90_000,
     clearAfterMs: 15_000,
   },

@@ -1,6 +1,6 @@
 /**
- * What the alert rules judge: figures with their ages. Collecting them costs the mesh no frames. A figure that is missing or too old is undefined,
- * which never counts as good.
+ * The input of the alert rules: measured figures, each with its age. A figure that is missing or too old is undefined,
+ * and no rule treats an undefined figure as healthy.
  */
 
 import type { DeathFacts } from "../live/deaths.js";
@@ -27,12 +27,12 @@ export interface NodeFacts {
   readonly connectionsOpenedPerMinute: Figure | undefined;
   /** Spans that were lost within the last five minutes. */
   readonly telemetryDropped: Figure | undefined;
-  /** Messages that met a full queue within the last five minutes. */
+  /** How many messages found a queue of the node full within the last five minutes. */
   readonly overflows: Figure | undefined;
   /** The free space on the disk that holds the node's data directory. */
   readonly diskFreeBytes: Figure | undefined;
   readonly diskSizeBytes: number | undefined;
-  /** The address of the node's host, as far as its record names one. */
+  /** The address of the node's host, if the node's record contains one. */
   readonly host: string | undefined;
   /** How many members of its own mesh the node lists in its directory. */
   readonly ownMeshListed: Figure | undefined;
@@ -42,7 +42,10 @@ export interface NodeFacts {
   readonly loopDelayMs: Figure | undefined;
   /** Why the event loop was late (`LateBecause` of the node), as far as the node knows. */
   readonly lateBecause: string | undefined;
-  /** Lasting one-sided links of which this node is the likely cause. */
+  /**
+   * The number of lasting one-sided gossip links (only one end lists the other as its neighbour) that this node
+   * probably causes.
+   */
   readonly oneSidedLinks: Figure | undefined;
   /**
    * The names of the nodes at the other ends of the one-sided links. This node lists the nodes in `holds` as
@@ -60,7 +63,7 @@ export interface TopicFacts {
   /** Events of the node that no keeper has, and how long the oldest one has waited. */
   readonly waiting: number;
   readonly waitingMs: number;
-  /** The share that the waiting events fill of the space allowed for them. */
+  /** The size of the events that wait for a keeper, as a fraction of the disk space allowed for them. */
   readonly ownShare: number;
   /** How many events this keeper still lacks that another keeper had a minute earlier. */
   readonly lacks: number;
@@ -74,7 +77,7 @@ export interface TopicFacts {
   readonly groups: readonly GroupFacts[];
 }
 
-/** One keeper of a topic that at least one keeper archives. */
+/** The state of a topic's archive, as one of the topic's keepers sees it. */
 export interface ArchiveFacts {
   readonly hasArchive: boolean;
   readonly failingMs: number;
@@ -92,7 +95,7 @@ export interface KeptTopicFacts {
   readonly lostForMs: number | undefined;
 }
 
-/** Programs that share the work of a topic. */
+/** The figures of a group, whose workers share the events of a topic. */
 export interface GroupFacts {
   readonly name: string;
   readonly running: number;
@@ -103,7 +106,7 @@ export interface GroupFacts {
   readonly standstillMs: number;
 }
 
-/** A node that reads a topic, or did until it went away. */
+/** The lag of one reader of a topic. The reader may have disconnected since. */
 export interface ReaderFacts {
   readonly name: string;
   /** How many events the reader has not read yet, and how long the oldest of them has waited. */

@@ -51,7 +51,10 @@ export interface Machine {
   readonly node: string;
   /** The nodes whose event loops are late because the machine is overloaded. */
   readonly names: readonly string[];
-  /** The longest delay. 0 if no event loop was late because of the machine, undefined if none is known. */
+  /**
+   * The longest event-loop delay that the machine's load has caused. It is 0 if the load delayed no node, and undefined
+   * if no node has reported its delay.
+   */
   readonly delay: Figure | undefined;
 }
 
@@ -72,7 +75,7 @@ export function machinesOf(nodes: readonly NodeFacts[]): Machine[] {
   });
 }
 
-/** What the alert of a node with a late event loop says. */
+/** Returns the cause and the headline for the alert about a node's late event loop. */
 export function lateTexts({ loopDelayMs, lateBecause }: NodeFacts): {
   readonly cause: string;
   readonly headline: string;

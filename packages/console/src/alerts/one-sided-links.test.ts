@@ -1,4 +1,7 @@
-/** Which links are one-sided for too long, and which node is the likely cause. */
+/**
+ * Tests that `OneSidedLinks` finds gossip links that only one end has listed for too long, and identifies the node that
+ * probably causes them.
+ */
 import { beforeEach, expect, test } from "vitest";
 import { groupByCause, LASTING_MS, OneSidedLinks } from "./one-sided-links.js";
 

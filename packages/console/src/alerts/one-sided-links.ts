@@ -1,10 +1,11 @@
 /**
- * Finds links that stay one-sided: only one end has the other as its neighbour. Links are one-sided for a moment whenever neighbours change, and the
- * mesh repairs the others within 20 s. A link therefore counts only if both ends have reported it so for `LASTING_MS`. Time without reports does not
+ * Finds gossip links that stay one-sided: only one end lists the other as its neighbour. Links are one-sided for a
+ * moment whenever neighbours change, and the mesh repairs any remaining one-sided link within 20 s. A link is therefore
+ * reported only if the reports of both ends have shown it as one-sided for `LASTING_MS`. Time without reports does not
  * count, so a slow machine raises no alert.
  *
- * Owner: FactsCollector. Holds an entry per one-sided link, which leaves when the link or an end is gone, or when the link is two-sided. An entry keeps
- * its state while an end is silent.
+ * Owner: FactsCollector. Holds an entry per one-sided link, which is removed when the link or an end is gone, or when
+ * the link is two-sided. An entry keeps its state while an end is silent.
  */
 export const LASTING_MS = 30_000;
 
@@ -59,8 +60,8 @@ export class OneSidedLinks {
 }
 
 /**
- * Groups links by their likely cause: the node that most of them share, then the one that most of the others share, and so on. Of two nodes with the
- * same number of links, the holder of the first link counts.
+ * Groups one-sided links by the node that probably causes them. It picks the node that is involved in the most links,
+ * and repeats with the remaining links. In a tie, the node that appears first in the list is picked.
  */
 export function groupByCause(links: readonly OneSidedLink[]): ReadonlyMap<string, readonly OneSidedLink[]> {
   const groups = new Map<string, readonly OneSidedLink[]>();

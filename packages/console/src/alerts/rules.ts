@@ -22,12 +22,18 @@ import { judgeKeptTopic } from "./keeper-rules.js";
 import { above, type Judgement, listOf, type Place, type Verdict, verdict } from "./verdict.js";
 
 const LIMITS = {
-  /** A budget alert is raised above the whole budget, and clears at this share of the budget. */
+  /**
+   * A CPU or memory alert is raised when a node exceeds its configured budget, and clears when the use falls to this
+   * fraction of the budget.
+   */
   budgetCleared: 0.9,
   /** The CPU limits for a node without peers, in cores. An idle node uses less than 0.01. */
   isolatedCpuBad: 0.1,
   isolatedCpuGood: 0.05,
-  /** The limits for new connections. A settled node opens fewer than one a minute, for shuffles and regular checks. */
+  /**
+   * The limits for the rate of new connections. In a stable mesh, a node opens fewer than one a minute, for gossip
+   * shuffles and regular checks.
+   */
   openedPerMinuteBad: 30,
   openedPerMinuteGood: 10,
   /** The limits for a record's age, in multiples of its refresh interval. */
@@ -212,7 +218,10 @@ function died({ id, name, mesh, forMs, isDeclared, process, by }: DeathFacts): V
   return { ...verdict("M012", id, { name, mesh }, { value: 1, ageMs: 0 }, 0, "bad", cause), by, badForMs: forMs };
 }
 
-/** Says which end of the node's one-sided links lacks the other. */
+/**
+ * Describes a node's one-sided links for an alert: the neighbours that do not list the node, and the nodes that wrongly
+ * list it as their neighbour.
+ */
 function ghosts({ holds, heldBy }: NodeFacts["oneSidedTo"]): string {
   const parts = [
     ...(holds.length > 0 ? [`the node has neighbours that do not list it: ${listOf(holds)}`] : []),
@@ -222,8 +231,8 @@ function ghosts({ holds, heldBy }: NodeFacts["oneSidedTo"]): string {
 }
 
 /**
- * A split has three signs: directories of different size, members that only some nodes doubt, and nodes that still report although the directory
- * considers them gone.
+ * Checks whether the mesh has split. There are three signs: directories of different size, members that only some nodes
+ * consider suspected or dead, and nodes that still report although the console's directory considers them gone.
  */
 function split({ mesh, live, doubted, cutOff }: MeshFacts, nodes: readonly NodeFacts[]): Verdict {
   const told = nodes.filter((node) => node.mesh === mesh && node.ownMeshListed !== undefined);

@@ -11,7 +11,10 @@ import { listOf, type Verdict, verdict } from "./verdict.js";
 
 const MAX_OWN = 10;
 
-/** `alerted` are the subjects of M027 whose alerts are open or dismissed. */
+/**
+ * Evaluates the alert rules for the sites of a roster. `alerted` holds the subjects of the alerts about silent sites
+ * (M027) that are open or dismissed.
+ */
 export function judgeRoster(roster: RosterFacts, alerted: ReadonlySet<string>): Verdict[] {
   const { mesh, ageMs, silent, unchecked, listed, isFull } = roster;
   const isKnown = roster.unknownForMs === undefined;

@@ -1,4 +1,4 @@
-/** What a rule says about one subject at one moment. */
+/** A verdict is the result of evaluating one alert rule for one subject, such as a node or a topic. */
 import type { AlertCode } from "./catalogue.js";
 import type { Figure } from "./facts.js";
 
@@ -15,7 +15,7 @@ export interface Verdict {
   readonly node: string | null;
   readonly mesh: string | null;
   readonly judgement: Judgement;
-  /** Null if unknown. */
+  /** The figure that the rule compared with `limit`, or null if the figure is unknown. */
   readonly value: number | null;
   readonly limit: number;
   readonly figureAgeMs: number | null;
@@ -28,7 +28,7 @@ export interface Verdict {
   readonly about?: { readonly mesh: string; readonly topic: string; readonly group?: string };
   /** Names of the nodes that report the condition, or at which calls failed or were slow. Absent if the console found it itself. */
   readonly by?: readonly string[];
-  /** How long the condition has lasted, if its source says so. */
+  /** How long the condition has already lasted, if that is known. */
   readonly badForMs?: number;
 }
 

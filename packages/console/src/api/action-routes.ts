@@ -30,7 +30,10 @@ export function actionRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
       message,
     });
 
-  /** The process behind a name. Undefined if the name is unknown or the process is gone. */
+  /**
+   * Finds the process of the node that `ref` identifies. Returns undefined if the node is unknown or its process is
+   * gone.
+   */
   const processOf = async (ref: string): Promise<{ name: string; process: ManagedNode } | undefined> => {
     supervisorOf();
     if ((await model.live.processes()) === undefined) throw new ConsoleError("MESH_E_NO_LAUNCHER");
@@ -99,7 +102,7 @@ export function actionRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     if (found === undefined)
       return c.json({ name, action: "delete" as const, result: "already" as const, pid: null }, 200);
     const { process } = found;
-    // The supervisor refuses to delete a node that runs.
+    // Count the stored events only if the node has ended. If it still runs, the supervisor refuses to delete it anyway.
     const stored = isEnded(process.state) ? countOf(await storedTopics(process.dataDir)) : events;
     if (stored !== events) throw new ConsoleError("MESH_E_OTHER_EVENTS", `${name} has ${stored}, not ${events}`);
     const outcome = await act(name, process, "delete");
@@ -136,8 +139,8 @@ export function actionRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
 const MAX_UNDER_WAY = 4;
 
 /**
- * `POST /api/nodes/{name}/profile` takes a CPU profile of any node over the mesh. If the caller disconnects, the node stops too. A profile takes up
- * to 16 MiB of memory here, so only a few may run at once.
+ * `POST /api/nodes/{name}/profile` records a CPU profile of any node over the mesh. If the caller disconnects, the node
+ * stops profiling. Each profile needs up to 16 MiB of the console's memory, so only a few may run at once.
  */
 export function profileRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   let underWay = 0;

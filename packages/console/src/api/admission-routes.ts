@@ -1,4 +1,7 @@
-/** Routes of admission. Invitations and removals are logged as events, but no event contains a ticket. */
+/**
+ * The routes that list passes, invite nodes and revoke them. Invitations and revocations are logged as events, but no
+ * event contains a ticket.
+ */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { parseName } from "@meshwork/protocol";
 import { admissionOf, isRevokedIn, rulesOf } from "../live/admission.js";

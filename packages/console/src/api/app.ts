@@ -1,4 +1,7 @@
-/** The whole API: its routes, the document that describes them, and coded errors for everything else. */
+/**
+ * Assembles the console's API from its routes and its OpenAPI document. Requests that match no route get an error with
+ * a code.
+ */
 import { OpenAPIHono, type z } from "@hono/zod-openapi";
 import { compress } from "hono/compress";
 import type { ContentfulStatusCode } from "hono/utils/http-status";

@@ -1,4 +1,4 @@
-/** What the routes share. */
+/** The context and the helper functions that all API routes use. */
 import { parseName } from "@meshwork/protocol";
 import type { NodeRow } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
@@ -6,7 +6,10 @@ import { ConsoleError } from "../schemas/errors.js";
 
 export interface ApiContext {
   readonly model: ConsoleModel;
-  /** How long a read waits for the first figures if no client was watching before. */
+  /**
+   * How long a request waits for the nodes' first stats. Nodes send stats only while a client watches, so the first
+   * request has to wait for them.
+   */
   readonly firstLookMs: number;
   readonly version: string;
 }

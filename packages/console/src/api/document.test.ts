@@ -168,7 +168,8 @@ test("the answer of every operation conforms to the document", async () => {
   await ask(200, "HEAD", "/api/nodes");
   await ask(201, "POST", "/api/nodes", { mesh: "mesh1", type: "broker", count: 2 });
   for (const action of ["kill", "restart", "freeze", "thaw"]) await ask(200, "POST", `${NODE}/${action}`);
-  // No node refreshes its record here. After two missed refreshes each record is late, which raises an alert.
+  // Advance the clock until an alert is raised. The fake nodes never refresh their records, and two missed refreshes
+  // raise an alert.
   for (aheadMs = 70_000; (await harness.get<AlertList>("/api/alerts")).alerts.length === 0; aheadMs += 3_000)
     await new Promise((resolve) => setTimeout(resolve, 25));
   await ask(200, "GET", "/api/alerts");

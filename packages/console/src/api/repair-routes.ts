@@ -1,4 +1,7 @@
-/** Routes that repair things. Each change is logged as an event, which contains no value and no token. */
+/**
+ * The routes with which an operator changes stored data, such as a group's failed events or a table's keys. Each change
+ * is logged as a console event, which contains no value and no token.
+ */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { MeshError } from "@meshwork/protocol";
 import type { Repairs, TopicRef } from "../ports/repairs.js";
@@ -10,7 +13,9 @@ import { keepersOf } from "../topics/topic-questions.js";
 import type { ApiContext } from "./context.js";
 
 const RETAINED_PAGE = 50;
-/** How long a change to a table waits for a keeper's copy. It is shorter than the API client's timeout. */
+/**
+ * How long a change to a table waits until a keeper has stored it. This time is shorter than the API client's timeout.
+ */
 const COPY_MS = 5_000;
 
 const resultOf = (isDone: boolean) => ({ result: isDone ? ("done" as const) : ("already" as const) });

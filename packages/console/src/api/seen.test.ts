@@ -31,7 +31,7 @@ test("every other member of the mesh is asked, and those without an answer are n
       { observer: gateway!.name, state: "dead", stateAgeMs: 1_200 },
     ],
   });
-  // The node's row shows the answers too.
+  // The node's details now also show how the queried members see the node.
   const { observers } = await harness.get<NodeDetail>(`/api/nodes/${broker.name}`);
   expect(observers).toMatchObject([{ observer: gateway!.name, state: "dead" }]);
 });

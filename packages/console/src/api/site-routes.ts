@@ -26,7 +26,8 @@ export function siteRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const sites = copies.flatMap((copy) =>
       copy.sites.map((site) => siteViewOf(site, copy, copy.contactAgeMs(site, nowMs), waitingAt(site))),
     );
-    // Do not wait for the answers, so that a slow site cannot hold up the list. The next request uses them.
+    // Query the sites for their waiting events, but do not await the answers, so that a slow site cannot delay the
+    // list. The next request shows the answers.
     if (sites.length > 0) model.topicChecks.askDue({ isWatched: true });
     const views = copies.map((copy) => rosterViewOf(copy, nowMs));
     return c.json({ atMs: clock.wallMs(), rosters: views, sites: sites.sort(byUrgency) }, 200);
@@ -44,7 +45,7 @@ export function siteRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const site = await ask();
     rosters.change(copy, site);
     events.add({ severity: "info", kind: `api.${kind}`, node: site.name, mesh, message: `${site.name} ${what(site)}` });
-    // The keeper has just answered for this site, however old the console's copy of the roster is.
+    // `site` comes from the keeper's answer, so it is current even if the console's copy of the roster is outdated.
     const ageMs = Math.max(0, clock.wallMs() - site.lastContactMs);
     return siteViewOf(site, { mesh, why: undefined }, ageMs, waitingAt(site));
   };

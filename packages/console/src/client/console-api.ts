@@ -8,7 +8,7 @@
 import type { Answer, Call, GetCall, Input, InputArguments } from "./calls.js";
 
 export interface ConsoleApiOptions {
-  /** Origin of the console, or "" on its own page. */
+  /** The origin of the console. The dashboard passes "", because the console itself serves it. */
   readonly url: string;
   readonly token: string;
   readonly fetch?: typeof fetch;
@@ -17,7 +17,7 @@ export interface ConsoleApiOptions {
    * error arrives first.
    */
   readonly timeoutMs?: number;
-  /** Called with the number of synthetic members, if the console has any. */
+  /** Called with the number of synthetic (simulated) members, if the console shows any. */
   readonly onSynthetic?: (nodes: string) => void;
 }
 
@@ -49,7 +49,7 @@ export class ConsoleApi {
     return this.#options.url;
   }
 
-  /** Throws ApiFailure. */
+  /** Calls an endpoint and resolves with its parsed response. Throws ApiFailure. */
   call<C extends Call>(call: C, input: Input<C>, options: CallOptions): Promise<Answer<C>>;
   call<C extends Call>(call: C, ...rest: InputArguments<C>): Promise<Answer<C>>;
   call<C extends Call>(call: C, input?: Input<C>, options: CallOptions = {}): Promise<Answer<C>> {
@@ -57,7 +57,7 @@ export class ConsoleApi {
     return this.#request(method, target, (input as { readonly body?: unknown } | undefined)?.body, options);
   }
 
-  /** Throws ApiFailure. */
+  /** Sends a GET request to a target from `targetOf`. Throws ApiFailure. */
   get<A>(target: Target<A>, options: CallOptions = {}): Promise<A> {
     return this.#request("GET", target, undefined, options);
   }

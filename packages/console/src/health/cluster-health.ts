@@ -48,7 +48,7 @@ interface Finding {
   readonly names: readonly string[];
   readonly forMs: number;
   readonly advice: string;
-  /** Absent for findings without an alert. */
+  /** The code of the alert behind this finding, if there is one. */
   readonly code?: string;
   readonly call?: string | undefined;
   readonly about?: AlertView["about"];

@@ -1,9 +1,10 @@
 /**
- * Pure functions that decide what the health sentence says about sites.
+ * Pure functions that decide which problems of sites (findings) the console's health summary reports.
  *
  * 1. All silent sites together are one finding. If their alerts are acknowledged or dismissed, the finding stays, but
- * no longer colours the sentence.
- * 2. A roster that no keeper answers for is a finding. So is a site that a new keeper cannot judge yet.
+ * no longer affects the summary's colour.
+ * 2. It is also a finding if no keeper of a roster answers, or if a keeper started too recently to know whether a site
+ * is silent.
  */
 import { ALERT_RULES } from "../alerts/catalogue.js";
 import type { AlertView } from "../schemas/api-types.js";
@@ -25,7 +26,10 @@ export interface SiteFinding {
   readonly view: "sites";
 }
 
-/** `alerts` are the unresolved M027 alerts. They stay open while no keeper can tell whether their sites are back. */
+/**
+ * Returns the problems of sites for the health summary. `alerts` are the unresolved alerts about silent sites (M027),
+ * which stay open while no keeper knows whether the sites are back.
+ */
 export function siteFindings(rosters: readonly RosterFacts[], alerts: readonly AlertView[]): SiteFinding[] {
   const common = { view: "sites", isAcknowledged: false } as const;
   const findings: SiteFinding[] = [];

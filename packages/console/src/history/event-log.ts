@@ -35,7 +35,7 @@ export interface EventFilter {
 }
 
 export const MAX_EVENTS = 5_000;
-/** The log's capacity divided by this number is how many nodes have their last events kept separately. */
+/** For every five events of its capacity, the log keeps a separate list of recent events for one node. */
 const EVENTS_PER_NODE = 5;
 
 export class EventLog {
@@ -134,8 +134,8 @@ function isAbout({ node, by }: Row, name: string): boolean {
 }
 
 /**
- * The last events of each node, kept even if busier nodes have filled the log. Owner: EventLog. At most `PER_NODE` events per node. Above `maxNodes`,
- * the node whose last event is oldest leaves.
+ * Keeps the last events of each node, even if busier nodes have filled the main log. Owner: EventLog. Holds at most
+ * `PER_NODE` events per node. Above `maxNodes`, the node whose last event is oldest is evicted.
  */
 const PER_NODE = 10;
 

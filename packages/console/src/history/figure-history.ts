@@ -1,7 +1,9 @@
 /**
- * The figures of each node over the last day, one point a minute. Nodes report them whether or not anybody watches.
+ * Stores the figures of each node over the last day, one point a minute. Nodes report them whether or not a client
+ * watches the console.
  *
- * Owner: ConsoleModel. Bounds: 1,440 points for each node, 256 nodes; the node that reported longest ago leaves first.
+ * Owner: ConsoleModel. Bounds: 1,440 points for each node, 256 nodes; the node that reported least recently is evicted
+ * first.
  */
 import { setNewest } from "@meshwork/protocol";
 import type { FigurePoint, HistoryMark } from "../schemas/api-types.js";
@@ -132,7 +134,7 @@ export class NodeMarks {
     if (this.#marks.length > MAX_MARKS) this.#marks.shift();
   }
 
-  /** Returns a node's marks of the last day, oldest first. */
+  /** Returns the annotations for a node's charts of the last day, oldest first. */
   of(name: string | null, nowMs: number): HistoryMark[] {
     return this.#marks
       .filter(({ node, atMs }) => node === name && nowMs - atMs < DAY_MS)

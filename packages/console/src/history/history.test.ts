@@ -1,4 +1,6 @@
-/** Any state within the last 24 hours can be rebuilt, whatever the bounds have removed. */
+/**
+ * Tests that `History` can rebuild the mesh's state at a past moment, even after its limits have evicted older entries.
+ */
 import { beforeEach, expect, test } from "vitest";
 import { VersionClock } from "../store/version-clock.js";
 import { History, WINDOW_MS } from "./history.js";

@@ -1,13 +1,14 @@
 /**
- * The last 24 hours as a list of changes: members and their states, reported links, and marks that say what happened.
- * The state at any moment in between is rebuilt from a base and the changes after it.
+ * Records the last 24 hours as a list of changes: members and their states, gossip links, and marks, which are the
+ * annotations on the timeline. To rebuild the state at a past moment, the changes up to that moment are applied to a
+ * base state.
  *
- * Its times are the wall clock at the console's start plus the monotonic time since, so they never jump. Nodes report
- * their links only while a client watches the console. For all other times the history uses the neighbours that the
- * nodes' records name.
+ * A timestamp is the wall-clock time of the console's start plus the monotonic time since, so timestamps never jump.
+ * Nodes report their links only while a client watches the console. For all other times, the history uses the
+ * neighbours listed in the nodes' records.
  *
  * Owner: ConsoleModel. An entry is removed after `WINDOW_MS`, or if it is the oldest one above `maxEntries` or
- * `maxBytes`. Its change then goes into the base, which has no more rows than the tables of the live state.
+ * `maxBytes`. Its change is then applied to the base state, which has no more rows than the tables of the live state.
  */
 
 import type { ConsoleClock } from "../ports/clock.js";
@@ -29,7 +30,10 @@ export const HISTORY_LIMITS: HistoryLimits = { maxEntries: 20_000, maxBytes: 8 *
  */
 const ENTRY_BYTES = 440;
 const MARK_BYTES = 200;
-/** The heap size of a neighbour's id. Ids count, because every record brings new strings. */
+/**
+ * The heap size of a neighbour's id. Ids add to an entry's size, because each received record allocates new strings for
+ * them.
+ */
 const ID_BYTES = 88;
 
 type Mark = Omit<HistoryMark, "ageMs" | "atMs">;
@@ -66,7 +70,7 @@ export class History {
   readonly #base = new PastState();
   readonly #now = new PastState();
   #entries: Entry[] = [];
-  /** Index of the oldest entry. The array drops earlier entries in blocks. */
+  /** The index of the oldest valid entry in `#entries`. Evicted entries before it are cut off the array in blocks. */
   #first = 0;
   #bytes = 0;
   #evicted = 0;
@@ -91,7 +95,7 @@ export class History {
     return this.#originMs + this.#clock.nowMs();
   }
 
-  /** Adds a mark for an event that changes neither members nor links. */
+  /** Adds an annotation to the timeline for an event that changes neither members nor gossip links. */
   event({ kind, severity, node, mesh, message, by }: EventInput): void {
     this.#add({ kind, severity, node, mesh, peer: null, message }, undefined, by);
   }
@@ -116,7 +120,10 @@ export class History {
       if (!listed.has(key)) this.#add(undefined, { kind: "member-gone", key });
   }
 
-  /** Records the neighbours that a member's record names. They are used while no client watches. */
+  /**
+   * Stores the neighbours that are listed in a member's record. The history uses them for periods in which no client
+   * watched the console.
+   */
   neighbors(key: string, ids: readonly string[]): void {
     const held = this.#now.neighbors.get(key);
     if (held === ids) return;
@@ -196,7 +203,7 @@ export class History {
     return { entries: this.size, bytes: this.#bytes, maxEntries, maxBytes, evictedEntries: this.#evicted };
   }
 
-  /** Returns the newest `limit` marks after `sinceVersion`, oldest first. */
+  /** Returns the newest `limit` annotations of the timeline after `sinceVersion`, oldest first. */
   marks(limit: number, sinceVersion = 0): HistoryMark[] {
     const nowMs = this.#nowMs();
     const marks: HistoryMark[] = [];

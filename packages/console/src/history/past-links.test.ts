@@ -1,4 +1,7 @@
-/** The history always has links, and says where they come from. */
+/**
+ * Tests that the history has gossip links whether or not a client watches, and states whether they come from the nodes'
+ * records or their stats.
+ */
 import { expect, test } from "vitest";
 import { entryOf, FakeNode, statsOf } from "../../test/fake-node.js";
 import { ConsoleModel } from "../model/model.js";

@@ -7,7 +7,7 @@ import { isDeparted } from "../schemas/node-states.js";
 
 export type Member = Pick<NodeView, "key" | "id" | "name" | "mesh" | "type" | "state"> & {
   readonly sinceMs: number;
-  /** Missing in journals of earlier versions. */
+  /** When the member was last written to the history. Journals of earlier versions lack this field. */
   readonly recordedMs?: number;
 };
 export type Link = Pick<LinkView, "key" | "mesh" | "a" | "b" | "aReports" | "bReports">;
@@ -60,7 +60,7 @@ export class PastState {
     return copy;
   }
 
-  /** The state with its ages at `atMs`. */
+  /** Returns the state in the API's format, with ages relative to `atMs`. */
   view(atMs: number): Pick<HistoryState, "members" | "links" | "linksFrom"> {
     return {
       members: [...this.members.values()].map(({ sinceMs, recordedMs: _, ...member }) => ({
@@ -73,7 +73,10 @@ export class PastState {
     };
   }
 
-  /** Links between present members, as their records name them. A node that only observes a mesh declares no links there. */
+  /**
+   * Returns the gossip links between current members, according to the neighbours in their records. A record lists no
+   * neighbours for a mesh that its node only observes.
+   */
   #namedLinks(): Link[] {
     const links = new Map<string, Link>();
     const says = (id: string, mesh: string, peer: string) =>

@@ -67,7 +67,10 @@ export class Intake {
     response.end(answer);
   }
 
-  /** Takes telemetry that came over the mesh. It is always protobuf, and the mesh limits its size. Throws if it is invalid. */
+  /**
+   * Ingests telemetry that arrived over the mesh. The body is always protobuf, and the mesh limits its size. Throws if
+   * the body is invalid.
+   */
   takeFromMesh(kind: "traces" | "metrics", body: Uint8Array): boolean {
     const bytes = Buffer.from(body.buffer, body.byteOffset, body.byteLength);
     if (kind === "traces") this.#takeTraces(bytes, false);

@@ -1,8 +1,9 @@
 /**
  * Limits how many requests a client may send. A client is an IPv4 address or an IPv6 /64 network.
  *
- * Each kind of request has its own token bucket, so that no kind can use up another's. Refused requests have one too: a page of another site can send
- * many requests without a token, but takes nothing from clients that have it.
+ * Each kind of request has its own token bucket, so that no kind can starve another. Refused requests have a bucket
+ * too. A foreign web page that floods the console with unauthenticated requests therefore cannot block authenticated
+ * clients.
  *
  * Owner: the HTTP server. It holds at most `MAX_CLIENTS` clients per kind and drops the least recently used one first.
  */

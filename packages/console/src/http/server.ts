@@ -33,7 +33,10 @@ export interface HttpLimits {
    * connections.
    */
   readonly maxConnections?: number;
-  /** Read requests per second of one client; rate-limit.ts has the shares of the other kinds. Default 200. 0 disables the limit. */
+  /**
+   * How many read requests a client may send per second. rate-limit.ts derives the limits for other kinds of requests
+   * from this number. Default 200. 0 disables the limit.
+   */
   readonly requestsPerSecond?: number;
 }
 
@@ -166,7 +169,8 @@ export function createHttpServer(options: HttpServerOptions): Server {
     },
     (request, response) => {
       countWhenDone(options.metrics.http, request, response);
-      // With a `timeout` listener, Node does not close the connection itself. Keep it while the answer is still being made.
+      // On a timeout, close the connection only if the client is not reading, and not if the route is still computing
+      // its response. This listener stops Node from closing the connection itself.
       response.on("timeout", (socket: Socket) => {
         if (socket.writableLength > 0) socket.destroy();
       });

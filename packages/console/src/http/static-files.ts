@@ -69,7 +69,7 @@ export class StaticFiles {
       return true;
     }
     if (!page) return false;
-    // The dashboard may be built while this console runs, so look again at the next request.
+    // The dashboard may be built while this console runs, so read the directory again at the next request.
     this.#files = undefined;
     response.writeHead(503, { "content-type": "text/html; charset=utf-8", "cache-control": "no-store" });
     response.end(request.method === "HEAD" ? undefined : NOT_BUILT);

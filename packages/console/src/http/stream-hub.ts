@@ -1,11 +1,13 @@
 /**
- * The live stream. Each client gets a snapshot, then on average at most four deltas a second, and a ping after 2 s without news. Events are sent at
- * once, up to eight times in a row. The next regular delta then comes later.
+ * Serves the console's live stream. Each client receives a snapshot, then on average at most four deltas (updates) a
+ * second, and a ping after 2 s without changes. A new console event triggers a delta at once, up to eight times in a
+ * row. Each such delta postpones the next regular delta.
  *
- * If a client's socket is full, the client gets nothing until it drains, and then one delta with everything it missed. Deltas are made from state
- * (version-clock.ts), so the console holds at most one message per client. A client that does not drain for 60 s is disconnected.
+ * If a client's socket buffer is full, nothing is sent until the buffer drains. The client then receives one delta with
+ * everything that it missed. Deltas are computed from the current state (version-clock.ts), so the console holds at
+ * most one message per client. A client whose buffer does not drain for 60 s is disconnected.
  *
- * Owner: startConsole. A client ends with its connection or with `close()`.
+ * Owner: startConsole. A client is removed when its connection closes, or by `close()`.
  */
 import { randomBytes } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -18,12 +20,12 @@ import { liveOutput } from "./compression.js";
 const TICK_MS = 250;
 /** Only every fourth delta includes the cluster summary and the service graph, which change with each span. */
 const SLOW_TICKS = 4;
-/** Events within this time share one delta. */
+/** Events that occur within this time of each other are sent in one update. */
 const GATHER_MS = 20;
 const MAX_URGENT = 8;
 /**
- * How often the budget of urgent deltas grows by one. Each urgent delta postpones the next regular delta by a tick, so
- * one urgent delta per tick does not raise the average rate.
+ * A token bucket limits the updates that are sent early because of a new event. It gains one token per this interval.
+ * Each early update postpones the next regular update by a tick, so the average rate does not rise.
  */
 const URGENT_REFILL_MS = TICK_MS;
 const PING_MS = 2_000;
@@ -47,7 +49,7 @@ interface Client {
 export interface StreamHubOptions {
   readonly model: ConsoleModel;
   readonly maxClients: number;
-  /** Time between two deltas. Default 250. */
+  /** The time between two updates (deltas) of the live stream. Default 250. */
   readonly tickMs?: number | undefined;
 }
 
@@ -153,7 +155,10 @@ export class StreamHub {
     this.#gathering.unref();
   }
 
-  /** The client's last sequence number, if a delta from there would be complete. */
+  /**
+   * Returns the sequence number from which a reconnecting client can resume, or undefined if the client needs a new
+   * snapshot.
+   */
   #resumePoint(lastEventId: string | string[] | undefined): number | undefined {
     if (typeof lastEventId !== "string") return undefined;
     const match = /^([0-9a-f]{12})-(\d{1,15})$/.exec(lastEventId);

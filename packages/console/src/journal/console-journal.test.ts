@@ -1,4 +1,7 @@
-/** What the console still knows after a restart, however many spans it has seen. */
+/**
+ * Tests that the console restores its timeline and alerts after a restart, however many spans it has written to its
+ * journal.
+ */
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -30,7 +33,9 @@ afterEach(() => {
 const open = () => new ConsoleJournal({ directory, maxBytes: MAX_BYTES, wallMs: () => wallMs, onFailure });
 const traceOf = (number: number) => String(number).padStart(32, "0");
 
-/** Opens a console on the journal, as a restart does, and closes both. */
+/**
+ * Starts a console model from the journal, as after a restart. Runs `use`, and then closes the model and the journal.
+ */
 async function run<T>(use: (model: ConsoleModel) => T): Promise<T> {
   const journal = open();
   const model = new ConsoleModel({

@@ -22,7 +22,7 @@ const ROSTER = "roster";
 const SPANS_LINE = /^\{"atMs":[^,]+,"kind":"spans",/;
 
 export interface ConsoleJournalOptions extends Pick<JournalOptions, "directory" | "wallMs"> {
-  /** Default 200 MB. */
+  /** The disk space for all three journals together. Default 200 MB. */
   readonly maxBytes?: number;
   /** Called when a journal cannot be written. `lost` names the data that is not stored. */
   readonly onFailure: (lost: string, error: unknown) => void;

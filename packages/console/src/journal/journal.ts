@@ -1,10 +1,10 @@
 /**
- * Keeps on disk what the console has seen, so that it survives a restart. The journal has one line of JSON for each
- * entry, in files of up to 8 MiB.
+ * Stores the console's data on disk, so that it survives a restart. The journal has one line of JSON for each entry, in
+ * files of up to 8 MiB.
  *
- * Lines are collected for two seconds and written together. If that fails, for example because the disk is full or the
- * directory was removed, the console goes on without a journal, says so once, and tries again every minute. What it
- * sees in the meantime is not kept.
+ * Lines are collected for two seconds and written together. A write can fail, for example because the disk is full or
+ * the directory was removed. The console then continues without a journal, reports the failure once, and retries every
+ * minute. Entries from that period are not stored.
  *
  * Owner: ConsoleJournal, which ends it with `close`. Bounds: `maxBytes` and `maxAgeMs`; the oldest file is removed
  * first.
@@ -17,13 +17,13 @@ import { makeDirectory } from "@meshwork/node";
 export interface JournalOptions {
   readonly directory: string;
   readonly maxBytes: number;
-  /** Default 24 hours. */
+  /** How long entries are kept. Default 24 hours. */
   readonly maxAgeMs?: number;
   readonly wallMs: () => number;
   readonly onFailure: (error: unknown) => void;
 }
 
-/** `kind` and `value` are what the console appended. */
+/** One line of the journal: the `kind` and `value` that were passed to `append`, and the time of that call. */
 export interface JournalEntry {
   readonly atMs: number;
   readonly kind: string;

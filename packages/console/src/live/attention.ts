@@ -1,6 +1,7 @@
 /**
- * Knows whether a client watches the console: it has an open stream or sent an API request within the last 10 s. The console subscribes to the nodes'
- * stats only then, because each subscription costs every node a frame per interval.
+ * Tracks whether a client watches the console. A client watches while it has an open stream, and for 10 s after each
+ * API request. The console subscribes to the nodes' stats only then, because a subscription makes each node send a
+ * frame per interval.
  */
 const READER_MS = 10_000;
 

@@ -27,8 +27,8 @@ export interface DeathFacts {
 
 /** Returns the current deaths, newest first. */
 export function deathsOf(live: LiveState, node: MeshNode, nowMs: number): DeathFacts[] {
-  // A member that was evicted from a full directory is `expired` too, but may be alive. It differs in having no
-  // departure entry.
+  // A member that was evicted from a full directory is `expired` too, but may be alive. Such a member is not among the
+  // directory's departures.
   const departed = new Set(node.directory.departed().map(({ entry }) => entry.id));
   const isDead = ({ id, state, process, failedAtMs }: NodeRow) => {
     if (id === null || state === "left" || state === "starting" || process?.state === "stopped") return false;

@@ -1,6 +1,6 @@
 /**
- * The links that nodes report in their active views. Each pair has one row per mesh, with what each end says. A row lives as long as one end reports
- * it. The reports bound the table: at most `MAX_REPORTED` links per node and mesh are taken.
+ * Tracks the gossip links that nodes report in their active views. Each pair of neighbours has one row per mesh, which
+ * exists as long as either node reports the link. Bound: at most `MAX_REPORTED` links per node and mesh are accepted.
  */
 import type { NodeStats } from "@meshwork/node";
 import type { History } from "../history/history.js";

@@ -113,7 +113,7 @@ export class LiveState {
     if (this.attention.on) this.#watch.sync(this.#othersLive());
   }
 
-  /** Applies a change that waits for the next sync, so that the reader sees it. */
+  /** Runs a scheduled sync now, so that the caller sees the latest directory changes. */
   #syncPending(): void {
     if (this.#syncTimer !== undefined) this.sync();
   }
@@ -153,14 +153,14 @@ export class LiveState {
   }
 
   #onChange(change: DirectoryChange): void {
-    // The event names the signers, so their rows must be up to date.
+    // Update the rows first, because the event about a death needs the names of the members that signed the obituary.
     if (change.kind === "dead") this.#syncPending();
     this.#memberEvents.changed(change);
     this.observers.changed(change);
     this.#syncSoon();
   }
 
-  /** Syncs at once if the last sync was long enough ago. */
+  /** Syncs at once, or schedules a sync if the last one was less than `CHANGE_SYNC_GAP_MS` ago. */
   #syncSoon(): void {
     if (this.#syncTimer !== undefined || this.#closed) return;
     const waitMs = this.#syncedAtMs + CHANGE_SYNC_GAP_MS - this.#options.clock.nowMs();
@@ -168,7 +168,7 @@ export class LiveState {
     else this.#syncTimer = setTimeout(() => this.sync(), waitMs).unref();
   }
 
-  /** Records the views in a directory that another node has just returned. */
+  /** Records the state in which another node sees each member, from the directory that this node has returned. */
   receiveDirectory(observerId: string, lines: readonly RemoteDirectoryEntry[]): void {
     this.#syncPending();
     this.observers.receiveDirectory(observerId, lines);
@@ -193,7 +193,8 @@ export class LiveState {
     clearInterval(this.#timer);
     this.#timer = undefined;
     if (!on || this.#closed) {
-      // From now on the history uses the links in the nodes' records. Start with the current ones.
+      // While no client watches, the history uses the neighbours in the nodes' records. Sync, so that it starts with
+      // current records.
       this.sync();
       this.#options.history.watched(false);
       this.#watch.close();
@@ -244,7 +245,7 @@ export class LiveState {
     return this.#processes;
   }
 
-  /** The last list, or undefined if the supervisor did not answer. */
+  /** The supervisor's most recent list of processes, or undefined if the supervisor did not answer. */
   get lastProcesses(): { list: readonly ManagedNode[]; atMs: number } | undefined {
     return this.#processes;
   }
@@ -339,7 +340,10 @@ export class LiveState {
     return { nodes: this.table.removals.since(version), links: this.#links.removals.since(version) };
   }
 
-  /** Deltas are complete for readers at or above this version. */
+  /**
+   * The oldest version from which a stream client can catch up with a delta. Removals before this version are
+   * forgotten.
+   */
   get horizon(): number {
     return Math.max(this.table.removals.horizon, this.#links.removals.horizon);
   }

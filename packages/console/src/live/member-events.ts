@@ -94,7 +94,10 @@ const suspicion = (name: string, observer: string) => `${name} is suspected by $
  */
 const refutation = (name: string, observer: string) => `${name} is no longer suspected by ${observer}`;
 
-/** Names the differences for which a directory reports an update (record-changes.ts of the protocol). */
+/**
+ * Describes how a member's record has changed. It covers the fields for which a directory reports an update
+ * (record-changes.ts of the protocol).
+ */
 function differences(before: DirectoryEntry["record"], after: DirectoryEntry["record"]): string {
   const parts: string[] = [];
   if (before.loadClass !== after.loadClass) parts.push(`load ${before.loadClass} → ${after.loadClass}`);
@@ -107,7 +110,10 @@ function differences(before: DirectoryEntry["record"], after: DirectoryEntry["re
 
 type ProcessChange = Pick<EventInput, "kind" | "severity"> & { readonly what: string };
 
-/** Turns the differences between two lists of the supervisor into events. Owner: LiveState. Holds the last list, which the supervisor bounds. */
+/**
+ * Compares successive process lists of the supervisor, and logs the differences as events. Owner: LiveState. Holds the
+ * last list, whose size the supervisor limits.
+ */
 export class ProcessEvents {
   readonly #events: EventLog;
   #byKey: ReadonlyMap<string, ManagedNode> | undefined;

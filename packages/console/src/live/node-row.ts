@@ -44,7 +44,7 @@ export interface NodeRow {
   process: ManagedNode | undefined;
   /** When the supervisor first said that the process had ended by itself or was killed. The mesh may not have noticed yet. */
   failedAtMs?: number | undefined;
-  /** The supervisor no longer has the node's process. The mesh may not have noticed yet. */
+  /** True if the supervisor no longer lists the node's process. The mesh may still consider the node alive. */
   processGone: boolean;
   boot: BootTrace | undefined;
   /** The boot time of the console's own node, which the supervisor does not list. */
@@ -52,7 +52,7 @@ export interface NodeRow {
   version: number;
 }
 
-/** What a view needs besides its row. */
+/** The additional data that is needed to convert a `NodeRow` into its API format. */
 export interface ViewContext {
   readonly nowMs: number;
   readonly nameOf: (id: string) => string | null;
@@ -70,14 +70,15 @@ export type Watched = Pick<MeshNode, "mesh" | "observes">;
 
 /**
  * Returns the state that the API shows. The directory does not list nodes of meshes that the console does not watch, so
- * their state follows from their process. Such a node has the state `alive`, but does not count as live.
+ * their state is derived from their process. Once such a node has booted, it is shown as `alive`, but is not included
+ * in the number of live nodes.
  */
 export function shownStateOf({ state, mesh, process }: NodeRow, watched: Watched): NodeState {
   if (state !== "starting" || mesh === watched.mesh || watched.observes.includes(mesh)) return state;
   return process === undefined || process.state === "queued" || process.state === "booting" ? state : "alive";
 }
 
-/** The first address, or else the relay. */
+/** Returns a node's first address, or its relay's URL if it has no address. */
 export function locationOf(addresses: readonly string[] | undefined, relayUrl?: string): string | null {
   return addresses?.[0] ?? relayUrl ?? null;
 }
@@ -110,7 +111,10 @@ function processView(row: NodeRow): ProcessView | null {
 
 const since = (nowMs: number, thenMs: number) => Math.max(0, nowMs - thenMs);
 
-/** Other nodes' views that differ from the row's state, newest first, and how many agree with it. */
+/**
+ * Returns the nodes that see this member in another state than the console does, newest first, and the number of nodes
+ * that agree with the console.
+ */
 function observersOf(row: NodeRow, { nowMs, nameOf, observationsOf }: ViewContext) {
   const told = row.id === null ? [] : observationsOf(row.id);
   const different = told.filter(({ state }) => state !== row.state);

@@ -1,4 +1,4 @@
-/** How long rows stay in the table. */
+/** Tests how long `NodeTable` keeps the rows of departed nodes. */
 import { expect, test } from "vitest";
 import { entryOf, idOf, statsOf } from "../../test/fake-node.js";
 import { processOf } from "../../test/fake-supervisor.js";

@@ -262,7 +262,10 @@ export class NodeTable {
     this.#remove(row);
   }
 
-  /** Marks the row as changed because of data that is not in this table. */
+  /**
+   * Marks a row as changed, so that clients receive it again. Called when data about the node changes outside this
+   * table.
+   */
   touch(id: string): void {
     const row = this.#rows.get(id);
     if (row !== undefined) row.version = this.#versions.next();

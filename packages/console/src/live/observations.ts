@@ -1,6 +1,7 @@
 /**
- * How other nodes see a member, according to the spans that they export or the directories that they return. These
- * views are shown beside the console's own view. They never change a member's state or a count.
+ * Stores the state in which other nodes (here called observers) see each member, according to the spans that they
+ * export or the directories that they return. These views are shown beside the console's own view. They never change a
+ * member's state or the node counts.
  *
  * Owner: LiveState. There is one entry per member and observer. It is removed when the observer changes its view or
  * falls silent, or when the member is no longer listed. An entry that agrees with the console is removed after a
@@ -50,7 +51,10 @@ export class Observations {
     return [...(this.#byMember.get(memberId)?.values() ?? [])];
   }
 
-  /** Observers that disagree with the console, and when each last said so. */
+  /**
+   * Returns the nodes that disagree with the console about a member's state, each with the time of its last such
+   * report.
+   */
   dissenters(): ReadonlyMap<string, number> {
     const dissenters = new Map<string, number>();
     for (const [memberId, views] of this.#byMember)
@@ -60,7 +64,10 @@ export class Observations {
     return dissenters;
   }
 
-  /** Stores a view and returns whether it is new. A repeated view keeps the time at which it began. */
+  /**
+   * Stores the state in which another node sees a member, and returns whether that state is new. If it is unchanged,
+   * the observation keeps its `sinceMs`.
+   */
   store(memberId: string, told: Observation): boolean {
     let views = this.#byMember.get(memberId);
     if (views === undefined) {
@@ -97,7 +104,7 @@ export class Observations {
     return changed;
   }
 
-  /** Removes views that no longer count. Returns the members concerned. */
+  /** Removes outdated observations, and returns the ids of the members that they were about. */
   sweep(nowMs: number): readonly string[] {
     const changed: string[] = [];
     for (const [memberId, views] of this.#byMember) {

@@ -1,4 +1,7 @@
-/** How long the views of other nodes stay, with a fake clock, and how many requests they cost. */
+/**
+ * Tests, with a fake clock, how long the console keeps other nodes' reports about a member's state, and how many
+ * requests it sends to refresh them.
+ */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { entryOf, FakeNode, remoteOf } from "../../test/fake-node.js";
 import { spanOf } from "../../test/harness.js";
@@ -43,7 +46,7 @@ const says = (observer: Entry, what: "suspected" | "refuted" | "dead", member: E
       resource: { "mesh.node.id": observer.id },
     }),
   );
-/** Lets minutes pass. The given nodes send a report in each of them. */
+/** Advances the clock by `minutes`. Each node in `reporting` sends one report a minute. */
 async function pass(minutes: number, reporting: readonly Entry[], suspected = 1): Promise<void> {
   for (let second = 0; second < 60 * minutes; second += 1) {
     if (second % 60 === 0) for (const { id } of reporting) model.live.observers.receiveReport(id, suspected);

@@ -61,11 +61,15 @@ export class ObserverViews {
     if (!begins && change.kind !== "left") return;
     const { id } = change.entry;
     this.#observations.forgetMember(id);
-    // Drop the node's own views, because they date from before its restart or from a network split that is over.
+    // Also drop what this node has reported about other members, because those reports predate its restart or the end
+    // of a network split.
     this.#touch(this.#observations.withdraw(id));
   }
 
-  /** Replaces all views of a node with the directory that it has just returned. */
+  /**
+   * Replaces everything that a node has reported about other members with the states in the directory that it has just
+   * returned.
+   */
   receiveDirectory(observerId: string, lines: readonly RemoteDirectoryEntry[]): void {
     const nowMs = this.#clock.nowMs();
     const listed = new Set(lines.map(({ id }) => id));
@@ -100,7 +104,10 @@ export class ObserverViews {
     this.#touch(this.#observations.sweep(nowMs));
   }
 
-  /** Called every second while a client watches. */
+  /**
+   * Requests the directory of one node that disagrees with the console about a member, if a request is due. Called
+   * every second while a client watches.
+   */
   askDissenters(): void {
     const nowMs = this.#clock.nowMs();
     const dissenters = this.#observations.dissenters();
@@ -122,7 +129,7 @@ export class ObserverViews {
     try {
       this.receiveDirectory(id, await this.#node.directoryOf(id, { timeoutMs: ASK_TIMEOUT_MS }));
     } catch {
-      // The node's last view stays as long as the node still sends reports.
+      // Ignore the failure. The node's earlier observations stay valid as long as it still sends reports.
     } finally {
       this.#isAsking = false;
     }

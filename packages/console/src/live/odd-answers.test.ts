@@ -1,6 +1,6 @@
 /**
- * Malformed answers of one member do not affect what the console shows of other members, and cannot inject text into
- * alerts.
+ * Tests that malformed answers of one member do not affect what the console shows about other members, and cannot
+ * inject text into alerts.
  */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { entryOf, statsOf } from "../../test/fake-node.js";

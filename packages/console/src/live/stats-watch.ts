@@ -23,7 +23,10 @@ export class StatsWatch {
     return this.#watchers.size;
   }
 
-  /** Watches exactly these nodes. A new interval applies to new subscriptions. Existing ones are restarted only if it has doubled or halved. */
+  /**
+   * Subscribes to the stats of the nodes in `ids`, and unsubscribes from all other nodes. The stats interval depends on
+   * the number of nodes. Running subscriptions are restarted with a new interval only if it has doubled or halved.
+   */
   sync(ids: ReadonlySet<string>): void {
     // The interval is 1 s for up to 50 nodes. It grows to at most 10 s, to keep the stats at about 50 messages a
     // second.

@@ -74,7 +74,7 @@ function dueAtMsOf(check: Check, isWatched: boolean): number {
 }
 
 export class TopicChecks {
-  /** Called when an answer has arrived that names a topic. */
+  /** Called when a node's answer lists at least one topic. */
   onAnswer: () => void = () => {};
   /** Resolves when the alerts reflect all answers and keepers that are known now. */
   judged: () => Promise<void> = async () => {};
@@ -90,7 +90,7 @@ export class TopicChecks {
     return this.#checks.size;
   }
 
-  /** Asks the nodes whose turn it is, keepers first. Call this every few seconds. */
+  /** Queries the nodes whose topic figures are due, keepers first. Call this every few seconds. */
   askDue({ isWatched = false, needsFresh = false } = {}): void {
     const dueAtMs = (check: Check) =>
       needsFresh && check.node.keeps ? check.askedAtMs + FRESH_MS : dueAtMsOf(check, isWatched);
@@ -140,7 +140,10 @@ export class TopicChecks {
     return this.#options.nowMs() - check.answer.atMs <= intervalMsOf(check) + OVERDUE_MS ? check.answer : undefined;
   }
 
-  /** Lists the keepers whose topics cannot all be judged now. */
+  /**
+   * Lists the keepers whose topic figures are missing, outdated or incomplete, so that the alert rules cannot check
+   * them.
+   */
   get unchecked(): { readonly name: string; readonly forMs: number }[] {
     const nowMs = this.#options.nowMs();
     return [...this.#checks.values()].flatMap(({ node, answer, firstSeenAtMs }) => {

@@ -31,8 +31,8 @@ const DEFAULT_MAX_NODES = 250;
 /** How long a departed node keeps its series. The console keeps such a node's last report equally long. */
 const GONE_SHOWN_MS = 600_000;
 /**
- * The most series of node counts, after which further types count as "other". Nodes choose their own types, so a
- * hostile mesh could create any number.
+ * The maximum number of series that count nodes by type. Further types are labelled "other". Nodes choose their own
+ * types, so hostile nodes could otherwise create any number of series.
  */
 const MAX_NODE_COUNTS = 500;
 
@@ -53,7 +53,9 @@ export class ConsoleMetrics {
     this.#changes.close();
   }
 
-  /** Takes the points of an OTLP request, and returns how many belong to no node. */
+  /**
+   * Ingests the metric points of an OTLP request, and returns how many were rejected because they belong to no node.
+   */
   take(points: readonly IntakePoint[]): number {
     const { live, clock, figures } = this.#options.model;
     const { reports, refusedPoints } = this.#reports.take(points, clock.nowMs());
@@ -239,7 +241,7 @@ class DirectoryChanges {
     this.#unsubscribe();
   }
 
-  /** Shows this mesh from now on, even if it has no members left. */
+  /** Creates the counters of a mesh. They are exported from now on, even if the mesh has no members left. */
   seen(mesh: string): void {
     if (!this.#byMesh.has(mesh) && this.#byMesh.size < MAX_MESHES)
       this.#byMesh.set(mesh, new Map(KINDS.map((kind) => [kind, 0])));

@@ -44,7 +44,8 @@ test("a node whose clock was set back still reports", () => {
     histogram: undefined,
     resource: { [ATTR.nodeId]: id, [ATTR.meshId]: "mesh1", [ATTR.serviceName]: "broker" },
   });
-  // The clock was two hours ahead until the first answer of the time server. Then come ten reports, one a minute.
+  // The node's clock is two hours ahead in the first report, and is then corrected. Ten more reports follow, one a
+  // minute.
   reports.take([point(1_000, 7_260_000)], 0);
   for (let minute = 1; minute <= 10; minute++)
     reports.take([point(1_000 + minute, 60_000 + minute * 60_000)], minute * 60_000);

@@ -44,7 +44,7 @@ const PROCESS_ACTION_CODES = [
 
 export const spawn = create("/api/nodes", SpawnResult, "The nodes that came up", {
   request: { body: body(SpawnRequest) },
-  // If no node came up, the answer is the first node's own error.
+  // If none of the nodes starts, the endpoint responds with the error of the first node.
   ...fails(...SUPERVISOR_CODES, "MESH_E_POOL_FULL", "MESH_E_SPAWN_FAILED", "MESH_E_BOOT_TIMEOUT", ANY_CONFLICT),
 });
 
