@@ -6,7 +6,7 @@
  * |---|---|
  * | broker | keeps the shop's topics, and is the hub of three devices |
  * | gateway | changes the menu, and asks for receipts |
- * | compute | prints receipts, as a member of a group |
+ * | compute | prints receipts, as a worker of a group |
  */
 import type { MeshNode, NodeOptions } from "@meshwork/node";
 import type { Behaviour } from "../behaviour.js";
