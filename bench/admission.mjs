@@ -211,7 +211,7 @@ async function measureStrangers({ closed, authority }, log) {
   };
 }
 
-/** Resolves with the child's report. */
+/** Runs `dial-child.mjs` with these instructions, and resolves with its report. */
 async function dialInChild(order) {
   const child = fork(new URL("./lib/dial-child.mjs", import.meta.url), { env: { ...process.env, ...CHILD_ENV } });
   killOnExit(child);

@@ -13,7 +13,9 @@ export const title = "An archive in a bucket that is 50 ms away";
 export const options = { objects: 10_000, events: 1_000_000, rounds: 10 };
 
 const DELAY_MS = 50;
-/** The load of one turn: 10,000 sales a second, which fill about one archive object. */
+/**
+ * The load of one measuring period: 10,000 sales a second for four seconds. These sales fill about one archive object.
+ */
 const TURN = { count: 40_000, atOnce: 50, everyMs: 5 };
 
 export async function run({ options }) {
@@ -76,7 +78,8 @@ async function measureAppends({ server, hosts, archiving }, { rounds }) {
   const before = server.objects.size;
   for (let count = 0; count < rounds; count++) {
     for (const { writer, times } of sides) {
-      // An upload must not run on into the turn of the keeper without an archive.
+      // Wait until the uploads have finished, so that they do not slow down the measurement of the keeper without an
+      // archive.
       await untilQuiet(server);
       times.push(await writer.call("timeSales", TURN));
     }

@@ -55,7 +55,7 @@ export async function run({ log, options: { meshes, guests, kills, seconds } }) 
   }
 }
 
-/** A closed mesh with a gateway in a process of its own. */
+/** Creates a closed mesh, and starts its gateway in a separate process. */
 async function closedMesh(hosts, name, options = {}) {
   const { path } = Authority.create(join(temporaryDirectory(), `${name}.authority`), name, "closed");
   const gateway = await hosts.node({ mesh: name, type: "gateway", authority: path, ...options });
@@ -63,7 +63,7 @@ async function closedMesh(hosts, name, options = {}) {
   return { gateway, authority: () => Authority.open(path) };
 }
 
-/** A mesh with a speaker in the backbone. All other meshes may call its brokers. */
+/** Creates a mesh with a speaker in the backbone. All other meshes may call the new mesh's brokers. */
 async function homeMesh(hosts, name, backbone) {
   const ticket = await backbone.gateway.call("invite", { options: { type: name } });
   const mesh = await closedMesh(hosts, name, { backbone: ticket });

@@ -1,4 +1,7 @@
-/** Measures programs that use a node over HTTP, beside a plain `node:http` server and JetStream with its Python client. All sync each event to disk. */
+/**
+ * Measures programs that use a node over HTTP, and compares the node with a plain `node:http` server and with JetStream
+ * and its Python client. All three servers sync each event to disk.
+ */
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { Agent, request } from "node:http";

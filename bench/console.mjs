@@ -60,7 +60,7 @@ export async function run({ log, options: { rounds, synthetic } }) {
   return { figures, checks };
 }
 
-/** The size of all files of the page. It loads many of them only when they are needed. */
+/** Returns the gzipped size of all scripts and styles of the page, including those that the page loads on demand. */
 function bundleSize() {
   const files = readdirSync(ASSETS).filter((name) => /\.(js|css)$/.test(name));
   return files.reduce((sum, name) => sum + gzipSync(readFileSync(join(ASSETS, name))).length, 0);

@@ -1,6 +1,7 @@
 /**
- * Measures what an idle node costs in a cluster of 18: CPU over 60 s, memory and new connections (wire.mjs counts its traffic). Then compares its CPU use with that of an
- * earlier version, and nodes that have silent topics with others that have none.
+ * Measures what an idle node costs in a cluster of 18: CPU over 60 s, memory and new connections (wire.mjs counts its
+ * traffic). It then compares the CPU use with that of an earlier version. Finally, it compares nodes that have idle
+ * topics with nodes that have no topics.
  */
 import { startCluster } from "../tests/kit/cluster.mjs";
 import { eventually, sleep } from "../tests/kit/wait.mjs";
@@ -73,7 +74,8 @@ async function measureCluster(log) {
         convergedMs: cluster.converged.elapsedMs,
       },
       checks: [
-        // Shuffles and regular checks need temporary connections.
+        // The limit on new connections is above zero, because gossip's peer exchanges (shuffles) and periodic checks
+        // open temporary connections.
         { id: "idle CPU per node ≤ 0.005 core", ok: mean(nodes.map((row) => row.cores)) <= 0.005 },
         { id: "PSS per process ≤ 35 MB", ok: most("pssMB") <= 35 },
         { id: "RSS per process ≤ 90 MB", ok: most("rssMB") <= 90 },

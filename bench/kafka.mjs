@@ -1,4 +1,7 @@
-/** Measures many events at once, beside Kafka with a sync for each write. One producer, one keeper, events of 200 bytes, all on one machine. */
+/**
+ * Measures the throughput of bulk appends and reads, and compares it with a Kafka broker that syncs each write to disk.
+ * One producer sends events of 200 bytes to one keeper on the same machine.
+ */
 import { join } from "node:path";
 import { startNode } from "meshwork";
 import { temporaryDirectory } from "../tests/kit/leftovers.mjs";
@@ -62,7 +65,7 @@ export async function run({ log, options: { warmups, rounds, events } }) {
 }
 
 function ownContestants(node, events) {
-  // A topic without a keeper takes at most 1 GiB, so each turn gets a new one.
+  // Each measurement uses a new topic, because a writer stores at most 1 GiB of a topic that has no keeper.
   let topics = 0;
   const alone = () => `alone-${topics++}`;
   const oneAtATime = (topic, options) =>

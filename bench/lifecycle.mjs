@@ -1,6 +1,6 @@
 /**
- * Measures how fast a cluster starts, stops and recovers, as reported by its console and the nodes' directories. The integration tests prove
- * that it does.
+ * Measures how fast a cluster starts, stops and recovers, as reported by its console and the nodes' directories. The
+ * integration tests check the same behaviour for correctness.
  */
 import { detectAbilities, Lab } from "@meshwork/chaos";
 import { bootNode } from "@meshwork/node";

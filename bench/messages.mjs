@@ -1,6 +1,7 @@
 /**
- * Measures what programs get from topics, byte streams and repeated requests. Byte streams take turns with the native library alone, so the
- * state of the machine affects both alike. `npm run bench -- transport` compares requests with those of an earlier commit.
+ * Measures the performance of published messages, byte streams and retried requests. Transfers through a node alternate
+ * with transfers through the bare native library, so the machine's load affects both alike. `npm run bench --
+ * transport` compares requests with those of an earlier commit.
  */
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";

@@ -1,6 +1,6 @@
 /**
- * Measures a node that serves MQTT clients, beside Mosquitto. The node has each message on its disk before it confirms it, Mosquitto only in memory. All clients
- * run in this process.
+ * Compares a node that serves MQTT clients with Mosquitto. The node writes each message to disk before confirming it,
+ * while Mosquitto keeps it only in memory. All clients run in this process.
  */
 import { freePort } from "../tests/kit/free-port.mjs";
 import { startMosquitto } from "../tests/kit/mosquitto.mjs";

@@ -151,7 +151,7 @@ async function awaitDropped(survivors, victims, killedAtMs) {
   };
 }
 
-/** Counts how often living nodes were dropped since then. */
+/** Counts how often the watchers have dropped a running node from their directories since `sinceMs`. */
 function countFalse(watchers, sinceMs, dead) {
   const isFalse = ({ kind, id, atMs }) => atMs >= sinceMs && GONE.includes(kind) && !dead.has(id);
   return sum(watchers.map((node) => node.changes.filter(isFalse).length));

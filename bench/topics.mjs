@@ -1,4 +1,7 @@
-/** Measures topics that keep their events, beside NATS JetStream and Redis with the same durability: the answer comes when the event is on disk. */
+/**
+ * Compares stored topics with NATS JetStream and Redis at the same durability: each system confirms an event only when
+ * it is on disk.
+ */
 import { startNode } from "meshwork";
 import { temporaryDirectory } from "../tests/kit/leftovers.mjs";
 import { Hosts } from "../tests/kit/node-hosts.mjs";

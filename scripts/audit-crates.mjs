@@ -1,8 +1,8 @@
 /**
  * `node scripts/audit-crates.mjs` runs `cargo audit` on the native library, and passes its arguments on.
  *
- * The patched crates have no source in `Cargo.lock`, so nothing there says that they are published crates. The audit
- * gets a copy of that file in which they have the source of their originals.
+ * `Cargo.lock` has no `source` field for the patched crates, so the audit would not recognise them as published crates.
+ * The script therefore audits a copy of the file, in which they have the `source` of their originals.
  */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";

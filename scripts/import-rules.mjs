@@ -137,8 +137,8 @@ function cruise(directory) {
 }
 
 /**
- * The imports that make folders of a package need each other, directly or through further folders. Types count as well.
- * Files beside the folders may import from all of them. Tests do not count.
+ * Returns the imports that form a cycle between the folders of a package. Type imports are included, and tests are not.
+ * Files directly in `src` may import from every folder.
  */
 function folderLoops(modules) {
   const imports = modules.flatMap(({ source, dependencies }) =>

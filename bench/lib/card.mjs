@@ -11,7 +11,7 @@ const WRITTEN_FIELD = 6;
 
 const run = (program, ...args) => execFileSync(program, args, { encoding: "utf8", stdio: "pipe" }).trim();
 
-/** Returns undefined without root or a loop device. */
+/** Creates and mounts the disk. Returns undefined if the process is not root, or if no loop device is available. */
 export function mountCard(mountOptions = "defaults") {
   const home = temporaryDirectory();
   const [image, directory] = [join(home, "card.img"), join(home, "card")];

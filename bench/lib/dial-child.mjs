@@ -15,7 +15,7 @@ const SILENT_MS = 1_000;
 const TICK_MS = 5;
 const STRANGER_TIMEOUT_MS = 1_000;
 
-// This timer keeps the process alive, which the binding's promises do not.
+// This timer keeps the process alive, because pending promises of the QUIC library do not.
 setInterval(() => {}, 1_000);
 process.on("disconnect", () => process.exit(0));
 process.once("message", async (order) => {

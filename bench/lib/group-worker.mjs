@@ -1,4 +1,4 @@
-/** Takes part in a group, and tells its parent how many events it has run. */
+/** Runs a worker of a group, and reports to the parent process how many events the worker has processed. */
 import { startNode } from "meshwork";
 import { temporaryDirectory } from "../../tests/kit/leftovers.mjs";
 

@@ -1,6 +1,6 @@
 /**
- * Kafka on this machine, which syncs each write to disk, and its Java clients (../peers/kafka/Client.java). Maven fetches
- * it the first time. It needs Java 17.
+ * Runs a local Kafka broker that syncs each write to disk, and its Java clients (../peers/kafka/Client.java). Maven
+ * downloads Kafka on first use. Kafka needs Java 17.
  */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -50,7 +50,8 @@ function installKafka() {
 }
 
 /**
- * Returns undefined without Java or Maven. Each measuring function takes a number of events and resolves with their rate.
+ * Starts Kafka, or returns undefined if Java or Maven is missing. Each returned measuring function takes a number of
+ * events and resolves with their rate.
  * @param {string} directory
  * @param {number} eventBytes
  * @param {(line: string) => void} log

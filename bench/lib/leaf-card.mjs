@@ -1,4 +1,7 @@
-/** Measures what leaves write to their cards for a reading every 10 s. Each leaf has its own card, and all run at once. */
+/**
+ * Measures how many bytes leaves write to their SD cards when they append a reading every 10 s. Each leaf has its own
+ * card, and all leaves run at once.
+ */
 import { join } from "node:path";
 import { startNode } from "meshwork";
 import { emptyMachine, freeUdpAddress } from "../../tests/kit/shop.mjs";

@@ -1,6 +1,6 @@
 /**
- * NATS JetStream and Redis on this machine, which confirm an event when it is on disk. Both keep their data in `directory`. `nats-server` is built with Go
- * the first time, and Redis has to be installed.
+ * Runs local NATS JetStream and Redis servers, configured to confirm an event only when it is on disk. Both keep their
+ * data in `directory`. `nats-server` is built with Go on first use, and Redis has to be installed.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";

@@ -1,7 +1,7 @@
 /**
- * Clients of a relay, for bench/relay.mjs. Each message of the parent is an order:
- * - `idle`: connects `clients` and keeps them
- * - `pairs`: connects `clients`. Each of the first half sends datagrams to one of the second half for `seconds`.
+ * Runs clients of a relay for bench/relay.mjs. Each message from the parent process is a command:
+ * - `idle` connects `clients` clients and keeps them connected.
+ * - `pairs` connects `clients` clients in pairs. One client of each pair sends datagrams to the other for `seconds`.
  */
 import { connectToRelay, newRelayKey } from "../../packages/node/dist/testing/relay-client.js";
 import { sleep } from "../../tests/kit/wait.mjs";

@@ -2,7 +2,8 @@ import { eventually } from "../../tests/kit/wait.mjs";
 import { percentile } from "./stats.mjs";
 
 /**
- * Measures how old the figures of nodes are when a console that nobody has watched first shows them all.
+ * Measures the age of the nodes' statistics at the moment when a previously unused console first has statistics for all
+ * nodes.
  * @param {import("../../tests/kit/cluster.mjs").Cluster} cluster
  * @returns {Promise<number>} The median age in milliseconds.
  */

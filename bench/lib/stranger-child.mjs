@@ -8,7 +8,7 @@ const open = () => {
   return createIrohTransport({ secretKey: randomBytes(32), hello: { ...hello, bootNonce } });
 };
 
-// This timer keeps the process alive, which the binding's promises do not.
+// This timer keeps the process alive, because pending promises of the QUIC library do not.
 setInterval(() => {}, 1_000);
 const [what, id, ...addresses] = process.argv.slice(2);
 if (what === "host") {

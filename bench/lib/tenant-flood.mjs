@@ -18,7 +18,10 @@ const FLOOD = { topic: TOPIC, text: "x".repeat(20_000), inFlight: 64 };
 const TIMED = { topic: TOPIC, text: "x".repeat(200), everyMs: 10 };
 const LIMITS = { bytes: 50e6 };
 const EVENTS_PER_SECOND = 500;
-/** The writers store in memory, as if they had machines with disks of their own. */
+/**
+ * The writers store their events in memory, so that they do not compete for the keeper's disk. Real writers have their
+ * own machines.
+ */
 const ELSEWHERE = existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
 
 export async function measureTenantFlood({ rounds, seconds }) {

@@ -95,7 +95,10 @@ function answersSignals(pid) {
   }
 }
 
-/** Renames the lock, which only one of several waiting processes can do. If it was a new lock after all, puts it back. */
+/**
+ * Removes a stale lock by renaming it first, which only one of several waiting processes can do. If the renamed file
+ * turns out to be a new lock, it is put back.
+ */
 function removeStale(path, text) {
   const taken = `${path}.stale.${process.pid}.${randomBytes(4).toString("hex")}`;
   try {

@@ -13,7 +13,8 @@ const MAX_CASES = 10_000;
 const INTERNAL = JSON.stringify({ code: "MESH_E_INTERNAL", message: "planted", hint: "planted" });
 
 /**
- * The valid answers to replace. `finds` matches the ids of the cases that must report the fault (default `at`), and `body` receives the real body.
+ * The faults that the proxy injects, each by replacing a valid answer. `finds` matches the ids of the cases that must
+ * report the fault (default `at`), and `body` receives the real body.
  */
 const HTTP_PLANTS = [
   { title: "a status 500 from one endpoint", at: /^GET \/api\/messages(\?|$)/, status: 500, body: () => INTERNAL },

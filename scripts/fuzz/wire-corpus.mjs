@@ -7,7 +7,7 @@ import { StreamTag } from "../../packages/transport/dist/index.js";
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 const hasher = await createBLAKE3();
 const hashHex = (bytes) => hasher.init().update(bytes).digest("hex");
-/** The topic of a mesh, as every node computes it. */
+/** Returns the id of a mesh's gossip channel, as every node computes it. */
 export const topicOf = (mesh) => hashHex(text(mesh));
 const text = (value) => new TextEncoder().encode(value);
 const TRACEPARENT = `00-${"ab".repeat(16)}-${"cd".repeat(8)}-01`;

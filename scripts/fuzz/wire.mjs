@@ -19,7 +19,10 @@ import { wireCaseOf } from "./wire-cases.mjs";
 const ATTACKERS = 3;
 const ECHO_EVERY_MS = 500;
 const LEFT_OVER = 2;
-/** Collections that belong to connections. Bounded memories of peers (addresses, tombstones, passive view) may keep their entries. */
+/**
+ * Matches the names of the collections that must shrink when connections close. Bounded caches about peers (addresses,
+ * tombstones, passive view) may keep their entries.
+ */
 const OF_CONNECTIONS = /connection|stream|lane|inbound|handler|pending|waiting|subscriber|buffer|channel/i;
 
 /**

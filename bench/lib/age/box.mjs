@@ -1,8 +1,8 @@
 /**
- * Measures what it costs a box to start, and to append one reading after a pause.
+ * Measures what it costs a box (an edge device) to start, and to append one reading after a pause.
  *
- * Each sample needs a pause of its own. Several boxes of each size therefore wait at the same time, and then append one
- * after the other. They share a keeper, and each box has its own topic.
+ * Each sample needs its own pause. To save time, several boxes of each size wait at the same time, and then append one
+ * after the other. The boxes share a keeper, and each box has its own topic.
  */
 import { temporaryDirectory } from "../../../tests/kit/leftovers.mjs";
 import { Hosts } from "../../../tests/kit/node-hosts.mjs";

@@ -19,7 +19,7 @@ async function read({ topic, options, expected }) {
 
 const CALLS = {
   read,
-  /** With a topic, the start lasts until the node has answered a read from its own disk. */
+  /** If `topic` is given, the measured startup lasts until the node has answered a read from its own disk. */
   async start({ options, topic }) {
     node = await startNode({ bind: "127.0.0.1:0", ...options });
     if (topic !== undefined) await read({ topic, options: { from: "disk", last: 1 }, expected: 1 });

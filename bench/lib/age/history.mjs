@@ -99,7 +99,10 @@ export async function fillKeeper({ dataDir, topic, size: { events, writers, rest
   return firstMs + oldBatches * STEP_MS;
 }
 
-/** Fills a box's log with readings that were appended one by one. The box's keeper gets all of them, too. */
+/**
+ * Fills the log of an edge device with readings that were appended one by one, and stores the same readings in its
+ * keeper's log.
+ */
 export async function fillBox({ dataDir, keeperDir, topic, size: { events, restarts } }) {
   const identity = loadIdentity(dataDir);
   const writer = new Writer(identity, topic);

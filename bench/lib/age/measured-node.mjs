@@ -22,7 +22,9 @@ export class MeasuredNode {
   startCosts;
   #host;
 
-  /** With a topic, the start lasts until the node has answered a read of that topic. */
+  /**
+   * Starts a node. If `topic` is given, the measured startup lasts until the node has answered a read of that topic.
+   */
   static async start(hosts, options, topic) {
     const node = new MeasuredNode();
     node.#host = await hosts.spawn({}, undefined, PROGRAM);

@@ -1,4 +1,7 @@
-/** Compares the costs of each grown size with the costs of the usual size, as ratios, as goals and as a table. */
+/**
+ * Compares the costs of each enlarged history with the costs of the usual history, and presents them as ratios, as
+ * goals and as a table.
+ */
 import { round } from "../stats.mjs";
 import { GROWTH } from "./sizes.mjs";
 

@@ -1,4 +1,7 @@
-/** The histories that the benchmark compares: a usual one, and one for each factor that has grown. */
+/**
+ * Defines the sizes of the histories that the benchmark compares: a usual history, and for each factor a history in
+ * which that factor is ten times as large.
+ */
 export const FACTORS = ["events", "writers", "restarts", "keys"];
 export const GROWTH = 10;
 

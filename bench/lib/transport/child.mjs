@@ -1,6 +1,7 @@
 /**
- * One end of a connection, for bench/transport.mjs. The arguments are the kind of peer (a file beside this one) and what it is loaded from.
- * Its parent sends orders and gets an answer to each. The first order is `start`; without an address, it starts a server.
+ * Runs one end of a connection for bench/transport.mjs. The arguments are the kind of peer (a module in this directory)
+ * and the location of its library. The parent process sends commands and receives an answer to each. The first command
+ * is `start`, which starts a server if it contains no address.
  */
 import { CHUNK_BYTES, REQUEST_BYTES } from "./sizes.mjs";
 

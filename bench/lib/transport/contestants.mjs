@@ -68,7 +68,7 @@ export async function startPair({ kind, source, binding, library = binding }, en
 
 class End {
   #child;
-  /** The order that is being carried out. */
+  /** Settles the promise of the command that the child process is running. */
   #pending = { resolve() {}, reject() {} };
 
   constructor(kind, source, env) {

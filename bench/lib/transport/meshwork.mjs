@@ -1,7 +1,10 @@
 /** Measures meshwork through the API of a node: requests, and one-way messages, which share one stream. */
 import { sleep } from "../../../tests/kit/wait.mjs";
 
-/** The timeout stays below a minute, because a request with a longer timeout also takes a hold on its connection. */
+/**
+ * The timeout stays below a minute, because a request with a longer timeout does extra work to keep its connection from
+ * closing as idle.
+ */
 const LIMITS = { timeoutMs: 30_000 };
 
 /** `source` is the module to import: `meshwork`, or the build of an earlier commit. */

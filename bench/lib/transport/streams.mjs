@@ -1,6 +1,6 @@
 /**
- * Requests and bulk data over plain streams, for peers without requests of their own. The server sends requests back as they are, so replies
- * arrive in order. For bulk data it sends one byte for each chunk.
+ * Implements requests and bulk transfers over plain streams, for libraries that have no request API. The server echoes
+ * each request, so replies arrive in order. In a bulk transfer, the server confirms each chunk with one byte.
  */
 import { CHUNK_BYTES, REQUEST_BYTES } from "./sizes.mjs";
 
@@ -15,7 +15,10 @@ export function confirmChunks(send) {
   };
 }
 
-/** `write` sends bytes, and returns a promise if the stream is full. The streams call `onEcho` and `onConfirmed` with the number of bytes that arrived. */
+/**
+ * Creates the client. `writeEcho` and `writeBulk` send bytes, and return a promise if their stream is full. The caller
+ * must call `onEcho` and `onConfirmed` with the number of bytes that have arrived on each stream.
+ */
 export function streamClient({ writeEcho, writeBulk }) {
   const waiting = [];
   let replyBytes = 0;

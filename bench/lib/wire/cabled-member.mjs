@@ -1,4 +1,7 @@
-/** An idle member of a closed mesh in a network namespace of its own. The other members are at the far end of its cable. */
+/**
+ * Measures the traffic of an idle member of a closed mesh. The member has its own network namespace, which a virtual
+ * cable connects to the other members.
+ */
 import { newFleet } from "../../../tests/kit/fleet-hosts.mjs";
 import { listEachOther } from "../../../tests/kit/listing.mjs";
 import { cable } from "../../../tests/kit/namespaces.mjs";

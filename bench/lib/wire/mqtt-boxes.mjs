@@ -1,4 +1,7 @@
-/** The boxes of `wire` that publish to Mosquitto over TLS at QoS 1. Their processes end with the lab. */
+/**
+ * Simulates the edge devices of the `wire` benchmark that publish to Mosquitto over TLS at QoS 1. Their processes end
+ * when the lab is removed.
+ */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,8 +12,8 @@ import { truckReading } from "../../../tests/kit/truck-reading.mjs";
 import { eventually, sleep } from "../../../tests/kit/wait.mjs";
 
 /**
- * The number of messages in each portion of a backlog. Portions are needed because MQTT's packet ids have 16 bits. A
- * whole portion may be in flight.
+ * A backlog is published in chunks of this many messages, because MQTT's packet ids have only 16 bits. A whole chunk
+ * may be in flight.
  */
 const PORTION = 2_000;
 

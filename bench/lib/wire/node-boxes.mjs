@@ -1,4 +1,7 @@
-/** The boxes of `wire` that run a node. Each box has a closed mesh of its own, whose other nodes run in the cloud. */
+/**
+ * Simulates the edge devices ("boxes") of the `wire` benchmark that run a node. Each box has its own closed mesh, whose
+ * other nodes run on the lab's cloud host.
+ */
 import { homeOf, memoryDirectory, newFleet, spawnFleetHost } from "../../../tests/kit/fleet-hosts.mjs";
 import { eventually, sleep } from "../../../tests/kit/wait.mjs";
 

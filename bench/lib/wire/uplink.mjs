@@ -1,4 +1,7 @@
-/** A box behind a NAT of its own, 60 ms of round trip from the cloud. The NAT's router counts the box's IPv4 packets. */
+/**
+ * Simulates the uplink of an edge device ("box") behind its own NAT, with a round trip of 60 ms to the cloud. The NAT's
+ * router counts the box's IPv4 packets.
+ */
 import { execFileSync } from "node:child_process";
 import { ip } from "../../../tests/kit/namespaces.mjs";
 import { eventually, sleep } from "../../../tests/kit/wait.mjs";

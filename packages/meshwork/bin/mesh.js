@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * The `mesh` command. This file is checked in as plain JavaScript, so that the command works in a fresh clone and says what to do.
- * The rest is in `dist/cli.js`, which `npm run build` creates from `src/`.
+ * The `mesh` command. This file is checked in as plain JavaScript, so that it runs in a fresh clone and can tell the
+ * user to build first. The rest is in `dist/cli.js`, which `npm run build` creates from `src/`.
  */
 import { existsSync } from "node:fs";
 import { constants } from "node:os";

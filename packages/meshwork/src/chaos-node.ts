@@ -1,4 +1,7 @@
-/** Entry point of a node process of `mesh up --chaos`. Beside the node it serves a socket through which the chaos judge observes the node. */
+/**
+ * Entry point of a node process of `mesh up --chaos`. The process also serves a socket through which a chaos run
+ * observes the node.
+ */
 import { serveNodeAgent } from "@meshwork/chaos";
 import { runNode } from "./process/run-node.js";
 

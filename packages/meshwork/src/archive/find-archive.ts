@@ -18,7 +18,7 @@ import { readCommandVariable } from "../terminal/variables.js";
 export interface FoundArchive {
   readonly url: string;
   readonly keyFile?: string;
-  /** The key of the topic, such as `shop/sales`. */
+  /** The topic's name with its realm, such as `shop/sales`. */
   readonly key: string;
   /** The name that the topic has in signatures. */
   readonly signedName: string;

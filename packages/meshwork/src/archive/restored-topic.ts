@@ -76,7 +76,7 @@ export class RestoredTopic {
     return true;
   }
 
-  /** Removes the files of a run that has not finished. */
+  /** Removes the files of an unfinished restore, and releases the data directory's lock. */
   async close(): Promise<void> {
     if (this.#lock === undefined) return;
     await rm(this.#unfinished, { recursive: true, force: true }).catch(() => {});

@@ -1,4 +1,4 @@
-/** A console beside the gateway and the authority's file of a closed mesh. */
+/** Tests a console that starts in the same directory as the gateway and the authority's file of a closed mesh. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,7 +26,9 @@ async function boot(env: Record<string, string>): Promise<MeshNode> {
   running.push(node);
   return node;
 }
-/** The gateway of docs/how-to/close-a-mesh.md, and `mesh console --mesh mesh1` beside it, with the variables of standalone/run.ts. */
+/**
+ * Starts the gateway of docs/how-to/close-a-mesh.md, and the node of `mesh console --mesh mesh1` in the same directory.
+ */
 async function gatewayAndConsole() {
   const file = join(cwd, "mesh1.authority");
   Authority.create(file, "mesh1", "closed");

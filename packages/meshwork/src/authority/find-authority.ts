@@ -1,12 +1,13 @@
 /**
- * Finds the file of a mesh's authority for the commands that need it. The first of these that applies:
+ * Finds the file of a mesh's authority for the commands that need it. The search order is:
  *
  * 1. the file of `--authority`
  * 2. a file that MESH_AUTHORITY names
  * 3. `<mesh>.authority` in the current directory, in MESH_DATA_DIR or in `./.mesh`, where `mesh up --closed` keeps it
  *
- * Commands that also work without the file take it only if it is named or in the current directory (`authorityHere`). With a file that an
- * earlier `mesh up --closed` left behind, `mesh node` would become an issuer, and a guest would refuse the members of an open mesh.
+ * Commands that also work without the file use it only if the user names it, or if it is in the current directory
+ * (`authorityHere`). Otherwise they could pick up a file that an earlier `mesh up --closed` left behind. `mesh node`
+ * would then become an issuer, and a guest would refuse the members of an open mesh.
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -1,6 +1,6 @@
 /**
- * Creates an invitation in the data directory of an issuer on this machine, and returns the ticket for it. The issuer reads the directory
- * when a guest redeems the ticket, so it does not have to be told.
+ * Creates an invitation in the data directory of an issuer on this machine, and returns the ticket for it. The issuer
+ * needs no notification, because it reads the directory whenever a new node redeems a ticket.
  */
 import { resolve } from "node:path";
 import { createInvitation } from "@meshwork/node";
@@ -23,7 +23,10 @@ export interface InvitationRequest {
   readonly forMs: number;
 }
 
-/** Throws MESH_E_AUTHORITY, which says what to do if no node here may invite others. */
+/**
+ * Creates an invitation and its ticket. Throws MESH_E_AUTHORITY, with a hint, if no node on this machine may invite
+ * other nodes.
+ */
 export function inviteNode(io: Io, request: InvitationRequest, nowMs: number) {
   const { role, type, label, uses } = request;
   const nodes = nodesToSearch(io, request.dataDir);

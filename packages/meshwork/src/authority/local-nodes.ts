@@ -1,4 +1,7 @@
-/** Finds the nodes below a data directory such as `./.mesh` that follow an authority, running or not. */
+/**
+ * Finds the running and stopped nodes below a directory such as `./.mesh`. It finds only nodes whose mesh has an
+ * authority.
+ */
 import { join, resolve, sep } from "node:path";
 import { readMembership, type StoredMembership, storedNodeId } from "@meshwork/node";
 import { formatSeed, nodeName, parseHostAddress, type Seed } from "@meshwork/protocol";
@@ -19,7 +22,7 @@ export interface LocalNode {
   readonly isRunning: boolean;
 }
 
-/** `onDamaged` is told about directories that cannot be read. */
+/** Returns the nodes in these directories. Calls `onDamaged` for each directory that cannot be read. */
 export function intactNodes(directories: readonly string[], onDamaged: (error: unknown) => void): LocalNode[] {
   return directories.flatMap((dataDir) => {
     try {
@@ -45,7 +48,10 @@ export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error
   return intactNodes([...new Set([...(isNamed ? [root] : []), ...listed])], onDamaged);
 }
 
-/** Returns a filter for a command that names no mesh. A node has to be in the named directory, or in the mesh of `mesh.env`. */
+/**
+ * Returns a filter that selects nodes when the user has named no mesh. If `mesh.env` sets a mesh, a node must belong to
+ * that mesh or be in the directory `named`.
+ */
 export function isMeant(place: Place, named?: string): (node: LocalNode) => boolean {
   const mesh = configuredMesh(place);
   const isNamed = (dataDir: string) =>

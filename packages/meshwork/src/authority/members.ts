@@ -1,4 +1,7 @@
-/** Tells which live members of a mesh have a pass, and from whom. In mode `ask`, a mesh also has members without one. */
+/**
+ * Lists which live members of a mesh have a pass, and who issued it. In the admission mode `ask`, a mesh also has
+ * members without a pass.
+ */
 import { type Authority, type MeshNode, Verifier } from "@meshwork/node";
 import { Admission, formatSeed } from "@meshwork/protocol";
 

@@ -1,9 +1,9 @@
 /**
- * Decides which node `mesh node` starts, and how it gets into its mesh. The first of these that applies:
+ * Decides which node `mesh node` starts, and how the node joins its mesh. The first matching case applies:
  *
- * 1. a ticket
- * 2. a mesh, with the authority's file if that is in the current directory
- * 3. without any of them, the node that was admitted here before, or else the node of an open mesh that ran here
+ * 1. If a ticket is given, the node joins with the ticket.
+ * 2. If a mesh is given, the node joins that mesh. It uses the authority's file if that is in the current directory.
+ * 3. Otherwise a node that ran here before starts again. Nodes that an authority has admitted are preferred.
  */
 
 import { relative, resolve } from "node:path";

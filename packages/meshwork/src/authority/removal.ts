@@ -133,8 +133,8 @@ function isMatch({ id, mesh, type }: Pick<DirectoryEntry, "id" | "mesh" | "type"
 }
 
 /**
- * Finds the nodes that used the same ticket as a node that is to be removed. They keep their passes, although the owner of the removed one may
- * have started them. Only the issuer of the ticket knows them.
+ * Finds the nodes that joined with the same ticket as the node that is being revoked. They keep their passes, although
+ * the revoked node's owner may have started them too. Only the issuer of the ticket knows these nodes.
  */
 export async function sameTicket(node: MeshNode, authority: Authority, id: string) {
   const { mesh, charter } = authority;

@@ -30,7 +30,10 @@ export const askRules =
   async (body) =>
     (await node.request(id, RULES_OPERATION, body, { timeoutMs })).body;
 
-/** Returns whether a member now has the documents of the files. That member passes them on. */
+/**
+ * Exchanges rules and revocations with one member, which passes them on to the mesh. Returns whether a member now has
+ * all documents from the operator's files.
+ */
 export async function bringRules(node: MeshNode, authority: Authority): Promise<boolean> {
   const hasPass = (id: string) => Number(node.admission.passOf(id) !== undefined);
   const members = [...node.directory.entries({ mesh: authority.mesh })].sort((a, b) => hasPass(b.id) - hasPass(a.id));
@@ -71,7 +74,7 @@ export interface Lacking {
   readonly why: "earlier-version" | "no-answer" | "other-rules";
 }
 
-/** Shows the rules to each member, and returns the members that do not have them afterwards, sorted by name. */
+/** Sends the rules to each member, and returns the members that still lack them afterwards, sorted by name. */
 export async function membersLackingRules(node: MeshNode, authority: Authority): Promise<Lacking[]> {
   const { signed, documents } = new RulesFile(authority);
   if (signed === undefined) return [];

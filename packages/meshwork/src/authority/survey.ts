@@ -32,16 +32,16 @@ export async function survey<T>(
 }
 
 /**
- * Brings the authority's newest charter to the members. They apply it before they answer, and pass it on. Returns false if none can be
- * reached.
+ * Delivers the authority's newest charter to the members. They apply it before they answer, and pass it on. Returns
+ * false if no member can be reached.
  */
 export async function deliver(
   authority: Authority,
   { members }: { readonly members: readonly Member[] },
   check: (node: MeshNode) => unknown = () => {},
 ): Promise<boolean> {
-  // Prefer members with a pass. A member without a pass may not follow the authority, and then only forwards the
-  // charter without applying it.
+  // Prefer members with a pass. A member without a pass may not trust the authority, and then only forwards the charter
+  // without applying it.
   const byPass = [...members].sort((a, b) => Number(b.pass !== undefined) - Number(a.pass !== undefined));
   const seeds = byPass.flatMap((member) => member.seeds).slice(0, MAX_SEEDS);
   if (seeds.length === 0) return false;
@@ -62,8 +62,9 @@ async function unlessUnreachable<T>(visited: Promise<T>): Promise<T | undefined>
 }
 
 /**
- * Runs `work` in the mesh, with a node that knows the members. If the mesh has a newer charter than the file, the file adopts it first, so that
- * serials never go back.
+ * Joins the mesh with a temporary node, and runs `work` once that node knows the members. If the mesh has a newer
+ * charter than the authority's file, the charter is first stored in the file, so that its serial number never
+ * decreases.
  */
 function visit<T>(
   authority: Authority,
@@ -75,7 +76,7 @@ function visit<T>(
     await completeDirectory(node, mesh);
     const charter = node.admission.charterOf(mesh);
     if (charter !== undefined) authority.adopt(charter.bytes);
-    // The file may have had changes that the mesh lacks.
+    // Publish the documents from the authority's files, because they may contain changes that never reached the mesh.
     node.admission.publish(authority.charter.bytes);
     await bringLinks(node, authority);
     await bringRules(node, authority);

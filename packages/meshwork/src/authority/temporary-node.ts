@@ -1,9 +1,10 @@
 /**
- * Joins a mesh for a moment, for commands that no node here can answer: those that need the authority's file, and those with a seed or ticket of their
- * own.
+ * Starts a node that lives only as long as one command. It serves the commands that no running node can answer: those
+ * that need the authority's file, and those with their own seed or ticket.
  *
- * The node only observes the mesh. A closed mesh admits it with a ticket, or with a pass that the authority signs for it. It then shows the newest
- * charter in its hello. A member that follows the authority applies a newer charter before it answers, and passes it on.
+ * By default, the node only observes the mesh. A closed mesh admits it with a ticket, or with a pass that the authority
+ * signs for it. The node then presents the newest charter in its handshake. A member that trusts the authority applies
+ * a newer charter before it answers, and passes the charter on.
  */
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -24,13 +25,19 @@ export interface Entry {
   readonly authority?: Authority | undefined;
   /** If set, the node joins an open mesh as a member of this type, so that other members see its subscriptions. */
   readonly memberType?: string | undefined;
-  /** With an authority, the node is a member of this type instead of an observer. Only a member can call linked meshes. */
+  /**
+   * If this field and `authority` are set, the node joins as a member of this type instead of as an observer. Only a
+   * member can call linked meshes.
+   */
   readonly guest?: { readonly type: string; readonly links: readonly Uint8Array[] };
   /** Seeds of other meshes that the node calls, by name. */
   readonly contacts?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Throws MESH_E_UNREACHABLE if no member answers, or the reason for which the mesh refuses the node. */
+/**
+ * Runs `work` on a temporary node once a member has answered. Throws MESH_E_UNREACHABLE if no member answers, or the
+ * mesh's error if the mesh refuses the node.
+ */
 export async function asTemporaryNode<T>(entry: Entry, work: (node: MeshNode) => T | Promise<T>): Promise<T> {
   let refusal: MeshError | undefined;
   const onRefused = (error: MeshError) => {

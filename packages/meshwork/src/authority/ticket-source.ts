@@ -1,6 +1,6 @@
 /**
- * Where a command gets its tickets. A ticket is a secret, and every user of the machine can read the arguments of a command that runs. Files and
- * standard input stay private.
+ * Reads a command's ticket from an argument, a file or standard input. Files and standard input are safer, because a
+ * ticket is a secret, and every user of the machine can see the arguments of a running command.
  */
 import { resolve } from "node:path";
 import { readTextFile } from "@meshwork/node";

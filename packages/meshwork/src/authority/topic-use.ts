@@ -20,7 +20,7 @@ const PARALLEL = 16;
 export interface TopicUse {
   /** The live members that keep one of the topics, and that the current rules allow to keep it. */
   readonly keepers: readonly { readonly id: string; readonly type: string }[];
-  /** The types whose events these keepers have. */
+  /** The node types of the writers whose events the keepers store. */
   readonly writerTypes: readonly string[];
   /** False if a keeper did not name the writers' types, or if no keeper runs. */
   readonly knowsWriters: boolean;
@@ -88,7 +88,7 @@ export async function topicsAt(node: MeshNode, members: readonly DirectoryEntry[
         if (mqtt !== undefined) withHub.add(topic);
       }
     } catch {
-      // The member does not answer, or answers something else. Its record still names what it keeps.
+      // Ignore a missing or invalid answer. The topics that the member keeps are already known from its record.
     }
   });
   return { names, withHub };

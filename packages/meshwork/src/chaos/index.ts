@@ -1,4 +1,7 @@
-/** @module meshwork/chaos: faults on running nodes, judged by the others, and the network lab that they run in (docs/chaos.md). */
+/**
+ * @module meshwork/chaos: injects faults into running nodes, and checks that the other nodes detect them. It also
+ * provides the network lab in which the nodes run (docs/chaos.md).
+ */
 export * from "@meshwork/chaos";
 /** Aliases with the names of version 0.1, so that programs that use them keep working. */
 export {

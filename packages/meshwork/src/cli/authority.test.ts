@@ -18,7 +18,7 @@ function directory(): string {
   return path;
 }
 
-/** A stopped node that is in `meshes`, as its data directory shows it. */
+/** Writes the data directory of a stopped node that belongs to the authority's mesh. */
 function storedNode(cwd: string, name: string, authority: Authority, isIssuer: boolean): string {
   const dataDir = join(cwd, ".mesh", name);
   mkdirSync(dataDir, { recursive: true });

@@ -1,4 +1,4 @@
-/** `mesh client` in a node. */
+/** Tests `mesh client` against a running node. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

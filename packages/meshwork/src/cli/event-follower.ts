@@ -48,7 +48,8 @@ export class EventFollower {
     try {
       for await (const { id, data } of streamEvents(body, SILENT_MS)) {
         onConnected();
-        // The part before the number changes when the console restarts. Pings have no events.
+        // A message's id begins with the console's run id, which changes when the console restarts. Pings contain no
+        // events.
         const [run = ""] = id.split("-");
         const { events = [] } = JSON.parse(data) as { readonly events?: readonly EventView[] };
         await this.#handleMessage(client, run, [...events].reverse());

@@ -1,12 +1,13 @@
 /**
- * Prints events as the lines of `mesh read --json`. A short position stands on every line. A position of many writers
- * would take most of the output, so it stands only on these lines, and all other lines have the event's `mark`:
+ * Prints events as the lines of `mesh read --json`. If the position is short, every line includes it. A position with
+ * many writers would dominate the output, so most lines then have only the event's `mark`. A long position is printed
+ * on these lines:
  *
  * 1. The first line.
- * 2. The last line before the command waits for further events, and the last line of all.
- * 3. A line that follows ten times as much output as the last position had.
+ * 2. The last line before the command waits for further events, and the final line.
+ * 3. A line at which the output since the previous position has reached ten times that position's length.
  *
- * Owner: the command, which ends it with `end`. Bound: one event.
+ * Owner: the command, which calls `end` when it finishes. Bound: one buffered event.
  */
 
 import type { TopicEvent } from "@meshwork/node";

@@ -1,4 +1,4 @@
-/** Data that members write cannot forge a line or control the terminal, whichever command prints it. */
+/** Tests that no command lets data from other members forge a line of output or control the terminal. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

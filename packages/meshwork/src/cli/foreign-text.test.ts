@@ -1,4 +1,4 @@
-/** Strings that come from other nodes cannot control the terminal. */
+/** Tests that strings from other nodes cannot control the terminal. */
 import { afterEach, expect, test } from "vitest";
 import { type FakeConsole, fakeConsole, mesh } from "../testing/command.js";
 

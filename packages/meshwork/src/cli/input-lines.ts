@@ -3,7 +3,10 @@ import { MAX_EVENT_BYTES } from "@meshwork/log";
 import { TextLines } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
 
-/** Owner: one command. Bound: one part of the input, and one line. */
+/**
+ * Splits a command's input into lines. Owner: one command. Bound: it buffers one chunk of the input and one unfinished
+ * line.
+ */
 export class InputLines implements AsyncIterable<string> {
   /** Whether the command was interrupted before the input had ended. */
   wasInterrupted = false;
@@ -44,7 +47,7 @@ export class InputLines implements AsyncIterable<string> {
     const lines = this.#lines;
     for await (const part of this.#parts) {
       yield lines.push(part);
-      // The last character may be the first half of a line break.
+      // Allow one extra character, because the unfinished line may end with the CR of a CRLF line break.
       if (lines.begun.length - 1 > MAX_EVENT_BYTES)
         throw new MeshError("MESH_E_BODY_TOO_LARGE", `a line has more than ${MAX_EVENT_BYTES} bytes`);
     }

@@ -1,4 +1,7 @@
-/** The members that a command can ask. A leaf's directory has only the leaf, but its home has named some keepers. */
+/**
+ * Finds the members that a command can query. A leaf's directory lists only the leaf itself, so a leaf adds the keepers
+ * that it has learned of from its home.
+ */
 import type { DirectoryEntry, MeshNode } from "@meshwork/node";
 import { isLeaf } from "../control/leaf-commands.js";
 import { ReportedError } from "../terminal/failure.js";

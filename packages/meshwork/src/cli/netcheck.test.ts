@@ -1,4 +1,6 @@
-/** `mesh netcheck` asks real nodes on loopback: a gateway with a relay, and a member that joined with a ticket. */
+/**
+ * Tests `mesh netcheck` against real nodes on loopback: a gateway with a relay, and a member that joined with a ticket.
+ */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";

@@ -1,4 +1,7 @@
-/** What `mesh netcheck` prints. It claims no more than was measured: answers from this machine say nothing about the network. */
+/**
+ * Formats the report of `mesh netcheck`. The report draws no conclusions about the network from nodes that run on this
+ * same machine.
+ */
 import type { AddressTranslation, MemberCheck, NetworkReport } from "@meshwork/node";
 import { duration } from "../terminal/format.js";
 import { pairs } from "../terminal/table.js";

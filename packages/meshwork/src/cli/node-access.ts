@@ -1,6 +1,6 @@
 /**
- * Gives a command a node of the mesh that it wants to use. Usually that is a node which runs here, and the command runs inside it (../control). With a
- * seed or ticket of its own, a command joins the mesh for a moment.
+ * Provides the node through which a command uses a mesh. Usually that node already runs on this machine, and the
+ * command runs inside it (../control). If the command has its own seed or ticket, it starts a temporary node instead.
  */
 import type { MeshNode } from "@meshwork/node";
 import { parseTicket } from "@meshwork/protocol";

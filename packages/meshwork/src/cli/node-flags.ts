@@ -21,7 +21,7 @@ export function givenFlags(command: Command): Values {
   return Object.fromEntries(entries);
 }
 
-/** Demands a unit, and keeps the time as it was typed, so that `mesh.env` and the remembered flags stay readable. */
+/** Validates a duration but returns it as it was typed, so that `mesh.env` and the remembered flags stay readable. */
 function time(text: string): string {
   quantity("time", 0)(text);
   return text;

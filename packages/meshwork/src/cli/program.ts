@@ -181,7 +181,7 @@ export async function runCommand(
   }
 }
 
-/** `help client add` stands for `client add --help`. Commander takes only the first name. */
+/** Rewrites `help client add` as `client add --help`, because commander's `help` ignores all names after the first. */
 const withHelp = (args: readonly string[]): string[] =>
   args[0] === "help" && args.length > 2 ? [...args.slice(1), "--help"] : [...args];
 

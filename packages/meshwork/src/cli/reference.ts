@@ -50,7 +50,10 @@ export function referenceOf(command: Command, name: string = command.name()): Co
   ];
 }
 
-/** Commander stores the texts of `addHelpText` only as listeners of this event. */
+/**
+ * Returns the text at the end of a command's help. It emits `afterHelp`, because commander stores the strings of
+ * `addHelpText` only in that event's listeners.
+ */
 function epilogueOf(command: Command): string {
   const parts: string[] = [];
   (command as Command & EventEmitter).emit("afterHelp", { command, write: (text: string) => parts.push(text) });

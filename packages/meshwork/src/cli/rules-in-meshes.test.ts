@@ -1,4 +1,4 @@
-/** `mesh rules` and `mesh revoke` against running nodes on this machine. */
+/** Tests `mesh rules` and `mesh revoke` against running nodes on this machine. */
 import { randomBytes } from "node:crypto";
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -36,7 +36,7 @@ export function withServer(command: Command, io: Io): Command {
     .option("--read-only", "the console only shows the cluster and refuses all actions");
 }
 
-/** An option that is not given gets the value of its variable. */
+/** Sets each option that is missing from the command line to the value of its environment variable. */
 function takeVariables(command: Command, env: Io["env"]): void {
   for (const [name, variable] of VARIABLES) {
     const option = command.options.find((each) => each.attributeName() === name);

@@ -49,7 +49,7 @@ export function waterfall(
   return `${lines.join("\n")}\n`;
 }
 
-/** A span shorter than an eighth of a cell still gets the thinnest mark. */
+/** Draws a span's bar. A span shorter than an eighth of a cell is drawn as one eighth, so that it stays visible. */
 export function drawBar(
   offsetMs: number,
   durationMs: number,

@@ -8,7 +8,7 @@ import { MeshError } from "@meshwork/protocol";
 import { type ProcessMark, parseMark } from "@meshwork/telemetry/process";
 import { attempt } from "../terminal/optional.js";
 
-/** `pid` and `start` name the launcher. */
+/** The content of `console.json`. The inherited `pid` and `start` identify the launcher's process. */
 export interface ConsoleFile extends ProcessMark {
   /** The console's URL, such as `http://127.0.0.1:<port>`. */
   readonly url: string;

@@ -1,8 +1,9 @@
 /**
- * The console: a node of type `console`, which observes the other meshes, and its HTTP server. `mesh up` runs it in a child process
- * (console-process.ts) and `mesh console` in its own.
+ * Runs the console, which consists of an HTTP server and a node of type `console` that observes the other meshes. `mesh
+ * up` runs it in a child process (console-process.ts), and `mesh console` runs it directly.
  *
- * Only with a link to a launcher can the console control processes, inject faults, run tests and switch the demo traffic.
+ * The console can control processes, inject faults, run tests and switch the demo traffic only if it has an IPC channel
+ * to a launcher.
  */
 
 import { existsSync } from "node:fs";
@@ -109,7 +110,8 @@ export class ConsoleService {
       authorities: authorityFiles(env.MESH_AUTHORITY),
       ...defined({ synthetic: synthetic?.view, chaos, tests, jaegerUrl }),
       ...(webhook === undefined ? {} : { alertWebhook: { url: webhook } }),
-      // The built page is beside this package in a checkout and in an installation alike. Without it, the console serves its API alone.
+      // The built page is next to this package, both in a checkout and in an installation. If the page is missing, the
+      // console serves only its API.
       ...(existsSync(staticDir) && { staticDir }),
     });
     this.#running = running;
@@ -147,7 +149,7 @@ export class ConsoleService {
   /** Stops the console, even if it has not started completely. */
   async close(reason: string): Promise<void> {
     await Promise.all([this.#chaos?.close(), this.#tests?.close()]);
-    // The console closes last, because until then it receives its own spans.
+    // Close the HTTP server last, because the console exports its own remaining spans to that server.
     await this.#node?.close(reason);
     await this.#synthetic?.close();
     await this.#telemetry?.shutdown(FLUSH_MS);
@@ -186,7 +188,10 @@ async function syntheticOf(env: NodeJS.ProcessEnv) {
   });
 }
 
-/** The files with which the console removes nodes. Each is open only while it signs. Public keys in MESH_AUTHORITY cannot sign. */
+/**
+ * Gives the console access to the authority files with which it revokes nodes. A file is opened only for signing.
+ * Public keys in MESH_AUTHORITY are skipped, because they cannot sign.
+ */
 function authorityFiles(setting = ""): AuthorityFiles {
   const paths = authorityList(setting).filter((part) => !isNodeId(toName(part)));
   const byMesh = new Map(paths.map((path) => [Authority.open(path).mesh, path]));

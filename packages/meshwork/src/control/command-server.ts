@@ -17,7 +17,10 @@ const MAX_COMMANDS = 64;
 /** The interval of the heartbeats that the node sends to a waiting command. */
 const BEAT_MS = 2_000;
 
-/** `load` returns the commands. Throws if the directory cannot hold a socket. */
+/**
+ * Starts serving commands on the node's socket. `load` imports the commands' code. Throws if no socket can be created
+ * in the data directory.
+ */
 export async function serveCommands(node: MeshNode, load: () => Promise<RunCommand>): Promise<{ close(): void }> {
   const sockets = new Set<Socket>();
   const local = new LocalConsole(node);

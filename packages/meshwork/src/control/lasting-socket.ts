@@ -12,7 +12,10 @@ import { isTooLong, removeSocket, shortPathFor, socketOf } from "./socket.js";
 /** How often the node checks that its socket still exists. A check takes 10 µs. */
 const CHECK_MS = 5_000;
 
-/** Throws if the directory cannot hold a socket. On a disk that is only full, the socket appears when there is room. */
+/**
+ * Opens the socket for commands, and throws if it cannot be created in the directory. A full disk is not an error: the
+ * socket is then created once there is space.
+ */
 export async function listenForCommands(
   dataDir: string,
   onConnection: (socket: Socket) => void,

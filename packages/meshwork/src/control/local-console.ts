@@ -1,6 +1,6 @@
 /**
- * The console's API about one node, for the commands that this node runs. It listens on loopback with a random token, from the first command that
- * needs it until a minute after the last one.
+ * Serves the console's API inside a node, for the commands that run in that node. The server listens on loopback with a
+ * random token. It starts when a command first needs it, and stops a minute after the last such command has ended.
  */
 import { randomBytes } from "node:crypto";
 import type { RunningConsole } from "@meshwork/console";
@@ -29,7 +29,10 @@ export class LocalConsole {
     });
   }
 
-  /** `release` must be called when the command has ended. */
+  /**
+   * Starts the console if necessary, and returns its address. The caller must call `release` when its command has
+   * ended.
+   */
   async open(
     load: () => Promise<StartConsole>,
   ): Promise<{ readonly address: ConsoleAddress; readonly release: () => void }> {

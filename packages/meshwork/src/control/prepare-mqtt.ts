@@ -15,7 +15,7 @@ interface PreparedMqtt {
 
 const MESSAGE_DAYS = 30;
 
-/** Throws MESH_E_BAD_OPTION. */
+/** Validates the MQTT settings, and returns undefined if the node serves no MQTT. Throws MESH_E_BAD_OPTION. */
 export async function prepareMqtt(
   options: NodeOptions,
   variables: Place["env"] = process.env,

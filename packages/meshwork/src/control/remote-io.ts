@@ -1,4 +1,7 @@
-/** The environment of a command whose terminal belongs to another process. */
+/**
+ * Implements `Io` for a command that runs inside a node. It relays input and output over the socket to the process that
+ * has the user's terminal.
+ */
 import type { Socket } from "node:net";
 import { drained, type Io } from "../terminal/io.js";
 import { type FromCommand, type Order, write } from "./messages.js";

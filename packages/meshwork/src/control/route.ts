@@ -60,7 +60,10 @@ interface Flags extends ClientOptions {
   readonly authority?: string;
 }
 
-/** Throws `AnsweredByNode` if a node has run the command. Returns if it has to run here. */
+/**
+ * Forwards the command to a running node if one should run it, and then throws `AnsweredByNode`. Returns normally if
+ * the command has to run in this process.
+ */
 export async function leaveToNode({ io }: CommandContext, command: Command, args: readonly string[]): Promise<void> {
   const answerer = answererOf(command);
   if (answerer === undefined) return;

@@ -1,4 +1,4 @@
-/** Which node answers a command, and what the command says if one cannot. */
+/** Tests which running node answers a command, and which message the command prints if a node cannot answer. */
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
@@ -19,7 +19,7 @@ function temporaryDirectory(): string {
   return path;
 }
 
-/** A node that runs each command as `ran by NAME`. */
+/** Simulates a node that answers every command with the output `ran by NAME`. */
 const answering = (name: string, dataDir: string, links?: readonly string[]) => (socket: Socket) => {
   socket.on("error", () => {});
   write(socket, { name, mesh: name.split(".")[0]!, observes: [], dataDir, version: "1", ...(links && { links }) });
@@ -46,7 +46,7 @@ async function play(dataDir: string, onConnection: (socket: Socket) => void, che
   });
 }
 
-/** Accepts connections, as the system does for a stopped process. */
+/** Simulates a suspended node: the kernel accepts its connections, but nothing answers. */
 const silent = () => {};
 
 test("a stopped node does not keep others from answering, and is named", async () => {

@@ -59,7 +59,10 @@ export interface NodeChoice {
   readonly isLinked?: boolean;
   /** Names of nodes that have ended meanwhile. */
   readonly except?: ReadonlySet<string>;
-  /** What the command changes, if anything. Any node can change its mesh. */
+  /**
+   * Whether the command changes one node or the whole mesh. Undefined for a read-only command. A change to the mesh can
+   * run on any of its nodes.
+   */
   readonly changes?: "node" | "mesh" | undefined;
 }
 

@@ -1,8 +1,9 @@
 /**
- * The socket on which a node takes commands. It is in the node's data directory, which only its own user can open. Windows has named pipes
- * instead.
+ * Locates the socket on which a node accepts commands. The socket is in the node's data directory, which only the
+ * node's user can open. Windows uses named pipes instead.
  *
- * The system limits the path of a socket. In a deep directory, `control.sock` is therefore a link to a socket in a private directory with a short name.
+ * The operating system limits the length of a socket's path. If the path is too long, `control.sock` is a symbolic link
+ * to a socket in a private directory with a short path.
  */
 import { createHash } from "node:crypto";
 import { mkdtempSync, readlinkSync, realpathSync, rmdirSync, rmSync } from "node:fs";

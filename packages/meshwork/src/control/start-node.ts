@@ -54,7 +54,7 @@ export async function startNodeWith(options: NodeOptions, env: Io["env"]): Promi
   return node;
 }
 
-/** Returns the settings for programs beside the node. An option wins over its variable. */
+/** Returns the settings for the node's HTTP clients. An option overrides its environment variable. */
 export function clientOptions(options: NodeOptions, variables: Io["env"]): ClientOptions {
   const env = readEnvironment(variables);
   const { http = env.MESH_HTTP, serve = env.MESH_SERVE } = options;

@@ -1,4 +1,7 @@
-/** Files in the demo: every node takes them, and compute nodes send reports to brokers. */
+/**
+ * Implements the demo's file transfers. Every node accepts files over byte streams, and compute nodes send reports to
+ * brokers.
+ */
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";

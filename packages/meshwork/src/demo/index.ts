@@ -20,7 +20,7 @@ export interface DemoOptions {
   readonly traffic?: boolean;
   /** Mean time between two operations of this node. Default: 3,000. */
   readonly intervalMs?: number;
-  /** Takes the files that people send with `mesh cp`. Default: they are refused. */
+  /** Receives the files that users send with `mesh cp`. Default: such files are refused. */
   readonly inbox?: StreamHandler;
   /** Further operations, which start and stop with the traffic but run on their own schedule. Default: none. */
   readonly also?: Behaviour | undefined;
@@ -38,7 +38,10 @@ export interface Demo {
 
 const BEHAVIOURS: Readonly<Record<string, (node: MeshNode) => Behaviour>> = { broker, compute, gateway, registry };
 
-/** Throws MESH_E_HANDLER_EXISTS if the node already handles an operation of the demo. */
+/**
+ * Registers the demo's handlers and traffic on a node. Throws MESH_E_HANDLER_EXISTS if the node already handles one of
+ * the demo's operations.
+ */
 export function behave(node: MeshNode, options: DemoOptions = {}): Demo {
   const behaviour = Object.hasOwn(BEHAVIOURS, node.type) ? BEHAVIOURS[node.type] : undefined;
   const { handlers, operations } = behaviour?.(node) ?? { handlers: [], operations: [] };

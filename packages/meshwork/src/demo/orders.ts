@@ -1,6 +1,6 @@
 /**
- * Orders in the demo: gateways append them to a topic, brokers keep them, and compute nodes add up what they are worth. Nodes of these
- * types can be away for a while without losing an order.
+ * Implements the demo's orders. Gateways append orders to a topic, brokers keep the topic, and compute nodes add up the
+ * prices. Any of these nodes can be offline for a while without losing an order.
  */
 import type { MeshNode, NodeOptions, TopicEvent } from "@meshwork/node";
 import { attempt } from "../terminal/optional.js";
@@ -9,7 +9,10 @@ import type { Operation } from "./traffic.js";
 export const ORDERS_TOPIC = "orders";
 export const ITEMS = ["tea", "coffee", "cake"];
 
-/** The options of a node that depend on its type. The limit is the smallest possible one, and lasts for a month of demo traffic. */
+/**
+ * Returns the node options for a demo type. Brokers keep the orders, with a size limit that holds a month of demo
+ * traffic.
+ */
 export function demoOptions(type: string | undefined): Pick<NodeOptions, "keep"> {
   return type === "broker" ? { keep: { [ORDERS_TOPIC]: { bytes: 128 * 1024 * 1024 } } } : {};
 }

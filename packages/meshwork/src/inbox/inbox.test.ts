@@ -1,4 +1,4 @@
-/** What members can store in the inbox of a node. */
+/** Tests the limits on the files that members can store in a node's inbox. */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

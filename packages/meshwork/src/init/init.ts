@@ -17,7 +17,9 @@ import { initOffice, withFreePorts } from "./office.js";
 import { checkSystemd, installUnit, servicePath, startUnits, type Template, unitOf } from "./services.js";
 import { checkSettingsFiles, consolePathsOf, pathsOf, readSettings, type Site } from "./site-files.js";
 
-/** The office's default addresses. The port is fixed, because tickets contain it. */
+/**
+ * The default addresses of the office, which is the mesh's first node. The port is fixed, because tickets contain it.
+ */
 const OFFICE_BIND = "0.0.0.0:4711,[::]:4711";
 const UPLINK: readonly Variable[] = [
   "MESH_LEAF",
@@ -82,7 +84,7 @@ export async function init(io: Io, name: string | undefined, flags: InitFlags, g
   const site: Site = { ...names, cwd: io.cwd, serviceRoot };
   checkSettingsFiles(site);
 
-  // The file of an earlier run stays as it is, so the office listens where that file says.
+  // An existing settings file is never changed, so its address takes precedence over `--bind`.
   const bindInFile = readSettings(site)?.MESH_BIND_ADDR;
   const officeBind = bindInFile === undefined ? (bind ?? OFFICE_BIND) : withLoopback(bindInFile);
   const office = { bind: officeBind, consolePort: flags.consolePort ?? DEFAULT_PORT };

@@ -112,7 +112,7 @@ function signRules(authority: Authority, type: string): WrittenFile {
 const admittedId = (dataDir: string, mesh: string): string | undefined =>
   readMembership(dataDir)?.meshes.get(mesh)?.pass === undefined ? undefined : storedNodeId(dataDir);
 
-/** The console gets a plain pass, so it can neither invite nor remove nodes. */
+/** Admits the console's node with an ordinary pass, so the console can neither invite nor revoke nodes. */
 async function admitConsole(authority: Authority, office: Seed, dataDir: string): Promise<void> {
   const { mesh, root } = authority;
   const type = CONSOLE_TYPE;

@@ -38,7 +38,7 @@ export function servicePath(env: Place["env"], hidden: readonly string[] = HIDDE
   return [...new Set([...directories, ...SYSTEM_PATH])].join(":");
 }
 
-/** The instance of each unit has the name of the mesh. */
+/** Returns the name of a systemd unit. The mesh's name is used as the instance name. */
 export const unitOf = (template: Template, mesh: string): string => `${template}@${mesh}.service`;
 
 export function installUnit(root: string, template: Template, mesh: string, path: string | undefined): WrittenFile[] {

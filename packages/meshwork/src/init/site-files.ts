@@ -1,4 +1,4 @@
-/** Where `mesh init` puts the settings and the data of a node, and how it writes the settings. */
+/** Defines where `mesh init` puts a node's settings and data, and writes the settings file. */
 import { existsSync, lstatSync, readlinkSync, symlinkSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { makeDirectory, readMembership } from "@meshwork/node";

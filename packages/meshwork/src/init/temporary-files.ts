@@ -1,4 +1,4 @@
-/** Removes what a killed run has left of a file that it was writing. Such a copy can contain a secret key. */
+/** Removes the temporary files that a killed `mesh init` has left behind, because they can contain a secret key. */
 import { rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { isRunning } from "@meshwork/telemetry/process";

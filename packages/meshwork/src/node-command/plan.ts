@@ -24,7 +24,7 @@ export interface Plan {
   readonly file: ConfigFile | undefined;
   readonly settings: readonly Setting[];
   readonly choice: Choice;
-  /** What the node remembers once it has started. */
+  /** The flags and settings to save in `last-start.json` once the node has started. */
   readonly start: LastStart;
   /** Messages about the decisions that the command has made on the user's behalf. */
   readonly notes: readonly string[];
@@ -45,7 +45,8 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
   const { dataDir } = first.choice;
   const last = dataDir === undefined ? undefined : lastStartIn(dataDir, warn);
   const taken = hasFlags(flags) ? undefined : last;
-  // A full member costs gigabytes a month, so a leaf stays a leaf until a setting says otherwise.
+  // A former leaf stays a leaf unless a setting turns that off, because a full member causes gigabytes of traffic a
+  // month.
   const leaf = dataDir !== undefined && wasLeaf(dataDir) && { MESH_LEAF: "1" };
   const remembered = { ...(taken?.flags ?? namesOfOpenNode(first.choice, last)), ...leaf };
   const plan = dataDir === undefined ? first : await again(first, dataDir, remembered);

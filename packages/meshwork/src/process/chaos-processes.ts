@@ -22,7 +22,10 @@ export interface LauncherChaos
     Pick<ChaosEnvironment, "setCollector" | "spawn" | "dismiss" | "destroy" | "settle" | "release"> {
   /** Names of the nodes whose faults the launcher has undone since the last call, because the console had ended. */
   undone(): Promise<readonly string[]>;
-  /** `abilities` are those of the lab, or null without a lab. */
+  /**
+   * Returns which faults can be injected. `abilities` describes what the network lab supports, and is null if there is
+   * no lab.
+   */
   environment(): Promise<{
     readonly abilities: Abilities | null;
     readonly obstacles: Readonly<Record<string, string>>;

@@ -1,10 +1,10 @@
 /**
- * Tells systemd how the process is (`sd_notify`), if the unit has `Type=notify`.
+ * Reports the process's state to systemd (`sd_notify`), if the unit has `Type=notify`.
  *
- * NOTIFY_SOCKET is a Unix datagram socket, which Node.js cannot open, so each message is sent by `systemd-notify`. That command waits until
- * systemd has read the message. The unit also needs `NotifyAccess=all`, because the message comes from
- * another process.
- * Owner: the process. `stopping` ends the watchdog's messages. Nothing here keeps the process alive.
+ * NOTIFY_SOCKET is a Unix datagram socket, which Node.js cannot open, so each message is sent by `systemd-notify`. That
+ * command waits until systemd has read the message. The unit also needs `NotifyAccess=all`, because the message comes
+ * from another process. Owner: the process. `stopping` ends the watchdog's messages. Nothing here keeps the process
+ * alive.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 

@@ -1,4 +1,7 @@
-/** The repairs of the console's page. They use the mechanisms of `mesh topics`, `mesh table` and `mesh client`. */
+/**
+ * Implements the repair actions of the console's page, such as retrying failed events. They share their code with `mesh
+ * topics`, `mesh table` and `mesh client`.
+ */
 import type { Repairs } from "@meshwork/console";
 import { askForStatus, forEachFailed, textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";

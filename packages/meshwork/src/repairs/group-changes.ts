@@ -1,4 +1,4 @@
-/** What `mesh topics` and the console share when they change a group or a named reader. */
+/** Changes a group or a named reader, on behalf of `mesh topics` or the console. */
 import { changeConsumer } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { keepsTopic, rightsRuleFor } from "@meshwork/protocol";

@@ -19,7 +19,10 @@ const EXPANSION = /(?<!\\)\$[({A-Za-z_]|^%\w+%/;
 /** The decoder puts this character in place of bytes that are not UTF-8. */
 const UNDECODED = "\uFFFD";
 
-/** `file` is the name for messages. No message repeats a value, because a value can be a ticket. Throws MESH_E_BAD_OPTION. */
+/**
+ * Parses the lines of a settings file. `file` is its name in error messages. The messages never quote a value, because
+ * a value can be a secret ticket. Throws MESH_E_BAD_OPTION.
+ */
 export function parseEnvLines(text: string, file: string): EnvLine[] {
   return text.split(/\r\n|\r|\n/).flatMap((raw, index) => {
     const content = raw.trim();

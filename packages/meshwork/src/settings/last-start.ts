@@ -1,7 +1,7 @@
 /**
- * What a node remembers of its last start, in `last-start.json` of its data directory. The file has the flags, which a
- * start without flags takes again. It also has the kept topics and the ports from all sources, so that a start can warn
- * if it drops one. The file never contains a secret.
+ * Saves the settings of a node's last start in `last-start.json` in its data directory. The file has the flags, which
+ * are reused if the next start has no flags. It also has the kept topics and the ports, wherever they were set, so that
+ * a later start can warn if one is missing. The file never contains a secret.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -134,7 +134,7 @@ function retentionWarnings(before: string | undefined, now: string | undefined):
       (kept) => kept.get(topic) ?? [...kept].find(([name]) => covers(name, topic))?.[1],
     );
     if (old === undefined || limits === undefined) continue;
-    // With an archive, `bytes` deletes only what the archive has.
+    // Ignore `bytes` for an archived topic, because that limit deletes only events that are already in the archive.
     const [oldBytes, bytes] = [old, limits].map((each) => (each.archive ? undefined : each.bytes));
     if (isLower(limits.days, old.days) || isLower(bytes, oldBytes) || (limits.compact && !old.compact))
       shortened.push(topic);

@@ -1,6 +1,7 @@
 /**
- * Merges the settings of `mesh node`. Each setting comes whole from the first of these sources that has it: the flags,
- * the environment, the file, the remembered flags. An empty value hides the later sources, and so restores the default.
+ * Merges the settings of `mesh node`. The order of precedence is: flags, environment, settings file, remembered flags.
+ * Values from different sources are never combined. An empty value also overrides the later sources, and so restores
+ * the default.
  */
 import { isAbsolute, resolve } from "node:path";
 import { NODE_VARIABLES, pathList, userPath } from "@meshwork/node";

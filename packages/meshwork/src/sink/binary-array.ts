@@ -3,7 +3,7 @@
 const TYPE_IDS = { bytea: 17, text: 25 } as const;
 const HEADER_BYTES = 20;
 
-/** Undefined stands for NULL. */
+/** Encodes the values as an array. An undefined value becomes NULL. */
 export function binaryArray(type: keyof typeof TYPE_IDS, values: readonly (string | Uint8Array | undefined)[]): Buffer {
   // Leave out trailing NULLs. `unnest` pads a shorter array with NULLs, so an unused column costs nothing.
   const count = values.findLastIndex((value) => value !== undefined) + 1;

@@ -25,7 +25,10 @@ export interface Database {
 export const badSetting = (detail: string): MeshError =>
   new MeshError("MESH_E_BAD_OPTION", detail, { hint: "see docs/how-to/postgres.md" });
 
-/** `source` names the URL in messages. Throws MESH_E_BAD_OPTION, also if a file cannot be read. */
+/**
+ * Parses a database's URL. `source` is the setting's name for error messages. Throws MESH_E_BAD_OPTION if the URL is
+ * invalid, or if a file that it needs cannot be read.
+ */
 export function parseDatabase(text: string, source: string, cwd: string, passwordFile?: string): Database {
   const { parameters, password, ...parts } = partsOf(text, source);
   const host = parameters.get("host") ?? parts.host;

@@ -17,7 +17,10 @@ export interface SinkMessage {
 
 const count = (events: number): string => `${events.toLocaleString("en")} ${events === 1 ? "event" : "events"}`;
 
-/** Returns the `report` of one sink. Progress is printed at most once in `progressMs`. */
+/**
+ * Returns the `report` callback for one sink, which prints the sink's reports. Progress is printed at most once every
+ * `progressMs`.
+ */
 export function inWords(print: (message: SinkMessage) => void, progressMs: number): (report: SinkReport) => void {
   const pausesMs: Partial<Record<SinkReport["kind"], number>> = {
     progress: progressMs,

@@ -7,7 +7,7 @@ import { Tables } from "./tables.js";
 
 const UNDEFINED_TABLE = "42P01";
 
-/** `topic` is the topic's key, such as `shop/sales`. */
+/** Returns a function that connects a sink to its table. `topic` includes the realm, as in `shop/sales`. */
 export function postgresTarget({ database, table }: SinkSettings, topic: string): ConnectToTarget {
   const explain = (error: unknown): never => {
     throw explained(error);

@@ -37,7 +37,7 @@ const PLAIN_COLUMNS = "id, writer, n, time, expires, is_deletion, missed";
 const PLAIN_VALUES = `e.id, split_part(e.id, '/', 1), e.n, to_timestamp(e.time / 1000), to_timestamp(e.expires / 1000),
   coalesce(e.is_deletion, false), coalesce(e.missed, 0)`;
 
-/** The sink encodes this many events while the server inserts the events before them. */
+/** The number of events in one INSERT. The sink encodes the next statement while the server runs the current one. */
 const STATEMENT_EVENTS = 1_000;
 
 /** Inserts many events with each statement, and fails if PostgreSQL refuses one of them. */

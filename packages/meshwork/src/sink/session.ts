@@ -1,5 +1,6 @@
 /**
- * One connection to PostgreSQL. Nothing outlasts a transaction, so a pooler may give each transaction another server.
+ * Manages one connection to PostgreSQL. It keeps no session state between transactions, so a connection pooler may run
+ * each transaction on a different server connection.
  *
  * Owner: the signal of `openSession`, which closes the socket.
  */

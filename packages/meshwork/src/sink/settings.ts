@@ -1,10 +1,10 @@
-/** Says which topics go into which tables. */
+/** Parses the sink settings, which map topics to PostgreSQL tables. */
 import { listItems, parseKeptName } from "@meshwork/protocol";
 import type { Place } from "../terminal/io.js";
 import { readCommandVariable } from "../terminal/variables.js";
 import { badSetting, type Database, parseDatabase } from "./database.js";
 
-/** This table holds the position of each table of its schema. */
+/** The table in which sinks store their positions. It has one row for each target table in the same schema. */
 export const POSITIONS_TABLE = "mesh_sinks";
 /** The longest allowed name. PostgreSQL would silently truncate a longer name. */
 const MAX_NAME_BYTES = 63;

@@ -64,7 +64,7 @@ export class Tables {
   async prepare(query: Query): Promise<Checkpoint> {
     await query(`SELECT pg_advisory_xact_lock(${SETUP_LOCK})`);
     await this.#create(query);
-    // This checks the columns, and keeps TRUNCATE away until the commit.
+    // This query fails if a column is missing. It also takes a lock that blocks TRUNCATE until the commit.
     await query(`SELECT ${Object.keys(COLUMNS).join()} FROM ${this.rows} LIMIT 0`);
     await this.#checkKind(query);
     const row = await this.#row(query, "FOR UPDATE");
@@ -82,9 +82,12 @@ export class Tables {
     return { position, events };
   }
 
-  /** Moves the position if it is the expected one. Other sinks and TRUNCATE then wait for the transaction's end. */
+  /**
+   * Advances the stored position if it still equals `from`. Other sinks and TRUNCATE are then blocked until this
+   * transaction ends.
+   */
   async move(query: Query, { from, to, events }: SinkBatch): Promise<boolean> {
-    // Naming the table locks it before the statement compares its files.
+    // The WITH clause locks the target table before the statement checks that the table's files are unchanged.
     const { rowCount } = await query(
       `WITH locked AS (SELECT FROM ${this.rows} LIMIT 0)
        UPDATE ${this.#positions} SET position = $5, events = $6, last_id = $7
@@ -133,7 +136,9 @@ export class Tables {
     return { position, events: Number(events) };
   }
 
-  /** Refuses a table that can lose all its rows while `storage` stays the same. */
+  /**
+   * Refuses views, foreign tables and unlogged tables, because they can lose all their rows without the sink noticing.
+   */
   async #checkKind(query: Query): Promise<void> {
     if (await finds(query, "pg_class WHERE oid = to_regclass($1) AND relkind NOT IN ('r', 'p')", [this.rows]))
       throw new SetupError(`${this.rows} is a view or a foreign table`, "name the table that holds the rows");

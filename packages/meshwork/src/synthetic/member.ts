@@ -33,7 +33,7 @@ export interface MemberOptions {
   readonly network: MemoryNetwork;
   readonly random: () => number;
   readonly neighbors: () => readonly string[];
-  /** How many members the mesh's carriers know. A made-up member has no directory of its own. */
+  /** Returns how many members the mesh's real nodes know. A made-up member has no directory of its own. */
   readonly directorySize: () => number;
   readonly refreshIntervalMs: number;
 }

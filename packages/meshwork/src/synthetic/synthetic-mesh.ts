@@ -25,8 +25,8 @@ import { createMemoryTransport, type MemoryNetwork, type Transport } from "@mesh
 import { SyntheticMember } from "./member.js";
 
 /**
- * The number of carriers. It is one more than an active view holds, so that the carriers and the console fill each
- * other's views.
+ * The number of carriers, which are the real nodes that gossip on behalf of the made-up members. It is one more than an
+ * active view holds, so that the carriers and the console fill each other's views.
  */
 const CARRIERS = 6;
 const MIN_REFRESH_MS = 30_000;
@@ -134,7 +134,7 @@ export class SyntheticMesh {
     return this.#introduced === this.#members.length;
   }
 
-  /** Starts the changes. */
+  /** Starts the random crashes, departures, restarts and load changes of the members. */
   churn(): void {
     const { world, size } = this.#cluster;
     const meanMs = 1_000 / (this.#options.changedShare * size);
@@ -208,7 +208,7 @@ export class SyntheticMesh {
     const witness = this.#neighborsOf(observer)
       .map((id) => this.#cluster.indexOf(id))
       .find((index) => index !== peer && !this.#gone.has(index));
-    // Without a witness, the next neighbour that finds the member silent tries again.
+    // An obituary needs a second signer. If there is none, the next neighbour that finds the member silent tries again.
     if (witness === undefined) return;
     gone.found = true;
     this.#broadcast(this.#members[peer]!.obituary(this.#members[observer]!, this.#members[witness]!));
@@ -223,7 +223,7 @@ export class SyntheticMesh {
     this.#broadcast(member.record().bytes);
   }
 
-  /** Sends the broadcast to one carrier, which passes it on. */
+  /** Sends the broadcast to one of the mesh's real nodes, which gossips it to the others. */
   #broadcast(content: Uint8Array): void {
     const { hash, mesh } = this.#options;
     const to = this.#carriers[this.#nextCarrier++ % this.#carriers.length]!;

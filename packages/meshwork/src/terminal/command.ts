@@ -1,4 +1,4 @@
-/** What all commands share: their context, and parsers for option values. */
+/** Defines the context that every command receives, and shared parsers for option values. */
 import type { startConsole } from "@meshwork/console";
 import { type MeshNode, pathList } from "@meshwork/node";
 import { listItems, type Quantity, readQuantity } from "@meshwork/protocol";

@@ -63,7 +63,7 @@ function wantsColour(env: Io["env"], isTerminal: boolean): boolean {
   return isTerminal && env.TERM !== "dumb";
 }
 
-/** `args` are those of the command line. */
+/** Returns the `Io` of this process. `args` are the command-line arguments. */
 export function processIo(args: readonly string[] = []): Io {
   const broken = new AbortController();
   const err = writerOf(process.stderr, () => {});

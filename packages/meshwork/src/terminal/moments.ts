@@ -1,6 +1,6 @@
 /**
- * Reads and writes times of day as people say them. A command can run inside a node whose time zone differs from that
- * of the terminal, so each function takes the zone.
+ * Parses and formats times such as `yesterday 18:00`. It uses the time zone of the command's environment, because a
+ * command can run inside a node with a different time zone.
  */
 import { readQuantity } from "@meshwork/protocol";
 import type { Place } from "./io.js";
@@ -24,8 +24,8 @@ export class Moments {
   }
 
   /**
-   * Returns the last millisecond that the text includes, or undefined if it names no time. A time of day is today's. A
-   * day without a time stands for the whole day, and `2h` for two hours ago.
+   * Parses a time and returns its last millisecond, or undefined if the string is not a time. A time without a date
+   * means today. A date without a time means the end of that day, and `2h` means two hours ago.
    */
   read(given: string): number | undefined {
     const text = given.trim().toLowerCase();

@@ -31,12 +31,12 @@ const ERASE = `\r${CSI}2K`;
 export const ERASE_LINE = `${MARK}K`;
 
 /**
- * Marks the line breaks and tabs of a string as the product's own. Untrusted values in the string must have passed
- * through `plainText`.
+ * Marks the line breaks and tabs of a string as trusted, so that they are printed unchanged. Pass untrusted values
+ * through `plainText` before putting them into the string.
  */
 export const ownLines = (text: string): string => text.replace(LAYOUT, `${MARK}m$1`);
 
-/** Marks the colour codes of a string as the product's own, and also the code that erases a line. */
+/** Marks the colour codes and the erase-line code in a string as trusted, so that they are printed unchanged. */
 export const ownCodes = (text: string): string => text.replace(COLOUR, `${MARK}$1m`).replaceAll(ERASE, ERASE_LINE);
 
 /** Applies one function to the marked parts of a string, and another function to the parts between them. */
@@ -57,7 +57,10 @@ function codeOf(marked: string): string {
   return code.startsWith("m") ? code.slice(1) : `${CSI}${code}`;
 }
 
-/** Returns the text on one line and without control characters. What the product has marked stays. */
+/**
+ * Returns the text on one line and without control characters, except those that `ownLines` or `ownCodes` has marked as
+ * trusted.
+ */
 export const plainText = (text: string): string => mapParts(text, same, replaced);
 
 /**
@@ -80,7 +83,10 @@ export const plainStack = (stack: string): string =>
 export const plainJson = (json: string): string =>
   json.replace(CONTROL_IN_JSON, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
-/** Turns the marks into what they stand for, and cleans nothing. This is for files and for values in JSON. */
+/**
+ * Restores the control characters that `ownLines` and `ownCodes` have marked, without sanitising the rest. Use it for
+ * files and JSON values.
+ */
 export const unmarked = (text: string): string => mapParts(text, codeOf, same);
 
 /** Returns what the terminal gets for one call of `out` or `err`. The text may begin and end with a line break. */

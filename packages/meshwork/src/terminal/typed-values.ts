@@ -1,6 +1,6 @@
 /**
- * Reads names and paths on the command line. The placeholder of an option or argument says which of them it takes: `--mesh <mesh>`,
- * `--data-dir <path>`.
+ * Normalises the names and paths on the command line. The placeholder of an option or argument determines whether its
+ * value is a name or a path, as in `--mesh <mesh>` and `--data-dir <path>`.
  */
 import { userPath } from "@meshwork/node";
 import { toName } from "@meshwork/protocol";

@@ -1,4 +1,7 @@
-/** If the console ends during chaos, the launcher undoes the remaining faults, once, and only those that nobody else has undone. */
+/**
+ * Tests that the launcher undoes the remaining faults if the console ends during a chaos run. Each fault must be undone
+ * exactly once.
+ */
 import type { ChaosResources } from "@meshwork/chaos";
 import type { Supervisor, SupervisorEvent } from "@meshwork/supervisor";
 import { expect, test } from "vitest";
@@ -63,7 +66,7 @@ class FakeSupervisor {
   }
 }
 
-/** Stands for the hosts and services around the nodes. */
+/** A fake `ChaosResources`, which replaces the nodes' hosts and services. */
 class FakeStand {
   readonly done: string[] = [];
   harmedSlots: readonly string[] = [];

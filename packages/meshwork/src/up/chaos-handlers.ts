@@ -165,7 +165,8 @@ export function createLauncherChaos(
         type,
         observes,
         slot,
-        // The twin must not join through the original, which has the same id.
+        // The twin is a second process with the same id as the original node, so it must not use the original as a
+        // seed.
         seeds: seeds.filter((seed) => !seed.startsWith(`${id}@`)),
       });
     },

@@ -1,4 +1,4 @@
-/** The authorities and tickets of `mesh up --closed`, with a fake console. */
+/** Tests the authorities and tickets of `mesh up --closed`, with a fake console. */
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,23 +1,27 @@
-/** The reply to `mesh.profile`. */
+/** Defines the reply to the operation `mesh.profile`, which takes a CPU profile of a node. */
 
 import type { NodeStats } from "./stats-types.js";
 
-/** Figures of a period of time. CPU time and threads are those of the whole process; connections and frames are those of the node. */
+/**
+ * The statistics of one measuring period. CPU time and threads cover the whole process, while connections and frames
+ * cover only the node.
+ */
 export interface ProfileWindow {
   readonly durationMs: number;
   /** User and system time of all threads. */
   readonly cpuMs: number;
-  /** Sorted by CPU time, highest first. Null on other platforms than Linux. */
+  /** The threads, sorted by CPU time with the highest first. Null on platforms other than Linux. */
   readonly threads: readonly ThreadShare[] | null;
-  /** Opened by this node or by its peers. */
+  /** The number of connections that this node or its peers opened during the period. */
   readonly connectionsOpened: number;
   readonly frames: NodeStats["frames"];
 }
 
 /**
- * A profile with two sets of figures. Sampling costs an idle node more CPU than its own work, so the node is measured without it first.
- * - `quiet` is the period before the profile. Use its figures for the node itself.
- * - `sampled` is the period of the profile. The difference shows what the sampler costs.
+ * A CPU profile with the statistics of two periods. Sampling uses more CPU than an idle node does, so the node is first
+ * measured without sampling.
+ * - `quiet` is the period before sampling. It shows the node's own load.
+ * - `sampled` is the period of sampling. Its difference from `quiet` is the sampler's overhead.
  */
 export interface NodeProfile {
   /** Full name of the node that answered. */
@@ -44,7 +48,7 @@ export interface CallFrame {
   readonly functionName: string;
   readonly scriptId: string;
   readonly url: string;
-  /** Counted from 0, as V8 does. */
+  /** The zero-based line number, as V8 reports it. */
   readonly lineNumber: number;
   readonly columnNumber: number;
 }
@@ -56,7 +60,10 @@ export interface ProfileNode {
   readonly children: readonly number[];
 }
 
-/** The first node is the root. Times are in µs, by the clock of the profiled process. */
+/**
+ * A CPU profile in V8's format. The first entry of `nodes` is the root of the call tree. Times are in µs, by the clock
+ * of the profiled process.
+ */
 export interface CpuProfile {
   readonly nodes: readonly ProfileNode[];
   readonly startTime: number;

@@ -1,8 +1,8 @@
-/** The figures that a node reports about itself. */
+/** Defines the statistics that a node reports about itself. */
 import type { StreamStats } from "./stream-types.js";
 import type { TopicStats } from "./topic-types.js";
 
-/** A node's own figures. A figure that is unknown is absent, never zero. */
+/** The statistics of one node. An unknown value is left out, and never reported as zero. */
 export interface NodeStats {
   readonly id: string;
   readonly name: string;
@@ -11,11 +11,11 @@ export interface NodeStats {
   readonly uptimeMs: number;
   /** The QUIC library: `native` is this project's own, `npm` is the package `@number0/iroh`. */
   readonly binding?: "native" | "npm";
-  /** Average over at least the last second. Absent if several nodes share the process. */
+  /** The CPU use, averaged over at least the last second. Absent if several nodes share the process. */
   readonly cpuUsedCores?: number;
-  /** Absent if several nodes share the process. */
+  /** The node's memory use. Absent if several nodes share the process. */
   readonly ramUsedBytes?: number;
-  /** The process in which this node runs. Its figures cover all nodes in it. */
+  /** The statistics of the node's process. They cover all nodes in that process. */
   readonly process: {
     readonly pid: number;
     readonly shared: boolean;
@@ -26,28 +26,34 @@ export interface NodeStats {
   };
   readonly cpuBudgetCores: number;
   readonly ramBudgetBytes: number;
-  /** Since the node started, all kinds together. */
+  /** The number of frames of all kinds that the node has sent since it started. */
   readonly framesSent: number;
   readonly framesReceived: number;
-  /** Since the node started, by kind: gossip, probe, sync, stats, telemetry, request, message, stream and hello. */
+  /**
+   * The frames and bytes since the node started, by kind: gossip, probe, sync, stats, telemetry, request, message,
+   * stream and hello.
+   */
   readonly frames: Readonly<
     Record<string, { sent: number; received: number; sentBytes: number; receivedBytes: number }>
   >;
-  /** Measured over the last 60 s, or over the uptime if that is shorter. */
+  /** The rate of sent frames over the last 60 s, or over the uptime if that is shorter. */
   readonly framesSentPerMinute: number;
   readonly framesReceivedPerMinute: number;
   /** Ids of the node's gossip neighbours (its HyParView active view), by mesh. */
   readonly activeViews: Readonly<Record<string, readonly string[]>>;
   /**
-   * The neighbours that the node reaches only through a relay: the relay's URL by the neighbour's id. The paths to all others are direct.
-   * Absent in figures from older versions.
+   * Maps the id of each neighbour that is reached through a relay to the relay's URL. All other neighbours have a
+   * direct path. Nodes of older versions do not report this field.
    */
   readonly relayedLinks?: Readonly<Record<string, string>>;
-  /** By mesh and name, such as `shop/prices`: the topics that the node subscribes to or has published to. Absent if there are none. */
+  /**
+   * The topics that the node subscribes to or has published to, keyed by mesh and name, such as `shop/prices`. Absent
+   * if there are none.
+   */
   readonly topics?: Readonly<Record<string, TopicStats>>;
   /** The byte streams that are open now, at most 32. Absent if there are none. */
   readonly streams?: Readonly<Record<string, StreamStats>>;
-  /** Absent if the node serves no relay. */
+  /** The statistics of the node's relay. Absent if the node serves no relay. */
   readonly relay?: RelayStats;
   /** Number of open connections. */
   readonly connections: number;
@@ -55,58 +61,84 @@ export interface NodeStats {
   readonly connectionsOpened: number;
   /** Number of live members that the node knows, in all its meshes. */
   readonly directorySize: number;
-  /** 99th percentile since the last reading. Measured only while somebody watches the node's figures. */
+  /**
+   * The 99th percentile of the event loop's delay since the previous reading. It is measured only while the node's
+   * statistics are being watched.
+   */
   readonly eventLoopDelayP99Ms?: number;
-  /** Absent if the event loop is hardly late, and where the system does not say it. */
+  /**
+   * The cause of the event loop's delay. Absent if the delay is small, or if the operating system does not reveal the
+   * cause.
+   */
   readonly eventLoopLateBecause?: LateBecause;
   /** Number of spans that could not be exported, over all destinations. */
   readonly telemetryDropped: number;
   /**
-   * By queue, since the start: how many messages the node refused or lost because the queue was full. `requests` and `replies` are those of other
-   * nodes, `calls` this node's own requests, `topics` messages for slow listeners, and `mqtt` messages with QoS 0 for slow MQTT clients. Absent in figures from
-   * older versions.
+   * For each queue, the number of messages that the node has refused or lost since it started because the queue was
+   * full. Nodes of older versions do not report this field.
+   * - `requests` and `replies` count the requests of other nodes and their replies.
+   * - `calls` counts this node's own requests.
+   * - `topics` counts messages for slow listeners.
+   * - `mqtt` counts messages with QoS 0 for slow MQTT clients.
    */
   readonly overflows?: Readonly<Record<string, number>>;
-  /** The disk of the node's `dataDir`. Absent while it is unknown, and in figures from older versions. */
+  /**
+   * The size and free space of the disk that holds `dataDir`. Absent until they are known, and for nodes of older
+   * versions.
+   */
   readonly disk?: DiskFigures;
-  /** Only a leaf has these figures. */
+  /** The statistics of a leaf's uplink. Absent if the node is not a leaf. */
   readonly leaf?: LeafStats;
   /** Sizes of the node's internal collections, by name. A size that keeps growing indicates a leak. */
   readonly sizes: Readonly<Record<string, number>>;
 }
 
 /**
- * Why an event loop was late: the program computed, the machine was too busy to run it, or the process was stopped, e.g. frozen or on a machine that
- * slept.
+ * The cause of an event loop's delay. `computing` means that the program was busy, and `no-processor` that the machine
+ * was too busy to run it. `stopped` means that the process was suspended, for example while the machine slept.
  */
 export type LateBecause = "computing" | "no-processor" | "stopped";
 
-/** What a leaf says of its uplink. The bytes count since its start, with the headers of UDP and IP. */
+/**
+ * The statistics of a leaf's uplink. The byte counts begin when the leaf starts, and include the UDP and IP headers.
+ */
 export interface LeafStats {
   /** The name of the leaf's home. Absent while it has none. */
   readonly home?: string;
-  /** Whether the leaf reaches its home through a relay. The bytes leave out what the relay itself costs. */
+  /**
+   * Whether the leaf reaches its home through a relay. The byte counts do not include the overhead of the relay
+   * connection.
+   */
   readonly isRelayed?: boolean;
   /** Explains why the leaf has no home. */
   readonly trouble?: string;
   readonly sentBytes: number;
   readonly receivedBytes: number;
-  /** The bytes of 30 days in both directions, at the rate so far. Absent in the first two minutes. */
+  /** The traffic in both directions, extrapolated to 30 days from the rate so far. Absent in the first two minutes. */
   readonly bytesPerMonth?: number;
 }
 
 export interface DiskFigures {
-  /** What ordinary processes can still use. 0 if the disk has refused to store something, until it takes something again. */
+  /**
+   * The space that is available to unprivileged processes. After the disk has refused a write, the value is 0 until a
+   * write succeeds again.
+   */
   readonly freeBytes: number;
   readonly sizeBytes: number;
 }
 
-/** The relay that a node serves. All but `clients` count since the start. */
+/**
+ * The statistics of a node's relay. `clients` is the current number, and the other fields are totals since the relay
+ * started.
+ */
 export interface RelayStats {
   readonly clients: number;
-  /** Bytes that it passed on. */
+  /** The number of bytes that the relay has forwarded. */
   readonly bytes: number;
-  /** Datagrams that it did not pass on, because their receiver reads too slowly or the sender may not reach it. */
+  /**
+   * The number of datagrams that the relay has dropped, because the receiver read too slowly or the sender was not
+   * allowed to reach that receiver.
+   */
   readonly droppedDatagrams: number;
   readonly refusedClients: number;
 }

@@ -1,4 +1,4 @@
-/** Byte streams between two nodes, as programs see them. */
+/** Defines the public types for byte streams between two nodes. */
 import type { Duplex } from "node:stream";
 import type { IncomingRequest } from "./handler-types.js";
 
@@ -11,7 +11,7 @@ export interface IncomingStream {
   text(): string;
   /** Parses the body as JSON. */
   json<T = unknown>(): T;
-  /** The peer. The connection proves its `id`. See `IncomingRequest.from`. */
+  /** The node that opened the stream. The connection authenticates its `id`. See `IncomingRequest.from`. */
   readonly from: IncomingRequest["from"];
   /** Aborts when the stream breaks, and as soon as this node begins to close. The handler then has `drainMs` to end the stream. */
   readonly signal: AbortSignal;
@@ -32,16 +32,16 @@ export interface OpenStreamOptions {
  */
 export type StreamHandler = (stream: Duplex, incoming: IncomingStream) => unknown;
 
-/** A byte stream that is open now. */
+/** The statistics of an open byte stream. */
 export interface StreamStats {
   readonly operation: string;
   /** Id of the other node. */
   readonly peer: string;
-  /** Which of the two opened it. */
+  /** The direction is `outbound` if this node opened the stream, and `inbound` if the peer opened it. */
   readonly direction: "inbound" | "outbound";
   readonly sentBytes: number;
   readonly receivedBytes: number;
-  /** In both directions, over the last seconds. */
+  /** The throughput of both directions together, averaged over the last few seconds. */
   readonly bytesPerSecond: number;
   readonly ageMs: number;
 }

@@ -1,4 +1,4 @@
-/** Publish and subscribe, as programs see it. */
+/** Defines the public types for publishing messages and subscribing to them. */
 import type { Content } from "@meshwork/events/types";
 
 export interface TopicMessage extends Content {
@@ -14,8 +14,8 @@ export interface TopicMessage extends Content {
 }
 
 /**
- * Gets the messages of a topic one after another. If it returns a promise, the next message waits for the promise. An error is reported as a process
- * warning.
+ * Receives the messages of a topic one at a time. If the listener returns a promise, the next message waits for that
+ * promise. If the listener fails, its error is reported as a process warning.
  */
 export type TopicListener = (message: TopicMessage) => unknown;
 
@@ -33,14 +33,14 @@ export interface Subscription {
   close(): void;
 }
 
-/** What a node has done on a topic since it started. */
+/** The counters of a node's messages on one topic since the node started. */
 export interface TopicStats {
   readonly subscriptions: number;
   readonly published: number;
   readonly received: number;
   /** Received messages that were lost because a listener was too slow. */
   readonly missed: number;
-  /** Over the last minute, or since the first message. */
+  /** The rate of published messages over the last minute, or since the first message if that is more recent. */
   readonly publishedPerMinute: number;
   readonly receivedPerMinute: number;
 }

@@ -1,4 +1,7 @@
-/** `mesh archive check` and `mesh archive restore`. They need no running node. The work is in ../../archive. */
+/**
+ * Defines `mesh archive check` and `mesh archive restore`, which need no running node. They are implemented in
+ * ../../archive.
+ */
 import type { Command } from "commander";
 import { type CommandContext, examples, jsonOption } from "../../terminal/command.js";
 import { givenFlags, withArchiveFlags } from "../node-flags.js";

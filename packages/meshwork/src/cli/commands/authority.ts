@@ -1,4 +1,7 @@
-/** `mesh authority`: creates the authority of a mesh, and changes who may join. `authority-status.ts` shows it. */
+/**
+ * `mesh authority`: creates the authority of a mesh, and changes who may join. The subcommand `status` is in
+ * `authority-status.ts`.
+ */
 
 import { basename, join } from "node:path";
 import { AUTHORITY_SUFFIX, Authority } from "@meshwork/node";

@@ -28,7 +28,10 @@ const CONSOLE_BACK_MS = 8_000;
 /** The timeout for stopping a run, which includes restarting its killed nodes. */
 const STOP_TIMEOUT_MS = 60_000;
 
-/** `--attach` is a URL or a data directory. A URL without a token gets it from the default data directory, if that names the same console. */
+/**
+ * Connects to the console that `--attach` names by its URL or its data directory. If a URL comes without a token, the
+ * token is read from the default data directory, provided that this directory belongs to the same console.
+ */
 export function attachedClient({ io }: CommandContext, { attach = "", token }: AttachFlags): ConsoleClient {
   const given = token === undefined ? {} : { token };
   if (!/^https?:/.test(attach)) {

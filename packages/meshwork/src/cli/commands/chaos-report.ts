@@ -56,8 +56,8 @@ export function printVerdict(context: CommandContext, verdict: Verdict, json: bo
 }
 
 /**
- * Returns the order with the commit, the machine and the start time. Call it when the run begins, because the checkout
- * may change during the run.
+ * Returns the run's options together with the commit, the machine and the start time. Call it when the run begins,
+ * because the checkout may change during the run.
  */
 export function originOf(order: ChaosOrder) {
   return { ...order, commit: commitOf(), machine: machineOf(), startedAt: new Date().toISOString() };

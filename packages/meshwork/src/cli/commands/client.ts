@@ -1,4 +1,7 @@
-/** `mesh client`: which programs may use a node over HTTP or MQTT, and what each may do (docs/how-to/clients.md). */
+/**
+ * `mesh client`: manages which programs may use a node over HTTP or MQTT, and what each may do
+ * (docs/how-to/clients.md).
+ */
 
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";

@@ -1,4 +1,7 @@
-/** `mesh completion SHELL`: prints the completion script for a shell. It follows from the command tree, so that it always matches the commands. */
+/**
+ * `mesh completion SHELL`: prints the completion script for a shell. The script is generated from the command tree, so
+ * it always matches the commands.
+ */
 
 import { Argument, type Command } from "commander";
 import { type CommandContext, examples } from "../../terminal/command.js";

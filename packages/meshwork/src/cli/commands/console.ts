@@ -1,4 +1,7 @@
-/** `mesh console`: starts a console for meshes that already run, for example on other hosts. The work is in ../../console-server. */
+/**
+ * `mesh console`: starts a console for meshes that already run, for example on other hosts. The console is implemented
+ * in ../../console-server.
+ */
 import { once } from "node:events";
 import { join } from "node:path";
 import type { Command } from "commander";

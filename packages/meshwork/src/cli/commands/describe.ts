@@ -84,7 +84,9 @@ function describe(node: NodeDetail, boot: BootTrace | undefined): string {
   return parts.join("");
 }
 
-/** For a dead or suspected node, also names the nodes that reported this. */
+/**
+ * Formats the node's state. If the node is dead or suspected, the line also lists the nodes that reported that state.
+ */
 function stateLine({ state, stateAgeMs, accusedBy, agreeing }: NodeDetail): string {
   const by = accusedBy.length === 0 ? "" : `, by ${accusedBy.join(" and ")}`;
   const others = agreeing === 0 ? "" : ` (${agreeing} other ${agreeing === 1 ? "node agrees" : "nodes agree"})`;

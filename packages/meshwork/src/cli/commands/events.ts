@@ -60,7 +60,10 @@ ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --me
     });
 }
 
-/** Resolves a prefix or id, because events contain only full names. The console may have events of a node that it no longer lists. */
+/**
+ * Resolves the prefix or id in `--node` to a full name, because events contain only full names. An unknown name is
+ * returned unchanged, because the console may have events of a node that it no longer lists.
+ */
 async function nameOf(context: CommandContext, options: EventsOptions): Promise<string | undefined> {
   if (options.node === undefined) return undefined;
   try {

@@ -1,4 +1,4 @@
-/** `mesh init`: sets up a node of a closed mesh on this machine. The work is in ../../init. */
+/** `mesh init`: sets up a node of a closed mesh on this machine. The command is implemented in ../../init. */
 import { relative } from "node:path";
 import { AUTHORITY_SUFFIX } from "@meshwork/node";
 import { type Command, Option } from "commander";

@@ -1,4 +1,4 @@
-/** `mesh status` on a leaf. The leaf has all these figures itself, so the command sends nothing. */
+/** Prints `mesh status` for a leaf. The leaf has all these figures itself, so the command causes no network traffic. */
 import type { MeshNode, NodeStats } from "@meshwork/node";
 import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../../terminal/command.js";

@@ -1,4 +1,7 @@
-/** `mesh link` and `mesh unlink`: which other closed meshes a closed mesh calls, and what they may call. */
+/**
+ * `mesh link` and `mesh unlink`: manage the links of a closed mesh to other closed meshes, and what those meshes may
+ * call.
+ */
 
 import { type Authority, LinksFile, Verifier } from "@meshwork/node";
 import {
@@ -128,7 +131,10 @@ function checkedOffer(text: string): string {
   throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(text));
 }
 
-/** Signs the links that `next` returns, brings them to the mesh, and prints them. Without `next`, changes nothing. */
+/**
+ * Signs the links that `next` returns, delivers them to the mesh, and prints them. If `next` is missing, the links stay
+ * unchanged.
+ */
 async function change(
   context: CommandContext,
   flags: LinkFlags,

@@ -17,7 +17,10 @@ interface MembersOptions extends ClientOptions {
   readonly all?: boolean;
 }
 
-/** The fields that both directories provide. */
+/**
+ * The fields of a member that are available both from the console's directory and, with `--as`, from another node's
+ * directory.
+ */
 interface Member {
   readonly name: string | null;
   readonly mesh: string;

@@ -1,4 +1,7 @@
-/** `mesh meshes`: lists the meshes that a node can call, what linked ones may call here, and when they last did. */
+/**
+ * `mesh meshes`: lists the meshes that a node can call. For each linked mesh, it also shows what that mesh may call in
+ * the node's mesh, and when it last called.
+ */
 import type { CallableMesh } from "@meshwork/node";
 import type { Command } from "commander";
 import {

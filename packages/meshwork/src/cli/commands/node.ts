@@ -1,6 +1,6 @@
 /**
- * `mesh node`: runs one node in this process until it receives a signal. No launcher owns the node, so it keeps running when the
- * cluster that it joined stops. The work is in ../../node-command.
+ * `mesh node`: runs one node in this process until it receives a signal. No launcher owns the node, so it keeps running
+ * when the cluster that it joined stops. The command is implemented in ../../node-command.
  */
 import type { Command } from "commander";
 import { planStart } from "../../node-command/plan.js";

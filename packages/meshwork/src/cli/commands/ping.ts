@@ -38,13 +38,14 @@ export function addPing(program: Command, context: CommandContext): void {
         if (result instanceof Error) {
           // A leaf cancels its request when the user ends the command.
           if ("code" in result && result.code === "MESH_E_CANCELLED") throw result;
-          // A wrong name or a missing console will not change with the next ping.
+          // Stop at an error such as a wrong name or a missing console, because the next ping would fail in the same
+          // way.
           if (times.length === 0 && !isSilence(result)) throw result;
           if (options.json) printJson(context, { number, error: result.message });
           else context.io.out(`${number}  no answer: ${result.message}\n`);
           continue;
         }
-        // `<mesh>.<type>` chose a node, and the other pings go to the same one.
+        // Send all further pings to the node that answered, even if the target was a selector such as `<mesh>.<type>`.
         to = result.to ?? to;
         times.push(result.roundTripMs ?? 0);
         const path = `${result.to ?? name}, ${result.path === null ? "the console's own node" : pathLine(result.path)}`;

@@ -70,8 +70,8 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
   authority.refresh();
   const startedAtMs = performance.now();
   const { serial } = authority.revoke(id);
-  // Watch only members with a pass. A member without a pass may not follow the authority, and then keeps listing the
-  // node.
+  // Watch only members with a pass. A member without a pass may not trust the authority, and then keeps listing the
+  // revoked node.
   const followers = others.filter((member) => member.pass !== undefined && !admittedBy(id)(member));
   let drop: Drop = { members: 0, keptBy: [] };
   const isBeyondCharter = authority.revocations.has(id);

@@ -1,4 +1,4 @@
-/** `mesh sink TOPIC URL`: copies a topic into a table of PostgreSQL. The work is in ../../sink. */
+/** `mesh sink TOPIC URL`: copies a topic into a PostgreSQL table. The sink is implemented in ../../sink. */
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../../terminal/command.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";

@@ -1,4 +1,7 @@
-/** `mesh sites`: the lasting list of a mesh's sites, with their labels and expectations (docs/how-to/sites.md). */
+/**
+ * `mesh sites`: shows and edits the roster, which lists a mesh's sites with their labels and the time for which each
+ * may be offline (docs/how-to/sites.md).
+ */
 import type { Expectation, ExpectationChange, MeshNode, Site } from "@meshwork/node";
 import { readQuantity } from "@meshwork/protocol";
 import type { Command } from "commander";

@@ -1,4 +1,6 @@
-/** Options of `mesh soak`, which runs a cluster under faults, churn and traffic. The work is in ../../soak. */
+/**
+ * Defines `mesh soak`, which runs a cluster under faults, churn and traffic. The command is implemented in ../../soak.
+ */
 import { type Command, Option } from "commander";
 import type { SoakFlags } from "../../soak/soak-command.js";
 import { type CommandContext, collect, examples, jsonOption, quantity } from "../../terminal/command.js";
@@ -96,7 +98,8 @@ export function addSoak(program: Command, context: CommandContext): void {
     .addOption(jsonOption())
     .action(async (dir: string, flags: { readonly json?: boolean; readonly strict?: boolean }) => {
       const { reportCommand } = await import("../../soak/soak-command.js");
-      // If `--json` or `--strict` stands before the directory, commander assigns it to `mesh soak`, which has the same options.
+      // If `--json` or `--strict` comes before the directory, commander assigns it to `mesh soak`, which has the same
+      // options.
       context.setExitCode(reportCommand(context, dir, { ...soak.opts<SoakFlags>(), ...flags }));
     });
 }

@@ -1,4 +1,4 @@
-/** `mesh topics NAME --until TIME`: whether every writer has delivered its events up to that time. */
+/** `mesh topics NAME --until TIME`: shows whether every writer has delivered its events up to that time. */
 import type { Completeness, MeshNode, MissingWriter } from "@meshwork/node";
 import { type CommandContext, printJson } from "../../terminal/command.js";
 import { EXIT, usage } from "../../terminal/failure.js";
@@ -21,7 +21,10 @@ export interface CompleteCommand extends Omit<CompleteFlags, "until"> {
   readonly untilMs: number;
 }
 
-/** Returns undefined without `--until`. Throws if the flags do not fit together. */
+/**
+ * Parses `--until` and its related flags. Returns undefined if `--until` is not given, and throws if the combination of
+ * flags is invalid.
+ */
 export function completeCommandIn(
   io: Io,
   topic: string | undefined,

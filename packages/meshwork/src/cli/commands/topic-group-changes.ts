@@ -27,7 +27,9 @@ interface GroupCommand {
   readonly json: boolean;
 }
 
-/** Returns undefined if the flags name no group. Throws if they do not fit together. */
+/**
+ * Parses the flags that act on a group. Returns undefined if none is given, and throws if their combination is invalid.
+ */
 export function groupCommandIn(topic: string | undefined, flags: GroupFlags): GroupCommand | undefined {
   const [action, ...more] = ACTIONS.filter((each) => flags[each] !== undefined);
   const { event, since, json = false } = flags;
@@ -69,7 +71,7 @@ export async function runGroupCommand(context: CommandContext, node: MeshNode, m
   else if (action !== "failed") printJson(context, { topic, result });
 }
 
-/** Prints one line for each event, so that a long list needs no memory. */
+/** Prints each failed event as soon as it is read, so that a long list is never held in memory. */
 async function listFailed({ io }: CommandContext, node: MeshNode, change: GroupRef, json: boolean): Promise<string> {
   let count = 0;
   await forEachFailed(node, targetOf(node, change), ({ key, headers, time }) => {

@@ -102,7 +102,7 @@ function whySlow(trace: TraceView): string {
   return `${reasons.join("")}\n`;
 }
 
-/** Names the step that is running, stalled or failed, to show how far the boot got. */
+/** Draws a boot trace. Its heading names the step that is running, has stalled or has failed. */
 function drawBoot(boot: BootTrace, { io, colours }: CommandContext): string {
   const outcome: Record<BootTrace["state"], string> = {
     ready: `ready ${duration(boot.durationMs)} after its first step`,

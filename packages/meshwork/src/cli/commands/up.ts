@@ -1,4 +1,4 @@
-/** Options of `mesh up`, which starts the two-mesh demo or a similar cluster. The work is in ../../up. */
+/** Defines `mesh up`, which starts the two-mesh demo or a similar cluster. The command is implemented in ../../up. */
 import { warnOfUnknownVariables } from "@meshwork/node/known-variables";
 import type { Command } from "commander";
 import { DEFAULT_DATA_DIR } from "../../console-client/console-client.js";

@@ -34,7 +34,8 @@ export function devices(node: MeshNode): Behaviour {
       port ??= await (await import("@meshwork/mqtt")).serveMqtt(node, { mqtt: `${HOST}:0` });
       if (!sockets.get(name)?.writable) sockets.set(name, connectDevice(port!, `${name}-${site}`));
       const reading = JSON.stringify({ celsius: Math.round(10 * (usualCelsius + Math.random())) / 10 });
-      // The topic does not name the broker, so that new brokers add no retained messages.
+      // The MQTT topic leaves out the broker's name, so that the number of retained messages does not grow with each
+      // new broker.
       sockets.get(name)!.write(packetOf(PUBLISH_RETAINED, stringOf(`shop/${name}/temperature`), Buffer.from(reading)));
       return true;
     };
@@ -53,7 +54,7 @@ function connectDevice(port: number, clientId: string): Socket {
   return socket;
 }
 
-/** The parts must have fewer than 128 bytes, so that one byte holds their length. */
+/** Builds an MQTT packet. The parts must total fewer than 128 bytes, so that the length fits into one byte. */
 function packetOf(firstByte: number, ...parts: readonly Buffer[]): Buffer {
   const body = Buffer.concat(parts);
   return Buffer.concat([Buffer.of(firstByte, body.length), body]);

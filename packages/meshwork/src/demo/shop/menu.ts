@@ -1,4 +1,7 @@
-/** The shop's table. One gateway of each mesh fills the menu, and then changes one price a minute. */
+/**
+ * Maintains the demo shop's menu, which demonstrates tables. One gateway of each mesh fills the menu, and then changes
+ * one price a minute.
+ */
 import type { MeshNode, TopicTable } from "@meshwork/node";
 import { ITEMS } from "../orders.js";
 import type { Operation } from "../traffic.js";

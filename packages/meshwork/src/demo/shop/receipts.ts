@@ -1,5 +1,6 @@
 /**
- * The shop's group. Gateways ask for receipts, and the compute nodes share the printing.
+ * Prints the demo shop's receipts, which demonstrates groups. Gateways ask for receipts, and the compute nodes share
+ * the printing.
  *
  * Now and then the printer jams, so a job fails and the console raises an alert. The user can retry the job. Otherwise
  * the gateway retries it a little later, and the alert ends.
@@ -47,7 +48,10 @@ export function askForReceipts(node: MeshNode, nowMs = () => performance.now()):
   };
 }
 
-/** The node joins the group with its first operation. It stays when the traffic stops, so that no job is left waiting. */
+/**
+ * Makes the node a worker of the printers' group as soon as its demo traffic begins. The node stays in the group when
+ * the traffic stops, so that no job is left waiting.
+ */
 export function printReceipts(node: MeshNode, wallMs = Date.now): Behaviour {
   let work: GroupWork | undefined;
   const print = (event: WorkEvent) => {

@@ -1,4 +1,4 @@
-/** The shop on real nodes. The tests run its operations themselves, on clocks of their own. */
+/** Tests the demo's shop on real nodes. The tests call the shop's operations directly, with fake clocks. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
