@@ -1,8 +1,8 @@
 /**
- * All that a node does with events. The node passes the calls of its program on to this class, and routes the calls of
- * other nodes to `peerHandlers`.
+ * `Events` is the entry point of this package, and combines topics, groups, tables, derived topics and the roster. The
+ * node forwards its program's calls to this class, and routes the calls of other nodes to `peerHandlers`.
  *
- * Owner: the node. It ends events in three steps: `drain`, `endLiveReads` and `close`.
+ * Owner: the node, which shuts it down in three steps: `drain`, `endLiveReads` and `close`.
  */
 
 import type { Appended, Series } from "@meshwork/log";
@@ -51,7 +51,7 @@ const mapValues = <T, U>(record: Readonly<Record<string, T>>, map: (value: T) =>
 
 export class Events {
   readonly clock: HostClock;
-  /** Tells whether this node may store a cursor in the mesh as increments now. */
+  /** Whether this node may currently store only the changes to a cursor, instead of the whole cursor. */
   readonly mayIncrement: () => boolean;
   readonly shares: Shares;
   readonly groups: Groups;
@@ -102,7 +102,7 @@ export class Events {
     return this.#topics.get(name, mesh);
   }
 
-  /** Tells which topics a rule has deleted, so that a feature can remove what it stores of them. */
+  /** Reports which topics a rule has deleted, so that other packages can remove their own data about those topics. */
   get removals(): Pick<Removals, "refusalOf" | "addUser"> {
     return this.#topics.removals;
   }

@@ -21,7 +21,7 @@ export interface EventsHost {
   readonly network: Network;
   /** Compresses the objects of archives. By default, other threads do that. */
   readonly packer?: Packer | undefined;
-  /** The users of the node share its memory and its time through these pools. */
+  /** The pools that divide the node's memory and CPU time among its peers and clients. */
   readonly shares: Shares;
   readonly members: Members;
   /** The settings and hooks of a leaf. Undefined if this node is a full member. */
@@ -42,13 +42,17 @@ export interface EventsHost {
 }
 
 /**
- * A leaf's `members` are only the leaf itself and the keepers that it may use now, with the best keeper first. Each
- * change of them is reported as `lagged`. While the leaf has no home, it has no keepers, and does not know its mesh.
+ * The additional settings and hooks of a leaf. On a leaf, `members` lists only the leaf itself and the keepers that it
+ * may use now, best keeper first. Every change to that list is reported as a directory change of kind `lagged`. While
+ * the leaf has no home, the list has no keepers, and `members.knows` returns false.
  */
 export interface LeafHost {
   /** The leaf gathers its events for this long before it sends them, unless a program waits for them. */
   readonly sendEveryMs: number;
-  /** Call this when a topic opens. Until the home has named the topic's keepers, the leaf does not know its mesh. */
+  /**
+   * Call this when a topic is opened. `members.knows` then returns false until the leaf's home has reported the topic's
+   * keepers.
+   */
   readonly uses: (topic: string) => void;
 }
 
@@ -76,7 +80,7 @@ export interface Randomness {
   readonly bytes: (length: number) => Uint8Array;
 }
 
-/** Names a node that keeps a topic, for requests and for messages to people. */
+/** Identifies a keeper: the id is for requests, and the name is for error messages. */
 export type KeeperRef = Pick<DirectoryEntry, "id" | "name">;
 
 /**
@@ -118,15 +122,18 @@ export interface TopicAccess {
   rulesOf(mesh: string): Rules | undefined;
   /** Calls back whenever the rules of any mesh change. Returns a function that removes the listener. */
   onRulesChange(listener: () => void): () => void;
-  /** Whether the authority itself has signed the pass of a connected node, as it does for its own commands. */
+  /**
+   * Whether a connected node's pass was signed directly by the authority, as for commands that are run with the
+   * authority's key.
+   */
   isFromAuthority(mesh: string, id: string): boolean;
-  /** Returns the pass for the mesh that a node shows now. */
+  /** Returns the pass that a node currently presents for the mesh. */
   credentialOf(mesh: string, id: string): Uint8Array | undefined;
   /** Returns the topics that this mesh lets the guest read. */
   topicsFor(guest: Guest): readonly string[];
   /** Whether the guest's link lets nodes of this type keep its topics. */
   mayKeepFor(guest: Guest, type: string): boolean;
-  /** Explains to the guest which offer its link lacks. */
+  /** Returns an error message that tells the guest which offer is missing from the link between the two meshes. */
   missingOffer(guest: Guest, offer: string): string;
 }
 
@@ -137,7 +144,7 @@ export interface EventTracing {
   begin(event: TopicEvent): () => void;
 }
 
-/** The node at the other end of a request or stream. Only a pass for this mesh proves its `type`. */
+/** The node at the other end of a request or stream. Its `type` can be trusted only if it has a pass for this mesh. */
 export interface Peer {
   readonly id: string;
   readonly name: string | undefined;

@@ -7,7 +7,7 @@ import type { MeshError } from "@meshwork/protocol";
 type Types = readonly string[];
 
 export type Notice =
-  /** A program has passed options that nothing reads. */
+  /** A program has passed unknown options, which are ignored. */
   | { kind: "unknown-options"; call: string; names: readonly string[]; known: readonly string[] }
   /** A listener of a table has thrown. */
   | { kind: "listener-threw"; error: unknown }
@@ -22,7 +22,7 @@ export type Notice =
   | { kind: "damaged-archive"; topic: string; error: MeshError }
   /** A reader waits, and no node keeps its topic. */
   | { kind: "no-keeper"; topic: string; isRemote: boolean; isLeaf?: boolean }
-  /** A program waits until a topic is complete, and no keeper can tell. */
+  /** A program is waiting for a topic to be complete, but no keeper of the roster can answer the query. */
   | { kind: "cannot-tell-complete"; topic: string; error: MeshError }
   /** This keeper could not store records of the roster. */
   | { kind: "roster-not-written"; error: unknown }
@@ -32,31 +32,44 @@ export type Notice =
   | { kind: "unproven-events"; topic: string; keeper: string; writer: string; lacks: "pass" | "signature" | "right" }
   /** A member claims to keep a topic that it may not read. */
   | { kind: "false-keeper"; topic: string; keeper: string }
-  /** The option `keep` has these lists, but no signed rule protects the topic. `keeper` is the type of this node. */
+  /**
+   * The option `keep` restricts the topic's `writers` or `readers`, but no signed rule protects the topic. `keeper` is
+   * the type of this node.
+   */
   | { kind: "unsigned-lists"; topic: string; writers: Types | undefined; readers: Types | undefined; keeper: string }
   /** This node keeps a topic whose rule names only other types as its keepers. */
   | { kind: "unlisted-keeper"; topic: string; keepers: Types }
   /** A node has pushed records of groups that only keepers may write. They are left out. */
   | { kind: "foreign-records"; topic: string; writer: string }
-  /** Two processes of one writer give their events the same names, because a running machine was copied. */
+  /** Two processes of one writer produce the same event ids, because a running virtual machine was cloned. */
   | { kind: "copied-machine"; topic: string; writer: string }
   /** New events fill the topic's limit of bytes within a day. */
   | { kind: "short-history"; topic: string; mainWriter: string }
-  /** A linked mesh has stored all that it may. */
+  /** A linked mesh has used up its storage quota at this keeper. */
   | { kind: "tenant-full"; realm: string; error: MeshError }
-  /** This node closes, and no keeper has this many of its events. */
+  /** This node is closing, and `count` of its events have not reached any keeper. */
   | { kind: "unsent-events"; topic: string; count: number }
-  /** This node closes, and another keeper may lack events that it has. */
+  /** This keeper is closing, and some of its events may not have been copied to the other keeper. */
   | { kind: "copies-not-passed-on"; topic: string; keeper: string; reason: string }
   /** The leader of a group has ended. With `stepsBack`, its disk has failed, and another keeper leads for a while. */
   | { kind: "leader-failed"; topic: string; group: string; error: unknown; stepsBack: boolean }
-  /** A member of a group has found no leader for several seconds. The lease of `derive` has no `group`. */
+  /**
+   * A worker has found no leader for several seconds. `group` is undefined if the worker is waiting for the lease of a
+   * derived topic.
+   */
   | { kind: "no-leader"; topic: string; group: string | undefined; error: unknown }
   /** The handler of a group has failed for the event with this id. */
   | { kind: "job-failed"; topic: string; group: string; id: string; attempt: number; error: unknown }
-  /** `labels` of `derive` has failed for the deletion of a key, so the derived topic does not get the deletion. */
+  /**
+   * The `labels` callback of `derive` has thrown for an event that deletes a key, so the key is not deleted in the
+   * derived topic.
+   */
   | { kind: "deletion-not-derived"; topic: string; source: string; eventId: string; error: unknown }
-  /** A rule has deleted the topic, so a group or a derivation of this node has ended. `what` names it. */
+  /**
+   * A rule has deleted the topic, so a group or a derivation of this node has ended. `what` describes what has ended.
+   */
   | { kind: "ended-by-deletion"; topic: string; what: string; error: MeshError }
-  /** A derived topic does not grow. `eventId` names the event of the source whose result has failed. */
+  /**
+   * A derived topic is making no progress. `eventId` identifies the source event whose result could not be computed.
+   */
   | { kind: "derive-stalled"; topic: string; source: string; eventId: string | undefined; error: unknown };

@@ -24,8 +24,8 @@ export class Expiry {
   readonly #catalog: Catalog;
   #ranAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * This process has deleted the objects up to this number. A higher marker does not prove a deletion, because its
-   * keeper may have died right after storing it.
+   * This process has deleted the objects up to this number. An `expired` marker with a higher number does not prove
+   * that more are deleted, because the keeper that wrote the marker may have died before deleting them.
    */
   #swept = 0;
 
@@ -68,7 +68,7 @@ export class Expiry {
     } catch (error) {
       if (signal.aborted || !(error instanceof MeshError)) throw error;
       if (this.failure === undefined) host.report({ kind: "cannot-keep", error });
-      // The pause counts from now, because a request can take long to fail.
+      // Start the retry delay now rather than at the start of the run, because a request can take a long time to fail.
       this.#ranAtMs = host.clock.nowMs();
       this.failure = { error: error.detail ?? error.message, sinceMs: this.failure?.sinceMs ?? this.#ranAtMs };
     }
@@ -85,7 +85,10 @@ export class Expiry {
   }
 }
 
-/** Deletes the archive of a topic that the rules of `marker` have deleted, unless later rules have put it to use again. */
+/**
+ * Deletes the archive of a topic that a rule has deleted. `marker` identifies the version of this keeper's rules.
+ * Nothing is deleted if the bucket shows that the topic is in use again under newer rules.
+ */
 export async function erase(bucket: Bucket, key: string, marker: string, signal: AbortSignal): Promise<void> {
   const groups = groupsTopicOf(key);
   const { objects: copies } = await bucket.list(groups, "", signal);

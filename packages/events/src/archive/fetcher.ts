@@ -1,10 +1,10 @@
 /**
  * Catches a keeper's log up with the bucket (rule 6 of docs/archive-format.md). Normally, the keeper downloads and
- * stores the events that it lacks. It marks settled events as deleted instead if the keeper is new, if they exceed its
- * limit, or if it already has later events of their writers. Its readers then get those events from the bucket, in
- * order.
+ * stores the events that it lacks. In three cases it only marks safely archived events as locally deleted: the keeper
+ * is new, the events exceed its size limit, or it already has later events of the same writers. Readers then receive
+ * those events from the bucket, in order.
  *
- * Owner: an Archive. Bound: one position, and one walk through the objects at a time.
+ * Owner: an Archive. Bound: one position, and one scan of the objects at a time.
  */
 import { Incarnations, Position } from "@meshwork/log";
 import { Unproven } from "@meshwork/replicator";
@@ -53,7 +53,7 @@ export class Fetcher {
   async #skipSettled(view: View): Promise<void> {
     const { log, replicator } = this.#context;
     const lacking = view.settled.without(log.seen);
-    // Another keeper or a writer may still have the events of a damaged object.
+    // Do not mark the events of damaged objects as deleted, because another keeper or a writer may still send them.
     for (const { events } of view.losses) lacking.removeAll(events);
     if (lacking.count === 0) return;
     const stored = lacking.sharedWith(view.readable);
@@ -62,8 +62,8 @@ export class Fetcher {
     await log.forgo(skipsAll ? lacking : lacking.without(stored));
     replicator.handle({ kind: "changed" });
     if (!isTooMuch || view.losses.length > 0) return;
-    // Delete the old files, as storing the skipped events would have done. A read of the last events must not find
-    // those files.
+    // Delete the old log files, as retention would have done if the skipped events had been stored. Otherwise a read
+    // with `last` would return their events as the newest.
     await log.beginFile();
     await log.trimArchived(0, view.settled);
   }

@@ -17,7 +17,7 @@ export class FreshRun {
     return this.#next;
   }
 
-  /** Resolves when the runs that were asked for have ended in any way. */
+  /** Resolves when all requested runs have succeeded or failed. */
   idle(): Promise<void> {
     return this.#last;
   }

@@ -1,4 +1,7 @@
-/** The names in a topic's folder of the bucket, and the chain of objects that they form (docs/archive-format.md). */
+/**
+ * Builds and parses the names of archive objects and markers, and derives the chain of objects from those names
+ * (docs/archive-format.md).
+ */
 import type { ListedObject } from "./bucket.js";
 
 export const HASH_CHARS = 16;
@@ -30,7 +33,10 @@ export const objectName = ({ number, hash, parent, size, oldestMs, newestMs }: O
 
 export const markerName = (kind: MarkerKind, number: number): string => `${kind}-${numberText(number)}`;
 
-/** Returns the objects of a listing, with their twins. Other names are left out. */
+/**
+ * Returns all archive objects in a listing, including objects that share a number. Markers and other files are left
+ * out.
+ */
 export function objectsIn(listed: readonly ListedObject[]): ArchiveObject[] {
   return listed.flatMap(({ name, bytes, storedAtMs }) => {
     const [, number, hash = "", parent = "", size, oldest, newest] = OBJECT.exec(name) ?? [];
@@ -57,7 +63,10 @@ export function chooseTwin(twins: readonly ArchiveObject[], next: ObjectName | u
   return twins.reduce((best, each) => (each.size >= best.size ? each : best));
 }
 
-/** Returns the chain of objects in a listing, oldest first, without expired objects and losing twins. */
+/**
+ * Returns the chain of objects in a listing, oldest first. It omits expired objects, and has at most one object per
+ * number.
+ */
 export function chainOf(listed: readonly ListedObject[], choose = chooseTwin): ArchiveObject[] {
   const expired = markedUpTo("expired", listed);
   const objects = objectsIn(listed).filter(({ number }) => number > expired);
@@ -71,7 +80,10 @@ export function chainOf(listed: readonly ListedObject[], choose = chooseTwin): A
   return chain.reverse();
 }
 
-/** Returns the twins that have lost against the chain and have not expired, oldest first. */
+/**
+ * Returns the unexpired objects that are not in the chain because another object with the same number was chosen. The
+ * oldest comes first.
+ */
 export function losersOf(listed: readonly ListedObject[], chain: readonly ArchiveObject[]): ArchiveObject[] {
   const expired = markedUpTo("expired", listed);
   const names = new Set(chain.map(({ name }) => name));

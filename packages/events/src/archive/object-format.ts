@@ -22,7 +22,7 @@ import { DecodeError } from "@meshwork/protocol";
 import { HASH_CHARS, type ObjectName, objectName } from "./names.js";
 import { type Packer, THREAD_PACKER } from "./packer.js";
 
-/** An object ends with the batch that reaches this size. */
+/** The target size of an archive object. Batches are added until the object reaches this size. */
 export const OBJECT_BYTES: number = 8 * 2 ** 20;
 /** The size limit of an object's positions after decompression. The same limit applies to its passes. */
 const MAX_SECTION_BYTES = 24 * 2 ** 20;
@@ -63,7 +63,9 @@ interface PackedSection {
 
 type PackedBatches = PackedSection & Pick<ObjectName, "oldestMs" | "newestMs">;
 
-/** Compresses chunks of whole batches as they arrive, so that they never lie in memory together. */
+/**
+ * Compresses chunks of whole batches as they arrive, so that the uncompressed chunks are never all in memory at once.
+ */
 export async function packBatches(
   chunks: AsyncIterable<Buffer> | Iterable<Buffer>,
   packer: Packer = THREAD_PACKER,
@@ -128,7 +130,7 @@ const maxBytesOf = (section: number): number =>
 const hashOf = async (bytes: Uint8Array, packer: Packer): Promise<string> =>
   (await packer.sha256(bytes)).toString("hex", 0, HASH_CHARS / 2);
 
-/** An object whose bytes match its name. Its parts are expanded only on demand. */
+/** An archive object whose hash matches its name. Its header and body are decompressed on demand. */
 export interface OpenObject {
   /** Decodes the head. Its positions share the incarnations in `known` instead of copying them. */
   head(known?: Incarnations): Promise<ObjectHead>;

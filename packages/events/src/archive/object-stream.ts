@@ -120,7 +120,7 @@ export class ObjectStream implements Requester {
       if (!end.signal.aborted) hold.set(batches.length + passes.length);
       return { batches, passes: linesByWriter(passes) };
     });
-    // The reader gets the failure when it needs the object.
+    // Avoid an unhandled rejection. The reader sees the error when it awaits the object.
     content.catch(() => {});
     const release = () => {
       end.abort(this.signal.reason);
@@ -148,7 +148,7 @@ export class ObjectStream implements Requester {
 
 const memoryFor = ({ bytes, size }: ArchiveObject): number => bytes + size;
 
-/** The most passes that are taken per writer, which is as many as a keeper stores. */
+/** The maximum number of passes that are read from an object for one writer. A keeper stores no more than this. */
 const MAX_PASSES = 8;
 
 function linesByWriter(text: string): Map<string, string[]> {

@@ -1,4 +1,7 @@
-/** The heavy work on an object: Brotli and SHA-256. Both packers produce objects that the other one can read. */
+/**
+ * Compresses (Brotli) and hashes (SHA-256) archive objects. `THREAD_PACKER` and `INLINE_PACKER` can read each other's
+ * output.
+ */
 import { hash, subtle } from "node:crypto";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";

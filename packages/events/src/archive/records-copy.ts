@@ -1,6 +1,7 @@
 /**
- * The format of the object that backs up the records of a topic's groups. The object has three parts: the SHA-256 of
- * the other two, a line of JSON with the writers' lineages and passes, and the unchanged batches.
+ * Encodes and decodes the bucket object that backs up the state records of a topic's groups. The object has three
+ * parts: the SHA-256 of the other two, a line of JSON with each writer's passes and sequence of incarnations, and the
+ * unchanged batches.
  */
 import { createHash } from "node:crypto";
 // biome-ignore lint/style/noRestrictedImports: a copy counts as the answer of a keeper, and a new log has nothing to weigh it against
@@ -13,7 +14,10 @@ const HASH_BYTES = 32;
 const MAX_BATCHES_BYTES = 48 * 2 ** 20;
 
 export interface RecordsCopy {
-  /** Relates the incarnations of the batches to each other, although the batches between them are left out. */
+  /**
+   * Records which incarnation of a writer continues which. `batches` alone cannot show this, because it omits outdated
+   * batches.
+   */
   readonly lineages: Position;
   /** The passes of the batches' writers, as lines of the file `.passes`. */
   readonly passes: string;
@@ -28,7 +32,7 @@ interface Head {
 const sha256 = (content: Uint8Array | string): Buffer => createHash("sha256").update(content).digest();
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
 
-/** A name consists of a number and the hash of the copy's batches. */
+/** Whether the object's name is that of a backup of group records: a sequence number and the hash of the batches. */
 export const isCopyName = (name: string): boolean => /^\d{12}-[0-9a-f]{32}$/.test(name);
 
 export const copyNameAfter = (last: string, hash: string): string =>

@@ -1,11 +1,12 @@
 /**
- * Uploads again the events that exist only in stray objects (rule 3 of docs/archive-format.md). A stray has lost
- * against a twin with the same number, or was the last object, went missing, and has returned.
+ * Uploads again the events that exist only in stray objects (rule 3 of docs/archive-format.md). An object is a stray if
+ * another object with the same number was chosen instead. It is also a stray if it went missing while it was the newest
+ * object, and has since returned.
  *
- * After an ordinary race, the losing keeper's disk still has those events. But a keeper that starts on an incomplete
- * copy of a bucket builds a second chain, and the events of the losing chain may be on no disk.
+ * If two keepers merely upload at once, the losing keeper's disk still has the events. But a keeper that starts on an
+ * incomplete copy of a bucket builds a second chain of objects, and the events of the losing chain may be on no disk.
  *
- * Owner: an Archive. Bound: the names of the chain's strays.
+ * Owner: an Archive. Bound: the names of the stray objects.
  */
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
@@ -18,7 +19,10 @@ export class Rescue {
   readonly #uploader: Uploader;
   /** The names of the stray objects that have already been checked or rescued. */
   #done = new Set<string>();
-  /** The catalog's count of repairs when the last run began. A stray that was damaged may be intact after a repair. */
+  /**
+   * The value of `Catalog.repairs` when the last run began. After another repair, objects are checked again, because a
+   * damaged object may now be intact.
+   */
   #repairs = 0;
 
   constructor(context: ArchiveContext, catalog: Catalog, uploader: Uploader) {
@@ -36,7 +40,7 @@ export class Rescue {
     return chain.strays.filter(({ name }) => repairs !== this.#repairs || !this.#done.has(name));
   }
 
-  /** The catalog must have a view. */
+  /** Uploads the events that exist only in `Chain.strays`. Requires `Catalog.view` to be set. */
   async run(): Promise<void> {
     const { chain, downloads, repairs } = this.#catalog;
     const { strays } = chain;
@@ -49,8 +53,8 @@ export class Rescue {
   }
 
   /**
-   * Returns the strays that must be uploaded again. An object's position includes its ancestors' events, so one
-   * download can rule out a whole branch.
+   * Selects the objects whose events must be uploaded again. An object's header lists its ancestors' events too, so one
+   * download can rule out all its ancestors.
    */
   async #neededOf(strays: readonly ArchiveObject[]): Promise<ArchiveObject[]> {
     const { downloads, own, view } = this.#catalog;

@@ -19,7 +19,10 @@ export function rulesMarkerOf({ access }: EventsHost, key: string): string | und
   return rules && `rules-${rules.root.slice(0, HASH_CHARS)}-${numberText(rules.serial)}`;
 }
 
-/** Returns the listed markers of the same authority, because serials of different authorities cannot be compared. */
+/**
+ * Returns the listed rules markers that have the same authority as `marker`. Serial numbers of different authorities
+ * cannot be compared.
+ */
 const markersLike = (marker: string, listed: readonly ListedObject[]): string[] =>
   listed.flatMap(({ name }) =>
     isRulesMarker(name) && MARKER.exec(name)?.[1] === MARKER.exec(marker)?.[1] ? name : [],
@@ -33,6 +36,6 @@ export async function storeRulesMarker({ bucket, key, signal }: ArchiveContext, 
   const stored = markersLike(marker, (await bucket.list(key, "rules-", signal)).objects);
   if (stored.some((name) => name >= marker)) return;
   await bucket.put(key, marker, new Uint8Array(0), signal);
-  // An earlier marker does no harm, so uploads go on in a bucket that refuses deletions.
+  // Ignore failed deletions. An outdated marker does no harm, and uploads must work in a bucket that forbids deleting.
   for (const name of stored) await bucket.delete(key, name, signal).catch(() => {});
 }

@@ -9,7 +9,7 @@ const FILE = "archive";
 export interface ArchiveState {
   /** The highest number of an object that the keeper has seen. */
   readonly highest: number;
-  /** Whether the bucket may have events that come before events on this disk, and of which the log does not know. */
+  /** Whether the bucket may have earlier events that the local log has not seen yet. */
   readonly isBehind: boolean;
 }
 

@@ -1,11 +1,11 @@
 /**
- * Appends the events of this disk to the bucket, and decides when to do so (rules 1 and 2 of docs/archive-format.md).
+ * Uploads a keeper's local events to the bucket, and decides when to do so (rules 1 and 2 of docs/archive-format.md).
  *
- * The keeper that has uploaded the last object is the leader. Any other keeper waits for twice as many bytes or twice
- * as long. It then also waits until no new object has appeared for a while, because the leader may be alive and merely
- * slow.
+ * The keeper that uploaded the last object normally uploads the next object too. Any other keeper waits for twice as
+ * many bytes or twice as long. It then also waits until no new object has appeared for a while, because the usual
+ * uploader may be alive and merely slow.
  *
- * Owner: an Archive. Bound: one object, which counts in the node's own share.
+ * Owner: an Archive. Bound: one object, which is charged to the node's own share.
  */
 import { addSpan, Incarnations, type Position } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
@@ -20,7 +20,10 @@ import { batchesIn, encodeObject, packBatches } from "./object-format.js";
 import { rulesMarkerOf, storeRulesMarker } from "./rules-marker.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
-/** Keepers take over one after the other at this interval, or at three times the duration of their last upload. */
+/**
+ * If the usual uploader fails, the other keepers take over one after another at this interval. A keeper uses three
+ * times the duration of its last upload if that is longer.
+ */
 const TAKE_OVER_MS = 3_000;
 const PASSES_MS = 2_000;
 
@@ -34,7 +37,7 @@ interface Packed {
 export class Uploader {
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;
-  /** The bucket has about this many of the log's `writtenBytes`. */
+  /** An estimate of how many of the log's `writtenBytes` are already uploaded. */
   #uploadedBytes = 0;
   /** The time since which the oldest event has been waiting for its upload. */
   #waitingSinceMs = NEVER;
@@ -43,9 +46,15 @@ export class Uploader {
   /** The time since which this keeper has been ready to upload object `#number`. */
   #readySinceMs = NEVER;
   #uploadMs = 0;
-  /** The last rules marker that this keeper has handled. The bucket has this marker or a later one. */
+  /**
+   * The name of the last marker that this keeper has passed to `storeRulesMarker`. The bucket has this marker or a
+   * newer marker.
+   */
   #rulesMarker: string | undefined;
-  /** This keeper's rank in the order in which keepers take over the uploads. The leader has rank 0. */
+  /**
+   * This keeper's rank in the order in which keepers take over the uploads. The keeper that uploaded the last object
+   * has rank 0.
+   */
   place = 0;
 
   constructor(context: ArchiveContext, catalog: Catalog) {
@@ -111,8 +120,8 @@ export class Uploader {
   }
 
   /**
-   * Appends one object, and reads it back. Its events come from the disk, or from `stray` if that is set. Resolves with
-   * false if the chain lacks none of them.
+   * Uploads one object, and reads it back. The events come from the local disk, or from the object `stray` if that is
+   * set. Resolves with false if the archive already has all these events.
    */
   async upload(view: View, stray?: ArchiveObject, hasSearched = false): Promise<boolean> {
     const { bucket, key, host, objectBytes, signal } = this.#context;
@@ -156,7 +165,7 @@ export class Uploader {
     return before;
   }
 
-  /** Packs a stray object's batches and passes into a new object. Readers verify them as usual. */
+  /** Copies the batches and passes of one of `Chain.strays` into a new object. Readers verify them as usual. */
   async #repack(view: View, stray: ArchiveObject): Promise<Packed | undefined> {
     const { host, signal } = this.#context;
     const content = await this.#catalog.downloads.read(stray, signal, async (open) => {

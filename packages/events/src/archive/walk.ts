@@ -10,15 +10,15 @@ import { addIfNew } from "./new-batches.js";
 import { ObjectStream } from "./object-stream.js";
 
 export interface Walk extends Pacing {
-  /** The events that the caller has or does not want. The walk adds each batch that it passes. */
+  /** The events that the caller already has or does not want. `walk` adds each batch that it reads. */
   readonly passed: Position;
-  /** The walk ends when it has passed these events. It also yields the events before them, to keep each writer's order. */
+  /** `walk` ends when it has read these events. It also yields the events before them, to keep each writer's order. */
   readonly wanted: Position;
   readonly use: "read" | "store";
   readonly unproven: Unproven;
 }
 
-/** Yields the verified batches of the archive in order. The catalog must have a view. */
+/** Yields the verified batches of the archive in order. Requires `catalog.view` to be set. */
 export async function* walk(context: ArchiveContext, catalog: Catalog, options: Walk): AsyncGenerator<Batch[]> {
   const { passed, wanted, use, unproven } = options;
   const stream = new ObjectStream(context, catalog.downloads, options);
@@ -58,7 +58,7 @@ export async function* walk(context: ArchiveContext, catalog: Catalog, options: 
   }
 }
 
-/** Bisects the objects. Returns an index before which no object has one of the events. */
+/** Finds by binary search where to start reading: no object before the returned index contains any of `events`. */
 export async function seek(
   { downloads }: Catalog,
   objects: readonly ArchiveObject[],

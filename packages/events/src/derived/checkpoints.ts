@@ -24,7 +24,7 @@ export interface CheckpointsOptions {
 
 export class Checkpoints {
   readonly #options: CheckpointsOptions;
-  /** The name of the result that the last checkpoint covers. */
+  /** The newest result that a checkpoint covers, as `<incarnation>/<number>`. */
   #covered = "";
   #cancel = () => {};
   #writing: Promise<void> = Promise.resolve();
@@ -38,7 +38,7 @@ export class Checkpoints {
   #writeAfter(pauseMs: number): void {
     if (this.#isClosed) return;
     this.#cancel = this.#options.clock.inBackground(pauseMs, () => {
-      // If the disk fails, the next result fails too, and reports the error.
+      // Ignore the error. If the disk has failed, storing the next result fails too, and that failure is reported.
       const written = this.#write().catch(() => 0);
       this.#writing = written.then((bytes) => this.#writeAfter(Math.max(INTERVAL_MS, bytes / MAX_BYTES_PER_MS)));
     });

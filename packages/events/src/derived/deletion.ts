@@ -1,2 +1,2 @@
-/** The function of `derive` returns this value to delete the key of its result, as `table.delete` would. */
+/** A callback passed to `derive` returns this value to delete the result's key, as `table.delete` would. */
 export const DELETION: unique symbol = Symbol.for("meshwork.deletion");

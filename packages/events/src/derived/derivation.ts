@@ -46,14 +46,17 @@ export interface DerivationOptions {
 
 const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 30_000;
-/** A function that fails for every event causes only one notice in this time. */
+/** The minimum time between two notices of the same kind, in case the program's callback fails for every event. */
 const REPORT_EVERY_MS = 60_000;
 /**
- * A settling event (see progress.ts) is written after this many bytes. The next owner of the lease reads all results
- * after that event, so this size must stay well below the 8 MiB that a keeper always retains.
+ * A settling event, which lists all processed source events, is written after this many bytes. A node that takes over
+ * reads all results after that event, so this size must stay well below the 8 MiB that a keeper always retains.
  */
 const SETTLE_BYTES = 1024 * 1024;
-/** Settling events take at most this fraction of the topic. They are large if the source has many writers. */
+/**
+ * The largest fraction of the derived topic that may consist of settling events, which list the processed source
+ * events. They are large if the source has many writers.
+ */
 const SETTLE_SHARE = 0.1;
 const SETTLE_MS = 3_600_000;
 /** An event takes about this many bytes besides its body. */
@@ -70,7 +73,7 @@ interface Signals {
   readonly lease: AbortSignal;
   /** Aborts when results can no longer be stored. */
   readonly failure: AbortSignal;
-  /** Aborts with each of the other two signals, and at `close`. */
+  /** Aborts when `lease` or `failure` aborts, or when `close` is called. */
   readonly signal: AbortSignal;
 }
 
@@ -125,7 +128,8 @@ export class Derivation {
         const isNormal = lease?.aborted || (error instanceof KeepersChanged && pauseMs < STEADY_MS);
         if (!signal.aborted && !isNormal) this.#reportStall(undefined, error);
       }
-      // Each attempt gives its lease back. Otherwise the next attempt would wait for a lease that this node holds.
+      // Release the lease after each attempt. Otherwise the next attempt would wait for a lease that this node still
+      // holds.
       finished.abort();
       if (clock.nowMs() - startedAtMs >= STEADY_MS) pauseMs = FIRST_PAUSE_MS;
       await sleep(clock, pauseMs, signal);
@@ -148,7 +152,8 @@ export class Derivation {
     };
     signal.addEventListener("abort", closeSoon);
     try {
-      // Load even after a failed claim, because `load` waits for an unreachable keeper and explains why it gives up.
+      // Load the progress even if a keeper has not granted this node exclusive write access. `load` waits for an
+      // unreachable keeper, and its error explains the problem.
       await unlessAborted(writer.claimed(), ended);
       const progress = new Progress(topics, from, to);
       await progress.load(ended);
@@ -276,12 +281,15 @@ export class Derivation {
   }
 }
 
-/** Counts what was read since the last settling event, and says when the next one is due. */
+/**
+ * Decides when to write the next settling event, which lists all processed source events. The decision depends on the
+ * bytes and the time since the previous settling event.
+ */
 class Unsettled {
   last: ReadEvent | undefined;
   readonly #clock: Clock;
   #bytes = 0;
-  /** The size of the last settling event. */
+  /** The size of the last event that `Progress.settlingEvent` has built. */
   #settlingBytes = 0;
   #sinceMs: number;
 

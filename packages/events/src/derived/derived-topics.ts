@@ -16,7 +16,7 @@ import { Derivation } from "./derivation.js";
 export class DerivedTopics {
   readonly #topics: Topics;
   readonly #groups: Groups;
-  /** Holds the derivations by the keys of both their topics. */
+  /** The running derivations, keyed by `<source topic key> <derived topic key>`. */
   readonly #running = new Map<string, Derivation>();
 
   constructor(topics: Topics, groups: Groups) {

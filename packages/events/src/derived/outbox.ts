@@ -20,10 +20,13 @@ export class Outbox {
   #waitingBytes = 0;
   #storing: Promise<void> | undefined;
   #error: unknown;
-  /** `first` is the number of the first stored result. `last` names the last result of the last fully stored batch. */
+  /**
+   * `first` is the number of the first stored result. `last` is the incarnation and number of the last result in the
+   * last fully stored batch.
+   */
   stored: { readonly first: number; readonly last: EventName } | undefined;
 
-  /** `store` resolves with the name of the last event. */
+  /** `store` stores a batch of results, and resolves with the incarnation and number of the last result. */
   constructor(store: (events: readonly Uint8Array[]) => Promise<EventName>, onFailed: (error: unknown) => void) {
     this.#store = store;
     this.#onFailed = onFailed;

@@ -30,14 +30,17 @@ const EXPIRED_MS = 1;
 
 /** Owner: a Derivation, for as long as it holds its lease. */
 export class Progress {
-  /** The events of the source that have their result. */
+  /** The source events that are already processed. */
   readonly settled = new Position();
   /** The events of the derived topic that were read to learn `settled`. */
   readonly covered = new Position();
   readonly #topics: Topics;
   readonly #from: Topic;
   readonly #to: Topic;
-  /** The time of the last settling event. The next one needs a later time, or compaction would drop it. */
+  /**
+   * The timestamp of the newest progress snapshot (see `settlingEvent`). The next snapshot needs a later timestamp, or
+   * compaction would drop it.
+   */
   #settledAtMs = 0;
 
   constructor(topics: Topics, from: Topic, to: Topic) {
@@ -48,7 +51,8 @@ export class Progress {
 
   /** Loads the progress. It asks the keepers, because another node may have derived the topic in the meantime. */
   async load(signal: AbortSignal): Promise<void> {
-    // Any settling event will do, because the last read returns all results after it.
+    // Start from any progress snapshot (see `settlingEvent`), even an outdated one. The final read below adds all later
+    // results.
     const last = { last: 1, key: settlingKeyOf(this.#from.key), signal };
     await this.#readResults({ ...last, from: "disk" });
     if (this.#settledAtMs === 0) await this.#readResults(last);
@@ -90,7 +94,7 @@ export class Progress {
     }
   }
 
-  /** Resolves with the gates for positions in the source, and for positions in the derived topic. */
+  /** Resolves with two validators for stored positions: one for the source topic, and one for the derived topic. */
   #gates(): Promise<[PositionGate, PositionGate]> {
     return Promise.all([this.#from.gateOfRecords(), this.#to.gateOfRecords()]);
   }

@@ -1,5 +1,6 @@
 /**
- * A stream on which a derivation pushes its results to one keeper. Opening the stream claims the derivation there.
+ * A stream on which a derivation pushes its results to one keeper. Opening the stream makes this node the only node
+ * whose results for this source that keeper accepts.
  *
  * Owner: a ResultWriter, which ends it with `fail`. Bound: the caller sends one batch of results at a time.
  */
@@ -12,10 +13,10 @@ export interface ResultStreamOptions {
   readonly keeper: string;
   /** The name of the derived topic. */
   readonly topic: string;
-  /** The key of the source. */
+  /** The source topic, as `<mesh>/<topic>`. */
   readonly source: string;
   readonly log: Log;
-  /** This node's name in positions. */
+  /** The short form of this node's id, which positions use to identify a writer. */
   readonly writer: string;
   readonly onFailed: (error: unknown) => void;
 }
@@ -25,7 +26,7 @@ export class ResultStream {
   kept = new Position();
   /** The error with which the stream has ended. Undefined while the stream is open. */
   failure: { readonly error: unknown } | undefined;
-  /** Resolves when the keeper has granted the claim, or when the stream has failed. */
+  /** Resolves when the keeper has accepted this node as the derivation's only writer, or when the stream has failed. */
   readonly opened: Promise<void>;
   readonly #options: ResultStreamOptions;
   #channel: Channel | undefined;

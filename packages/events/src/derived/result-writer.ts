@@ -43,7 +43,7 @@ export interface ResultWriterOptions {
   readonly from: Topic;
   /** This node's replica of the derived topic. */
   readonly replica: Replica;
-  /** Called when the writer takes no further results. */
+  /** Called when the `ResultWriter` has failed and accepts no further results. */
   readonly onFailed: (error: unknown) => void;
 }
 
@@ -52,7 +52,10 @@ export class ResultWriter {
   readonly #host: EventsHost;
   /** The stream to each keeper, including failed streams. The key is `nameOf(keeper)`. */
   readonly #streams = new Map<string, ResultStream>();
-  /** The claim on this node's own replica. Undefined if this node does not keep the topic. */
+  /**
+   * The exclusive right to write this derivation's results to the local replica. Undefined if this node does not keep
+   * the topic.
+   */
   readonly #claim: Claim | undefined;
   #leftOutUntilMs = Number.POSITIVE_INFINITY;
   #failure: MeshError | undefined;
@@ -74,7 +77,10 @@ export class ResultWriter {
     }
   }
 
-  /** Resolves when no former owner can add results at the keepers any more. Call `check` before you rely on that. */
+  /**
+   * Resolves when the keepers no longer accept results from nodes that ran the derivation earlier. It also resolves
+   * after a failure, so call `check` afterwards.
+   */
   async claimed(): Promise<void> {
     const streams = [...this.#streams.values()];
     const cancel = this.#host.clock.after(SILENT_MS, () => this.#fail(TOO_SLOW));
@@ -103,7 +109,7 @@ export class ResultWriter {
     return [...this.#streams.values()].filter(({ failure }) => failure === undefined);
   }
 
-  /** Throws if the writer takes no further results. */
+  /** Throws if no further results can be stored, for example because the keepers have changed. */
   check(): void {
     const isNew = (keeper: Keeper) => !this.#streams.has(nameOf(keeper));
     if (this.#options.replica.replicator.keepers.some(isNew) || this.#host.clock.nowMs() >= this.#leftOutUntilMs)
@@ -116,7 +122,10 @@ export class ResultWriter {
     return this.#failure ?? [...this.#streams.values()][0]?.failure?.error ?? new KeepersChanged();
   }
 
-  /** Resolves with the name of the last result. After a failure, keepers may still have the first results, or all. */
+  /**
+   * Stores the results, and resolves with the incarnation and number of the last result. Even if it rejects, keepers
+   * may have stored some or all of the results.
+   */
   store(results: readonly Uint8Array[]): Promise<EventName> {
     const { replicator } = this.#options.replica;
     const store = () => replicator.appendAfter(results, WITHOUT_COPIES.timeoutMs, (batches) => this.#send(batches));
@@ -156,13 +165,18 @@ export class ResultWriter {
   }
 }
 
-/** Identifies one run of a keeper. A restarted keeper has forgotten all claims, so it counts as a new keeper. */
+/**
+ * Identifies one run of a keeper. A restarted keeper has forgotten which node may write the results, so it is treated
+ * as a new keeper.
+ */
 const nameOf = ({ id, boot }: Keeper): string => `${id} ${boot}`;
 
 const codeOf = (error: unknown) => (error as Partial<MeshError> | undefined)?.code;
 
 const isReplaced = (error: unknown): boolean => codeOf(error) === "MESH_E_REFUSED";
 
-/** Whether the keeper can be reached, but takes no results, for example because its disk is full. */
+/**
+ * Whether the error means that the keeper is reachable but cannot store results, for example because its disk is full.
+ */
 const isKeepersTrouble = (error: unknown): boolean =>
   codeOf(error) === "MESH_E_OVERLOADED" || codeOf(error) === "MESH_E_HANDLER_FAILED";

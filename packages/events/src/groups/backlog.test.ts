@@ -1,4 +1,4 @@
-/** Tests a key that has more waiting events than a leader holds in memory. */
+/** Tests a group in which one key has more waiting events than the leader can hold in memory. */
 import { expect, test } from "vitest";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 

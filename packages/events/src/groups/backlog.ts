@@ -1,9 +1,10 @@
 /**
- * Reads the events of a group's topic into its core, as far as there is room, and records which of them are done.
+ * Reads the events of a group's topic into the scheduler (`GroupCore`) up to a memory limit, and records which events
+ * are done.
  *
- * One busy key could fill all the room, and events of other keys behind it would never be read. So when the room is
- * full while a member has nothing to do, the key with the most jobs is parked. The main read then skips the key's
- * events, and a second read fetches them a few at a time. When that read has caught up, the key is no longer parked.
+ * One busy key could use up the limit, so that later events of other keys would never be read. If the limit is reached
+ * while a worker is idle, the key with the most jobs is therefore "parked". The main read then skips that key's events,
+ * and a separate read fetches them a few at a time. When the separate read has caught up, the key is no longer parked.
  *
  * Owner: a GroupLeader, which ends it with its signal. Bounds: `MAX_PARKED` keys with `JOBS_OF_PARKED_KEY` jobs each.
  */
@@ -14,7 +15,10 @@ import type { GroupSource, LeaderJob } from "./source.js";
 
 const MAX_PARKED = 64;
 const JOBS_OF_PARKED_KEY = 16;
-/** A parked key reads no further job beyond this size, so all parked keys together leave room for the other keys. */
+/**
+ * The most bytes of jobs that are read ahead for one parked key (a busy key with a separate read). The limit leaves
+ * memory for the other keys.
+ */
 const BYTES_OF_PARKED_KEY = 128 * 1024;
 
 export interface BacklogOptions {
@@ -23,14 +27,14 @@ export interface BacklogOptions {
   readonly core: Pick<GroupCore<LeaderJob>, "size" | "isStarved" | "keyQueues" | "drop">;
   readonly signal: AbortSignal;
   readonly hasRoom: () => boolean;
-  /** Passes a job that is not done to the core. The core may already hold it. */
+  /** Passes an unfinished job to `GroupCore`, which may already have the job. */
   readonly offer: (job: LeaderJob) => void;
   readonly onError: (error: unknown) => void;
 }
 
-/** The second read of a parked key. */
+/** The state of the separate read that fetches the events of one busy ("parked") key. */
 interface KeyRead {
-  /** The jobs that the read has offered and that are not done, in their order. */
+  /** The unfinished jobs that this read has passed to `GroupCore`, in order. */
   readonly jobs: LeaderJob[];
   /** Whether the main read has skipped an event of the key since this read last began. */
   isBehind: boolean;
@@ -51,12 +55,12 @@ export class Backlog {
     this.#readAll().catch(onError);
   }
 
-  /** Call this when the core has room again. */
+  /** Resumes the main read. Call this when `GroupCore` has room for more jobs. */
   onRoom(): void {
     this.#wakeMain();
   }
 
-  /** Wakes all waiting reads. Call this regularly, because members come and go, and other groups free memory. */
+  /** Wakes all waiting reads. Call this regularly, because workers come and go, and other groups free memory. */
   check(): void {
     this.#wakeMain();
     for (const { wake } of this.#keyReads.values()) wake();
@@ -70,7 +74,8 @@ export class Backlog {
     const { jobs, wake } = this.#keyReads.get(job.key!)!;
     job.addTo(parked.done);
     parked.behind = Math.max(0, parked.behind - 1);
-    // The key's position also takes in the events of other keys before the job. Otherwise they would be gaps.
+    // Advance the key's position past the preceding events of other keys too. Otherwise they would remain as gaps in
+    // it.
     while (jobs[0]?.isIn(parked.done)) parked.done.merge(jobs.shift()!.reached());
     wake();
   }
@@ -101,14 +106,17 @@ export class Backlog {
     }
   }
 
-  /** Leaves an event of a parked key to the key's own read. */
+  /** Skips an event in the main read, because a separate read fetches the events of its key. */
   #postpone(job: LeaderJob): void {
     const { position } = this.#options;
     job.addTo(position.rest);
     position.parked.get(job.key!)!.behind++;
   }
 
-  /** Returns false if parking a key would not help. */
+  /**
+   * Moves the key with the most jobs to a separate read, to free memory for other keys. Returns false if that would not
+   * help.
+   */
   #parkBusiestKey(): boolean {
     const { core, position } = this.#options;
     if (!core.isStarved || this.#keyReads.size >= MAX_PARKED) return false;
@@ -116,7 +124,7 @@ export class Backlog {
     for (const [other, queue] of core.keyQueues)
       if (queue.length > length && !this.#keyReads.has(other)) [key, length] = [other, queue.length];
     if (key === undefined) return false;
-    // Jobs from the topic of failed events stay, because the key's read would not find them again.
+    // Keep retried dead letters in memory, because the key's separate read does not cover the dead-letter topic.
     const [first, ...later] = core.keyQueues.get(key)!.flatMap(({ job }) => (job.isAgain ? [] : job));
     if (first === undefined || later.length === 0) return false;
     const done = first.reached();
@@ -128,7 +136,10 @@ export class Backlog {
     return true;
   }
 
-  /** `inherited` holds the events that an earlier leader had read. This disk may still lack some of them. */
+  /**
+   * Starts a separate read for one key. `inherited` holds the events that an earlier leader had read, some of which
+   * this keeper may not have received yet.
+   */
   #startKeyRead(key: string, inherited: Position | undefined): void {
     const keyRead: KeyRead = { jobs: [], isBehind: true, wake: () => {} };
     this.#keyReads.set(key, keyRead);
@@ -160,7 +171,7 @@ export class Backlog {
       }
       after = last?.reached() ?? after;
     }
-    // The core holds all events of the key that the main read has passed, so they become ordinary jobs.
+    // The key's separate read has caught up with the main read, so its unfinished jobs become ordinary jobs again.
     for (const job of jobs) if (!job.isIn(done)) job.removeFrom(position.rest);
     position.parked.delete(key);
     this.#keyReads.delete(key);

@@ -8,7 +8,7 @@ const membersWith = (generation: number) =>
     hasDeparted: (id: string) => id === "dead",
   }) as unknown as Members;
 
-/** Returns the name that a member gets on a node of this generation. */
+/** Returns the name of a new worker on a node of this generation. */
 const memberName = (generation: number) =>
   newMemberName({
     self: { id: "worker" },
@@ -19,6 +19,6 @@ const memberName = (generation: number) =>
 test("a member is gone when its node has restarted, or is known to be dead", () => {
   const fate = (node: string, generation: number) => fateOf(membersWith(3), { node, member: memberName(generation) });
   expect([fate("worker", 2), fate("worker", 3), fate("worker", 4)]).toEqual(["restarted", "alive", "alive"]);
-  // An unknown node may only be cut off.
+  // An unknown node is not treated as departed, because it may merely be cut off.
   expect([fate("dead", 1), fate("unknown", 1)]).toEqual(["departed", "unknown"]);
 });

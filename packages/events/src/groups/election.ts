@@ -1,4 +1,7 @@
-/** Every node decides from its own directory who leads the groups of a topic, and which members are gone. */
+/**
+ * Decides which keeper leads the groups of a topic, and which workers are gone. Every node decides this from its own
+ * directory.
+ */
 import type { EventsHost, Members } from "../host.js";
 import type { MemberRef } from "../state/record-format.js";
 import type { Topics } from "../topics/topics.js";
@@ -14,15 +17,21 @@ export function leaderOf({ host, rights, keepers }: Topics, key: string): string
   return candidates.sort((one, other) => one.startedAtMs - other.startedAtMs || (one.id < other.id ? -1 : 1))[0]?.id;
 }
 
-/** A member's name begins with the generation of its node, so other nodes notice when that node has restarted. */
+/**
+ * Returns a name for a new worker. The name begins with this node's generation, so that other nodes can detect that the
+ * worker's node has restarted.
+ */
 export function newMemberName({ self, members, random }: EventsHost): string {
   return `${members.byId(self.id)?.record.generation ?? 0}-${Buffer.from(random.bytes(8)).toString("hex")}`;
 }
 
-/** A node that has left or is taken for dead has departed. A node is unknown while this node's directory fills. */
+/**
+ * The state of a worker's node. "departed" means that the node has left or was declared dead. "unknown" means that the
+ * local directory has no information about the node yet.
+ */
 export type Fate = "alive" | "restarted" | "departed" | "unknown";
 
-/** Tells what has become of the member's node. */
+/** Returns whether the worker's node is alive, has restarted, has departed or is unknown. */
 export function fateOf(members: Members, { member, node }: MemberRef): Fate {
   const entry = members.byId(node);
   if (entry === undefined) return members.hasDeparted(node) ? "departed" : "unknown";

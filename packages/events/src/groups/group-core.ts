@@ -31,30 +31,30 @@ export interface CoreJob {
 
 export interface CoreMember {
   readonly id: string;
-  /** The member runs at most this many jobs at the same time. */
+  /** The worker runs at most this many jobs at the same time. */
   readonly parallel: number;
-  /** A job that fails at this member is dead-lettered if it has already been retried this many times. */
+  /** A job that fails at this worker is dead-lettered if it has already been retried this many times. */
   readonly retries: number;
 }
 
 export type GroupEvent<J extends CoreJob> =
   /** The leader has read an event that the group has not done yet. */
   | { readonly kind: "found"; readonly job: J }
-  /** A member has joined or rejoined. `running` and `finished` hold job ids, including those from earlier leaders. */
+  /** A worker has joined or rejoined. `running` and `finished` hold job ids, including jobs from earlier leaders. */
   | {
       readonly kind: "joined";
       readonly member: CoreMember;
       readonly running: readonly string[];
       readonly finished: readonly string[];
     }
-  /** The member is shutting down: it finishes its running jobs and takes no new jobs. */
+  /** The worker is shutting down: it finishes its running jobs and accepts no new jobs. */
   | { readonly kind: "leaving"; readonly member: string }
-  /** The connection to the member is lost, but the member may still be running its jobs. */
+  /** The connection to the worker is lost, but the worker may still be running its jobs. */
   | { readonly kind: "lost"; readonly member: string }
-  /** The member has exited or is dead. */
+  /** The worker has exited or is dead. */
   | { readonly kind: "gone"; readonly member: string }
   | { readonly kind: "done"; readonly member: string; readonly id: string }
-  /** The member gives the job back without having tried it. */
+  /** The worker returns the job without having tried it. */
   | { readonly kind: "back"; readonly member: string; readonly id: string }
   | { readonly kind: "failed"; readonly member: string; readonly id: string; readonly error: string }
   /** Another keeper has reported which jobs are done. */
@@ -65,7 +65,10 @@ export type GroupEvent<J extends CoreJob> =
   | { readonly kind: "stored"; readonly id: string };
 
 export type GroupDecision<J extends CoreJob> =
-  /** Send the job to the member. With `isWatched`, the leader has to store `attempts` first. */
+  /**
+   * Send the job to the worker. If `isWatched` is true, the leader must first store the job's attempt count, in case
+   * the job crashes the leader.
+   */
   | {
       readonly kind: "run";
       readonly member: string;
@@ -83,23 +86,26 @@ interface Entry<J> {
   readonly key: string | undefined;
   failures: number;
   /**
-   * Counts the members that ended while they ran the job. Once the job is suspected of causing crashes, they count in
-   * `failures`.
+   * The number of workers that died while running the job. Once the job is suspected of causing crashes, further deaths
+   * are added to `failures` instead.
    */
   crashes: number;
-  /** The job is waiting for a member in `#ready`, `#returned` or `#suspects`. */
+  /** Whether the job is queued in `#ready`, `#returned` or `#suspects`, where it waits for a free worker. */
   isReady: boolean;
-  /** This member is running the job. The field is undefined while the job runs nowhere. */
+  /** The worker that is running the job, or undefined if the job is not running. */
   member: Member<J> | undefined;
 }
 
 interface Member<J> extends CoreMember {
   readonly running: Set<Entry<J>>;
-  /** The member is connected and is not leaving. */
+  /** Whether the worker is connected and is not leaving. */
   takesMore: boolean;
-  /** The member has said that it leaves. It starts no job that reaches it afterwards. */
+  /** Whether the worker has announced that it is leaving. It starts no job that reaches it afterwards. */
   isLeaving: boolean;
-  /** This is the last suspect that was handed to the member. It is blamed if the member ends while running it. */
+  /**
+   * The latest job handed to this worker that is suspected of causing crashes. If the worker dies while running that
+   * job, the job is blamed.
+   */
   suspect: Entry<J> | undefined;
 }
 
@@ -107,7 +113,7 @@ const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 60_000;
 /** The core remembers at most this many ids of finished jobs that the leader has not read from the topic yet. */
 const MAX_FINISHED_IDS = 100_000;
-/** A job becomes a suspect after this many members have ended while they ran it. */
+/** A job is suspected of causing crashes after this many workers have died while running it. */
 const SUSPECT_AFTER_CRASHES = 3;
 /**
  * The most jobs that are watched at a time. A watched job's attempt is stored before it runs, in case it crashes the
@@ -118,10 +124,13 @@ const CRASH_ERROR = "the program ended while it ran this event";
 
 /** What a new leader takes over from the stored state. */
 export interface Inheritance {
-  /** The names of the previous leader's members. */
+  /** The names of the previous leader's workers, which are expected to rejoin. */
   readonly awaited?: Iterable<string>;
   readonly attempts?: readonly JobAttempts[];
-  /** The number of first jobs whose attempts are stored before they run. */
+  /**
+   * For this many of its first jobs, the new leader stores the attempt count before the job runs. One of those jobs may
+   * have crashed the previous leader.
+   */
   readonly probation?: number;
 }
 
@@ -134,20 +143,23 @@ export class GroupCore<J extends CoreJob> {
   /** These jobs can run now and are waiting for their first attempt. */
   readonly #ready = new Queue<Entry<J>>();
   /**
-   * These jobs are suspects: several members have ended while running them. A member is handed only one suspect at a
+   * These jobs are suspects: several workers have died while running them. A worker is handed only one suspect at a
    * time, so that the next crash can be blamed on one job.
    */
   readonly #suspects = new Queue<Entry<J>>();
   readonly #members = new Map<string, Member<J>>();
-  /** These members are connected and have a free slot. The first member in the set gets the next job. */
+  /** The workers that are connected and have a free slot. The first worker in the set receives the next job. */
   readonly #free = new Set<Member<J>>();
-  /** Members have reported these jobs as running, but the leader has not read them from the topic yet. */
+  /** Workers have reported these jobs as running, but the leader has not read them from the topic yet. */
   readonly #runningAt = new Map<string, Member<J>>();
-  /** Members have reported these jobs as finished, but the core does not hold them. The leader may read them later. */
+  /**
+   * The ids of jobs that workers have reported as finished, but that are not in `#entries`. The leader may read those
+   * jobs later.
+   */
   readonly #finished = new Set<string>();
-  /** These members of the previous leader have not rejoined yet, and are not known to be gone. */
+  /** The previous leader's workers that have not rejoined yet, and are not known to be gone. */
   readonly #awaited: Set<string>;
-  /** Earlier leaders have stored these attempts of jobs that this leader has not read yet. */
+  /** The attempt counts that earlier leaders have stored, for jobs that this leader has not read yet. */
   readonly #earlierAttempts: Map<string, JobAttempts>;
   readonly #watched = new Set<Entry<J>>();
   readonly #isUnordered: boolean;
@@ -174,7 +186,7 @@ export class GroupCore<J extends CoreJob> {
     return this.#entries.has(id);
   }
 
-  /** Whether a member has a free slot, but no job is ready to run. */
+  /** Whether a worker has a free slot, but no job is ready to run. */
   get isStarved(): boolean {
     return this.#free.size > 0 && this.#awaited.size === 0;
   }
@@ -196,7 +208,10 @@ export class GroupCore<J extends CoreJob> {
     this.#keyQueues.set(key, staying);
   }
 
-  /** Returns the attempts of the watched jobs. With `ifCrashed`, it counts each running job as a crash already. */
+  /**
+   * Returns the attempt counts that the leader has to store. If `ifCrashed` is true, each running job is counted as if
+   * it had already crashed its worker.
+   */
   attempts(ifCrashed: boolean): JobAttempts[] {
     return [...this.#watched].map((entry) => {
       const { job, crashes, failures, member } = entry;
@@ -218,7 +233,7 @@ export class GroupCore<J extends CoreJob> {
     return running;
   }
 
-  /** Whether the member runs no job, as far as the core knows. */
+  /** Whether the worker is running no job, as far as the leader knows. */
   isIdle(id: string): boolean {
     const member = this.#members.get(id);
     return member?.running.size === 0 && ![...this.#runningAt.values()].includes(member);
@@ -283,13 +298,13 @@ export class GroupCore<J extends CoreJob> {
       if (entry === undefined) this.#runningAt.set(id, member);
       else if (entry.member === undefined || entry.member === previous) this.#assign(entry, member);
     }
-    // The member no longer has the jobs that it did not report: it never received them, or they have failed or were
-    // given back. They are handed out again.
+    // Requeue the assigned jobs that the rejoining worker did not report. It never received them, or they have failed
+    // or were returned.
     for (const entry of previous?.running ?? []) if (entry.member === previous) this.#giveBack(entry);
     this.#updateFree(member);
   }
 
-  /** Marks the jobs that another keeper reports as done. A job that is running at a member is left to finish. */
+  /** Marks the jobs that another keeper reports as done. A job that is running at a worker is left to finish. */
   #doneElsewhere(isDone: (job: J) => boolean): void {
     for (const [id, { job, member }] of this.#entries) if (member === undefined && isDone(job)) this.#done(id);
   }
@@ -307,7 +322,7 @@ export class GroupCore<J extends CoreJob> {
     member.running.add(entry);
   }
 
-  /** Moves the member to the end of `#free` if it can take another job, and otherwise removes it from `#free`. */
+  /** Moves the worker to the end of `#free` if it can accept another job, and otherwise removes it from `#free`. */
   #updateFree(member: Member<J>): void {
     const isFree = member.takesMore && member.running.size < member.parallel;
     this.#free.delete(member);
@@ -329,7 +344,7 @@ export class GroupCore<J extends CoreJob> {
     this.#members.delete(id);
     this.#free.delete(member);
     for (const entry of [...member.running]) {
-      // The crash counts as a failure of the suspect. Otherwise a job that crashes every member would be retried
+      // Count the crash as a failure of the suspected job. Otherwise a job that crashes every worker would be retried
       // forever.
       if (entry === member.suspect && !member.isLeaving) {
         this.#failed(entry, member, CRASH_ERROR);
@@ -341,7 +356,10 @@ export class GroupCore<J extends CoreJob> {
     for (const [event, at] of this.#runningAt) if (at === member) this.#runningAt.delete(event);
   }
 
-  /** Takes the job from its member, if it has one. The job is queued to run again if it is the first of its key. */
+  /**
+   * Unassigns the job from its worker, if it has one. The job is queued to run again unless an earlier job with the
+   * same key is unfinished.
+   */
   #giveBack(entry: Entry<J>): void {
     const { member } = entry;
     entry.member = undefined;
@@ -354,7 +372,7 @@ export class GroupCore<J extends CoreJob> {
   #answered(event: Extract<GroupEvent<J>, { readonly kind: "done" | "back" | "failed" }>): void {
     const entry = this.#entries.get(event.id);
     const member = this.#members.get(event.member);
-    // The core does not hold the job if the leader has not read it yet, or if the job has already ended.
+    // There is no entry if the leader has not read the job yet, or if the job has already ended.
     if (entry === undefined && event.kind === "done") return void this.#finish(event.id);
     if (entry === undefined) return void this.#runningAt.delete(event.id);
     if (event.kind === "done") return void this.#done(event.id);
@@ -431,7 +449,7 @@ export class GroupCore<J extends CoreJob> {
         const member = isSuspect ? this.#freeMemberWithoutSuspect() : this.#free.values().next().value;
         if (entry.isReady && member === undefined) break;
         queue.shift();
-        // A queued job is skipped if it has ended meanwhile, or if a joining member has reported it as running.
+        // Skip a queued job if it has ended meanwhile, or if a joining worker has reported it as running.
         if (!entry.isReady || member === undefined) continue;
         invariant(entry.member === undefined, "a job runs at one member at a time");
         if (isSuspect) member.suspect = entry;

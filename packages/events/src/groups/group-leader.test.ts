@@ -49,7 +49,7 @@ test("groups with slow members share a limited memory, and a new group still get
       for (let n = 0; ; n++) yield { ...event, id: String(n), addTo: () => {}, isIn: () => false };
     }
     const shares = new Shares();
-    // A group reads ahead only while it has a member.
+    // Give the group a worker, because a leader reads ahead only while it has workers.
     const load = async () => ({ ...fresh(), members: [{ member: "slow", node: "worker" }] });
     const begin = () => lead(mesh, { read: endless, load }, shares.open(peerUser("worker")));
     const memory = shares.pool("groupJobs");

@@ -1,13 +1,13 @@
 /**
- * Leads one group: sends jobs to the members, takes their results, and stores the group's state. `Backlog` reads the
- * jobs, and `GroupCore` decides which member runs which job.
+ * Leads one group: sends jobs to the workers (`member` in the code), receives their results, and stores the group's
+ * state. `Backlog` reads the jobs, and `GroupCore` decides which worker runs which job.
  *
- * When a leader dies, the next one has a stored state that may be older. It waits for the members that this state
- * names. Each member reports the jobs that it still runs and those that it has finished lately, so nothing runs twice.
+ * When a leader dies, the next leader loads a state that may be out of date. It therefore waits for the workers listed
+ * in that state. Each worker reports its running and recently finished jobs, so that no job runs twice.
  *
- * Any error ends the leader, and never the process. The members then join again, and a new leader begins.
+ * An error ends only the leader, never the process. The workers then join again, which starts a new leader.
  *
- * Owner: GroupLeaders, which ends it with `stop` and limits its members. Bound: `GroupMemory`.
+ * Owner: GroupLeaders, which ends it with `stop` and limits its workers. Bound: `GroupMemory`.
  */
 import {
   decodeResults,
@@ -34,7 +34,8 @@ export interface GroupLeaderOptions {
   readonly clock: HostClock;
   readonly source: GroupSource;
   /**
-   * The share of the user who started the group, which pays for its jobs. The leader closes this share when it ends.
+   * The share of the peer or client that started the group. The memory of the group's jobs is charged to it. The leader
+   * closes this share when it ends.
    */
   readonly share: Share;
   /** Whether jobs with the same key may run at the same time. */
@@ -45,9 +46,12 @@ export interface GroupLeaderOptions {
 
 /** The leader remembers the ids of this many failed events that have succeeded in a retry. */
 const MAX_RERUN = 10_000;
-/** A new leader waits this long for the members of the previous leader. */
+/** A new leader waits this long for the previous leader's workers to rejoin. */
 const AWAITED_MS = 10_000;
-/** A member without a connection for this long is gone. Usually the directory says so earlier. */
+/**
+ * A worker that has been disconnected for this long is considered gone. Usually the directory reports its node as dead
+ * earlier.
+ */
 const LOST_MS = 30_000;
 /**
  * After a takeover, the leader stores the attempts of this many jobs before sending them, because one of them may have
@@ -55,8 +59,8 @@ const LOST_MS = 30_000;
  */
 const PROBATION_JOBS = 200;
 /**
- * How long the attempts inherited from the previous leader apply. Its jobs are read first, so a job that appears later
- * is a new request, and has to run.
+ * How long the attempt counts inherited from the previous leader apply. The inherited jobs are read first. If such a
+ * job appears later, somebody has requested it again, and its count starts at zero.
  */
 const INHERITED_MS = 30_000;
 /** The minimum pause between two writes of the leader's state. The pause grows with the size of the state. */
@@ -68,44 +72,50 @@ const STALLED_MS = 2_500;
 
 type Decision<Kind> = Extract<GroupDecision<LeaderJob>, { kind: Kind }>;
 
-/** The stream of a member, with the jobs that wait to be sent on it. */
+/** The stream to a connected worker, with the jobs that wait to be sent on it. */
 interface Session {
   readonly channel: Channel;
   jobs: GroupJob[];
   bytes: number;
 }
 
-/** A member without a stream. It may still be running jobs. */
+/** The state of a disconnected worker, which may still be running jobs. */
 interface Absence {
   readonly sinceMs: number;
-  /** The member is gone after this time, even if its node is alive. */
+  /** The worker is considered gone after this time, even if its node is alive. */
   readonly limitMs: number;
-  /** The last time at which the directory did not list the member's node. */
+  /** The last time at which the directory did not list the worker's node. */
   unlistedAtMs?: number;
 }
 
 export class GroupLeader {
   readonly #options: GroupLeaderOptions;
   readonly #end = new AbortController();
-  /** Holds all members by their names. Each has either a session or an absence, except while it joins. */
+  /** All workers by name. Once it has joined, each worker is in either `#sessions` or `#absences`. */
   readonly #members = new Map<string, MemberRef>();
   readonly #sessions = new Map<string, Session>();
   readonly #absences = new Map<string, Absence>();
   readonly #timers = new Set<() => void>();
   readonly #ready: Promise<void>;
   readonly #write = new SharedWrite(() => this.#writeState().catch((error) => this.#fail(error)));
-  /** Two leaders can dead-letter the same event. After one successful retry, the other copies count as done. */
+  /**
+   * The ids of failed events that have succeeded in a retry. Two leaders can dead-letter the same event, and the
+   * duplicate must not run after that success.
+   */
   readonly #rerun = new Map<string, true>();
-  /** Further dead letters of jobs that the core already holds, by job id. They are finished together with that job. */
+  /**
+   * Duplicate dead letters of jobs that `GroupCore` already has, by job id. Each duplicate is marked as done together
+   * with its job.
+   */
   readonly #duplicates = new Map<string, LeaderJob[]>();
-  /** These dead letters are on their way to the disk. */
+  /** The pending writes of dead letters. */
   readonly #deadLetters = new Set<Promise<void>>();
   #core = new GroupCore<LeaderJob>();
   #backlog: Backlog | undefined;
   #state!: GroupState;
   readonly #memory: GroupMemory;
   #hasChanged = false;
-  /** The number of running jobs that the stored state names. */
+  /** The number of running jobs in the most recently stored state. */
   #runningStored = 0;
   #nextWriteAtMs = 0;
   #isSending = false;
@@ -137,7 +147,8 @@ export class GroupLeader {
     const { signal } = this.#end;
     this.#tick();
     this.#state = await source.load(signal);
-    // Wait for a turn: each leader now starts three reads, and hundreds of groups can finish loading together.
+    // Yield the CPU if necessary: each leader now starts three reads, and hundreds of groups can finish loading
+    // together.
     const step = this.#options.share.step();
     if (step !== undefined) await step;
     signal.throwIfAborted();
@@ -159,13 +170,13 @@ export class GroupLeader {
     this.#listenToOthers().catch(onError);
   }
 
-  // The following methods take in jobs.
+  // The following methods read jobs and pass them to `GroupCore`.
 
   get #hasRoom(): boolean {
     return this.#memory.hasRoomFor(this.#core);
   }
 
-  /** A group without members reads no further, so that it costs nothing while it waits for them. */
+  /** Whether the leader should read more events. A group without workers does not read ahead, which saves memory. */
   get #wantsEvents(): boolean {
     return this.#hasRoom && (this.#members.size > 0 || this.#core.size === 0);
   }
@@ -217,17 +228,19 @@ export class GroupLeader {
     return job.isIn(job.isAgain ? again : position.of(job.key));
   }
 
-  // The following methods handle members that join and leave.
+  // The following methods handle workers that join and leave.
 
-  /** Serves a member until it leaves. Rejects if its stream fails, or if its share has no room for a message. */
+  /**
+   * Serves a worker until it leaves. Rejects if the stream fails, or if a message exceeds the memory left in `share`.
+   */
   async accept(channel: Channel, join: JoinGroup, node: string, share: Share): Promise<void> {
     const { member, parallel, retries, running, finished } = join;
     const graceMs = Math.min(join.graceMs ?? 0, WORK_LIMITS.graceMs);
     const { signal } = this.#end;
     await this.#ready;
     await share.turn();
-    // Store the state first. The next leader must know every member that may be running jobs, and a new group's
-    // starting position.
+    // Store the state before sending jobs. The next leader must know every worker that may be running jobs, and a new
+    // group's starting position.
     if (this.#members.get(member)?.graceMs !== graceMs) {
       this.#members.set(member, { member, node, graceMs });
       await this.#save();
@@ -243,7 +256,7 @@ export class GroupLeader {
     const splitter = new FrameSplitter();
     const unfinished = share.count("memory");
     try {
-      // An empty message tells the member that it belongs to the group.
+      // An empty list of jobs tells the worker that it has joined the group.
       await channel.write(encodeJobs([]));
       await channel.read((chunk) => {
         const frames = splitter.push(chunk);
@@ -278,7 +291,10 @@ export class GroupLeader {
     this.checkAbsent();
   }
 
-  /** Gives the jobs of absent members to others, if these members are gone. Call it when the directory has changed. */
+  /**
+   * Checks which disconnected workers are gone for good, and reassigns their jobs. Call this when the directory has
+   * changed.
+   */
   checkAbsent(): void {
     const { source, clock } = this.#options;
     const nowMs = clock.nowMs();
@@ -287,8 +303,8 @@ export class GroupLeader {
       const fate = source.fateOf(member);
       if (fate !== "alive") absence.unlistedAtMs = nowMs;
       const { sinceMs, limitMs, unlistedAtMs = sinceMs } = absence;
-      // The grace period protects only a blocked node. If the node has been alive for `LOST_MS`, its member has simply
-      // left.
+      // The grace period is meant for a node whose process is blocked. If the node has been alive for `LOST_MS` and its
+      // worker has not reconnected, the worker has left.
       const graceMs = nowMs - unlistedAtMs < LOST_MS ? (member.graceMs ?? 0) : 0;
       const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs);
       if (fate === "restarted" || nowMs - sinceMs >= waitMs) this.#gone(name);
@@ -301,7 +317,7 @@ export class GroupLeader {
     void this.#save();
   }
 
-  // The following methods carry out the core's decisions.
+  // The following methods carry out the decisions of `GroupCore`.
 
   #handle(event: GroupEvent<LeaderJob>): void {
     if (this.isOver || this.#hasStalled()) return;
@@ -339,7 +355,7 @@ export class GroupLeader {
 
   #deadLetter({ job, error, attempts }: Decision<"dead-letter">): void {
     const store = async () => {
-      // Defer the work, because the core must not be called while its decisions are carried out.
+      // Defer the work, because `GroupCore` must not be re-entered while its decisions are being carried out.
       await undefined;
       const isDiscarded = job.isAgain && job.isIn(this.#state.again);
       if (!isDiscarded) await this.#options.source.deadLetter(job, error, attempts);
@@ -353,7 +369,7 @@ export class GroupLeader {
 
   #run({ member, job, attempt, isWatched }: Decision<"run">): void {
     const session = this.#sessions.get(member);
-    // The member has just lost its stream. When it joins again, it reports which jobs it has got.
+    // Without a session, the worker has just disconnected. When it rejoins, it reports which jobs it has received.
     if (session === undefined) return;
     if (this.#isExpired(job)) this.#handle({ kind: "done", member, id: job.id });
     else if (!isWatched) this.#send(session, job, attempt);
@@ -379,7 +395,8 @@ export class GroupLeader {
     if (jobs.length === 0 || this.isOver) return;
     session.jobs = [];
     session.bytes = 0;
-    // The write needs no flow control, because a member gets no more jobs than it can run. An error ends its stream.
+    // The write needs no flow control, because a worker receives no more jobs than it can run. A write error needs no
+    // handling here, because it also ends the stream.
     this.#guard(() => channel.write(encodeJobs(jobs))?.catch(() => {}));
   }
 
@@ -407,7 +424,8 @@ export class GroupLeader {
    * leader.
    */
   #stateNow(mayCrash: boolean): GroupState {
-    // In the final state, idle members lose their grace period, because they have no job and this leader sends no more.
+    // On a clean stop, store idle workers without a grace period. They have no jobs that the next leader would have to
+    // wait for.
     const members = [...this.#members.values()].map((ref) =>
       !mayCrash && this.#sessions.has(ref.member) && this.#core.isIdle(ref.member) ? { ...ref, graceMs: 0 } : ref,
     );

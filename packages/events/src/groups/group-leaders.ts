@@ -1,8 +1,8 @@
 /**
- * The groups that this keeper leads. A leader begins with the group's first member. It ends a while after the last
- * member has left, or when another keeper takes over.
+ * Manages the groups that this keeper leads. A `GroupLeader` starts when the group's first worker joins. It ends a
+ * while after the last worker has left, or when another keeper takes over.
  *
- * Owner: Groups. Bounds: the pools `groups` and `groupMembers`, and `MAX_IDLE` groups without members of each user.
+ * Owner: Groups. Bounds: the pools `groups` and `groupMembers`, and `MAX_IDLE` idle groups per peer or client.
  */
 import { type DirectoryChange, decodeJoinGroup, type JoinGroup, MeshError, type Share } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
@@ -13,10 +13,13 @@ import { GroupLeader } from "./group-leader.js";
 import { LeaseSource } from "./lease-source.js";
 import { TopicSource } from "./topic-source.js";
 
-/** The id of a job that a member names takes about this much memory. */
+/** The approximate memory of one job id in a worker's join message. */
 const ID_BYTES = 150;
 const IDLE_MS = 60_000;
-/** The most idle groups of one user whose leaders keep running. Beyond this number, the oldest leaders end at once. */
+/**
+ * The most groups without workers whose leaders keep running, per peer or client. Beyond this number, the oldest
+ * leaders end at once.
+ */
 const MAX_IDLE = 8;
 /** A keeper leads no group for this long after its start, so that keepers that start together first find each other. */
 const SETTLE_MS = 1_000;
@@ -25,14 +28,14 @@ const STEP_BACK_MS = 60_000;
 const DISK_ERRORS: readonly string[] = ["MESH_E_DATA_DIR", "MESH_E_TOPIC_FULL"];
 
 interface Led {
-  /** The key of the topic. */
+  /** The topic, as `<mesh>/<topic>`. */
   readonly key: string;
   readonly leader: GroupLeader;
-  /** Names the user who has begun the group. */
+  /** The name of the peer or client that started the group. */
   readonly user: string;
-  /** Counts the members that are served, and those that are joining. */
+  /** The number of workers that are connected or joining. */
   members: number;
-  /** Cancels the timer that ends an idle leader. Undefined while the group has members. */
+  /** Cancels the timer that ends an idle leader. Undefined while the group has workers. */
   cancelIdleEnd: (() => void) | undefined;
 }
 
@@ -60,12 +63,12 @@ export class GroupLeaders {
     return { groupsLed: leaders.length, groupEvents, groupBytes: this.#topics.host.shares.pool("groupJobs").taken };
   }
 
-  /** Serves a member on another node. */
+  /** Serves a worker that runs on another node. */
   async serve(channel: Channel, { body, from, signal, share }: SharedCall): Promise<void> {
     const { realms, rights } = this.#topics;
     if (from.guest !== undefined) throw new MeshError("MESH_E_REFUSED", "groups are for members of the mesh");
     const join = decodeJoinGroup(body);
-    // A node asks for a lease on a topic when it is about to write to that topic.
+    // A lease (`isAlone`) requires the right to write, because a node acquires it in order to write to the topic.
     const [key, right] = [realms.keyOf(join.topic), join.isAlone ? "writers" : "readers"] as const;
     rights.check(key, from, right);
     const stopWatching = rights.watch(key, from, right, (refusal) => channel.reset(refusal));
@@ -79,7 +82,7 @@ export class GroupLeaders {
     }
   }
 
-  /** Serves a member until it leaves. */
+  /** Serves a worker until it leaves. */
   async accept(channel: Channel, join: JoinGroup, node: string, share: Share): Promise<void> {
     const { running, finished } = join;
     share.hold("groupMembers");
@@ -101,7 +104,7 @@ export class GroupLeaders {
     if (idle.length > MAX_IDLE) void this.#end(idle[0]!);
   }
 
-  /** Whether this keeper serves a member of the group, or is about to. */
+  /** Whether a worker of the group is connected to this keeper, or is joining. */
   isBusy(key: string, group: string): boolean {
     const led = this.#led.get(`${key} ${group}`);
     return led !== undefined && led.cancelIdleEnd === undefined;
@@ -159,8 +162,8 @@ export class GroupLeaders {
   }
 
   /**
-   * Ends the leaders of groups that this keeper should no longer lead. A keeper that is short of space leads until
-   * another keeper can.
+   * Ends the leaders of groups that this keeper should no longer lead. A keeper that is short of disk space goes on
+   * leading until another keeper can take over.
    */
   #endThoseOfOthers(): void {
     const { id } = this.#topics.host.self;

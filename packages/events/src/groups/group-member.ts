@@ -1,11 +1,10 @@
 /**
- * A GroupMember is one program's membership in a group. It stays connected to the group's leader, the keeper that hands
- * out the jobs, and reconnects to the next leader when the stream ends. Running jobs continue meanwhile, and the member
- * reports them when it rejoins.
+ * A GroupMember is one worker of a group. It stays connected to the group's leader, the keeper that hands out the jobs,
+ * and reconnects to the next leader when the stream ends. Running jobs continue meanwhile, and the worker reports them
+ * when it rejoins.
  *
- * Owner: The caller that joins the group owns the member, and ends it with `close`.
- * Bounds: The leader hands the member at most `parallel` jobs at a time. The member remembers the ids of the last
- * `WORK_LIMITS.finished` jobs that it has done.
+ * Owner: the caller that joins the group, which ends it with `close`. Bounds: `parallel` running jobs, and the ids of
+ * the last `WORK_LIMITS.finished` finished jobs.
  */
 import type { Clock } from "@meshwork/log";
 import {
@@ -23,9 +22,9 @@ import type { Channel } from "@meshwork/replicator";
 
 export interface GroupMemberOptions {
   readonly clock: Clock;
-  /** Returns what the member tells each leader about itself. */
+  /** Returns the worker's name and settings for the message with which it joins a leader. */
   readonly join: () => Omit<JoinGroup, "running" | "finished">;
-  /** The member reports these job ids as done when it joins, although it has not run the jobs itself. */
+  /** The worker reports these job ids as done when it joins, although it has not run the jobs itself. */
   readonly finished?: readonly string[] | undefined;
   /** Opens a stream to the keeper that this node believes to be the group's leader. */
   readonly open: (join: Uint8Array) => Promise<Channel>;
@@ -33,8 +32,7 @@ export interface GroupMemberOptions {
   readonly onJob: (job: GroupJob, answer: (result: Omit<GroupResult, "id">) => void) => void;
   readonly onJoined: () => void;
   /**
-   * Reports that the leader is unreachable or has refused the member. The member retries unless it has finished
-   * leaving.
+   * Called when the leader is unreachable or has refused the worker. The worker retries unless it has finished leaving.
    */
   readonly onFailed: (error: unknown) => void;
   /** Calls `run` after all work that is ready now has run, so that several results share one message. */
@@ -43,7 +41,7 @@ export interface GroupMemberOptions {
 
 const FIRST_PAUSE_MS = 50;
 const MAX_PAUSE_MS = 2_000;
-/** A closing member waits at most this long to report its last results to a leader. */
+/** A closing worker waits at most this long to report its last results to a leader. */
 const REPORT_TIMEOUT_MS = 3_000;
 
 export class GroupMember {
@@ -125,7 +123,8 @@ export class GroupMember {
     const { id } = job;
     // The job is already running here, and the leader will get the result of that run.
     if (this.#running.has(id)) return;
-    // The leader sent the job before it learned that this member leaves. It hands the job to another member.
+    // The leader sent the job before it learned that this worker is leaving. Return the job, so that another worker
+    // runs it.
     if (this.#isLeaving) {
       this.#results.push({ id, isBack: true });
       return void this.#flush();
@@ -183,7 +182,7 @@ export class GroupMember {
   }
 
   /**
-   * Leaves the group. The member takes no new jobs and waits for its running jobs. Then it waits up to
+   * Leaves the group. The worker accepts no new jobs and waits for its running jobs. Then it waits up to
    * `REPORT_TIMEOUT_MS` to report their results to a leader. The two waits together last at most `timeoutMs`.
    */
   async close(timeoutMs: number): Promise<void> {
@@ -209,8 +208,8 @@ export class GroupMember {
   }
 
   /**
-   * Ends the membership after the program has ended without answering its jobs. The leader hands those jobs to other
-   * members, and dead-letters a job that crashes every program.
+   * Leaves the group after the program has ended without answering its jobs. The leader hands those jobs to other
+   * workers, and dead-letters a job that crashes every worker.
    */
   abandon(): void {
     this.#flush();

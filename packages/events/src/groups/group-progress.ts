@@ -94,7 +94,10 @@ export class GroupProgress {
     return (await this.#topics.replicas.existing(key).catch(() => undefined))?.log;
   }
 
-  /** Returns the record's live members. A record can name dead members, because only a running leader removes them. */
+  /**
+   * Returns the stored workers whose nodes are alive. A group's record can list dead workers, because only a running
+   * leader removes them.
+   */
   #membersOf({ members: recorded }: Pick<GroupRecord, "members">): GroupRecord["members"] {
     const { members } = this.#topics.host;
     return recorded.filter((member) => fateOf(members, member) === "alive");
@@ -104,7 +107,7 @@ export class GroupProgress {
     return Math.max(0, this.#topics.host.clock.wallMs() - timeMs);
   }
 
-  /** Returns the groups without members, and how long they have been idle. */
+  /** Returns the groups without workers, and how long they have been idle. */
   async idle(key: string): Promise<readonly Pick<GroupFigures, "name" | "idleMs">[]> {
     const known = await this.#knownOf(key);
     if (known === undefined) return [];
@@ -176,8 +179,8 @@ export class GroupProgress {
     await share.turn();
     const members = this.#membersOf(stored);
     const lost = position.rest.countDistinctLacking(log.gone);
-    // Count with the log's incarnations. A record names only a writer's last incarnations, and cannot tell which events
-    // they share.
+    // Count using the log's full history of incarnations. A group's record lists only a writer's last incarnations,
+    // which does not show which events they have in common.
     const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
     const running = members.length === 0 ? 0 : Math.min(stored.running, open);
     return {

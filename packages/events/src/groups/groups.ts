@@ -1,6 +1,6 @@
 /**
- * Shared work (docs/how-to/share-work.md). Programs of this node join groups as members, and this node leads the groups
- * of the topics that it keeps.
+ * Manages both sides of groups (docs/how-to/share-work.md): programs of this node join groups as workers, and this node
+ * can lead the groups of the topics that it keeps.
  *
  * Owner: Events, which ends it with `close`. Bound: the pool `memberships`.
  */
@@ -32,40 +32,40 @@ const JOINING_MS = 5_000;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export interface Joining {
-  /** The membership counts against this user. Default: the node's own programs. */
+  /** The client whose limits the worker counts against. Default: the node's own programs. */
   readonly user?: User;
   readonly group: string;
   readonly parallel: number;
   readonly retries: number;
-  /** A new group begins with the events that are appended after `joined` has resolved. */
+  /** If true, a new group begins with the events that are appended after `joined` has resolved. */
   readonly fromNow?: boolean;
   /** A new group begins with the events from this Unix time on, by the clocks of their writers. */
   readonly fromMs?: number | undefined;
-  /** The member keeps its jobs for this long, even if the mesh takes its node for dead. */
+  /** The worker's jobs are not reassigned for this long, even if the mesh declares its node dead. */
   readonly graceMs?: number | undefined;
-  /** Whether the group is a lease. */
+  /** Whether the group implements a lease, which only one worker can hold at a time (see lease.ts). */
   readonly isAlone?: boolean;
-  /** Whether events with the same key may run at the same time. All members of the group must agree on it. */
+  /** Whether events with the same key may run at the same time. All workers of the group must use the same value. */
   readonly isUnordered?: boolean;
-  /** The ids of jobs that are already done. The leader learns of them when the member joins. */
+  /** The ids of jobs that are already done. The worker reports them to the leader when it joins. */
   readonly finished?: readonly string[];
   readonly onJob: (job: GroupJob, answer: (result: Omit<GroupResult, "id">) => void) => void;
-  /** Called each time that a leader has accepted the member. */
+  /** Called each time that a leader has accepted the worker. */
   readonly onJoined?: () => void;
-  /** Called each time that the member has lost its leader, or has found none. */
+  /** Called each time that the worker has lost its leader, or has found none. */
   readonly onLost?: () => void;
-  /** Called when the membership has ended, also if jobs are still running. */
+  /** Called when the worker has left the group, even if jobs are still running. */
   readonly onLeft?: () => void;
 }
 
 export interface Membership {
   readonly member: GroupMember;
   /**
-   * Resolves with true when a leader has accepted the member, and with false if no leader answers for a while. Rejects
+   * Resolves with true when a leader has accepted the worker, and with false if no leader answers for a while. Rejects
    * if this node may not join.
    */
   readonly joined: Promise<boolean>;
-  /** Waits for the member's running jobs, but no longer than `timeoutMs`. */
+  /** Leaves the group, after waiting up to `timeoutMs` for the worker's running jobs. */
   readonly leave: (timeoutMs: number) => Promise<void>;
 }
 
@@ -92,13 +92,16 @@ export class Groups {
     return { ...this.leaders.sizes(), groupMembers: this.#memberships.size, groupsKnown: this.progress.size };
   }
 
-  /** Returns the groups without members, if this node leads the topic's groups. */
+  /** Returns the groups without workers, if this node leads the topic's groups. */
   async idle({ key }: Topic): Promise<readonly Pick<GroupFigures, "name" | "idleMs">[]> {
     if (leaderOf(this.#topics, key) !== this.#topics.host.self.id) return [];
     return (await this.progress.idle(key)).filter(({ name }) => !this.leaders.isBusy(key, name));
   }
 
-  /** Deletes a group without members, at all keepers. The next member of this name begins a new group. */
+  /**
+   * Deletes a group at all keepers, unless it has workers. A worker that later uses the same group name starts a new
+   * group.
+   */
   async forget({ key }: Topic, group: string): Promise<void> {
     if (!this.leaders.isBusy(key, group)) await this.progress.forget(key, group);
   }

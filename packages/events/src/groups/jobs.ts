@@ -1,4 +1,4 @@
-/** Turns events into the jobs of a group, and jobs into the events of the topic of failed events. */
+/** Converts events into the jobs of a group, and failed jobs into dead letters. */
 import { encodeEvent, FAILED_HEADER as HEADER, hasForeignHeaders, isEventId, MAX_TIME_MS } from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { LeaderJob } from "./source.js";
@@ -64,7 +64,7 @@ function timeIn(header = ""): number | undefined {
   return /^[1-9]\d*$/.test(header) && Number(header) <= MAX_TIME_MS ? Number(header) : undefined;
 }
 
-/** Returns the event for the topic of failed events. With `isEmpty`, it lacks the job's own headers and body. */
+/** Encodes a failed job as a dead letter. If `isEmpty` is true, the job's own headers and body are omitted. */
 export function encodeFailed(
   { id, key, body, headers, timeMs, expiresAtMs, isDeletion, isOfProgram }: LeaderJob,
   { error, attempts }: { readonly error: string; readonly attempts: number },

@@ -1,4 +1,7 @@
-/** A lease is a group with a single job that is never done. The member that runs this job holds the lease. */
+/**
+ * A lease is implemented as a group with a single job that never finishes. The worker that runs this job holds the
+ * lease.
+ */
 import { Position } from "@meshwork/log";
 import { GroupPosition } from "../state/group-position.js";
 import type { GroupState, LeaderJob } from "./source.js";

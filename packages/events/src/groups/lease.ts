@@ -1,4 +1,7 @@
-/** A lease lets one node at a time do something with a topic. `derive` uses it. */
+/**
+ * A lease is a mesh-wide lock on a topic, which one node holds at a time. `derive` uses it so that only one node
+ * computes the results.
+ */
 import { createHash } from "node:crypto";
 import type { Clock } from "@meshwork/log";
 import { hasRoomForGroup, MeshError } from "@meshwork/protocol";
@@ -9,7 +12,10 @@ import { LEASE_JOB } from "./lease-source.js";
 /** A node tries for this long to tell the leader that it gives the lease back. */
 const GIVE_BACK_MS = 1_000;
 const NAME_DIGITS = 12;
-/** If a member has not got the lease this long after it has joined, another node holds the lease. */
+/**
+ * If this node has not received the lease this long after reaching the leader, it assumes that another node holds the
+ * lease.
+ */
 const BUSY_MS = 500;
 
 /** Whether the topic's name is short enough for a lease. */
@@ -43,7 +49,7 @@ export function acquireLease({ groups, clock, topic, purpose, signal, onBusy }: 
         giveBack.push(() => answer({ isBack: true }));
         resolve(held.signal);
       },
-      // The promise `joined` would not do here, because it also resolves if no leader answers.
+      // Start the timer here rather than after `joined`, because that promise also resolves if no leader answers.
       onJoined: () => {
         cancelBusy();
         if (!held.signal.aborted) cancelBusy = clock.after(BUSY_MS, onBusy);

@@ -17,7 +17,7 @@ export interface Unfinished {
   readonly done: Position;
   /** This is true if the log holds events that the group has not done. */
   readonly isOpen: boolean;
-  /** The work on `done` is charged to this share. */
+  /** The CPU time for processing the position `done` is charged to this share. */
   readonly share?: Share;
 }
 

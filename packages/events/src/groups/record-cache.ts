@@ -1,11 +1,13 @@
 /**
- * Holds the records of one topic in a keeper's memory, for the figures of its groups and readers. The node that has
- * written a key last pays for the key's memory and time.
+ * Caches the state records of a topic's groups and named readers, for status reports. Each record's memory and CPU time
+ * are charged to the node that last wrote its key.
  *
- * If that node has no room, the key is evicted until its next record. An outdated record must not stay, because its
- * group would seem idle. Leaders and readers load their records from the disk, so they lose nothing.
+ * If that node's share is full, the key is evicted until its next record arrives. Keeping the previous record instead
+ * would make the group seem idle. Eviction does not affect leaders and readers, because they load their records from
+ * the disk.
  *
- * Owner: GroupProgress, which ends it with `close`. Bounds: half of each writer's `stored`, and `MAX_DELETED` deletions.
+ * Owner: GroupProgress, which ends it with `close`. Bounds: half of each writer's share of the pool `stored`, and
+ * `MAX_DELETED` deletions.
  */
 import { memoryOf, type PositionGate } from "@meshwork/log";
 import { type Hold, peerUser, type Share, type Shares } from "@meshwork/protocol";
@@ -20,7 +22,8 @@ export const MAX_DELETED = 5_000;
 /** Memory is counted in steps of this size, so a writer with a few ordinary records always has room. */
 const STEP_BYTES = 256 * 1024;
 /**
- * Increments above this size are merged at once, because merging many of them later would take too long for one turn.
+ * An incremental update above this size is merged into its record immediately. Merging many large updates later would
+ * block the event loop for too long.
  */
 const SMALL_INCREMENT_BYTES = 1024;
 /** These sizes are estimates for a key, an empty position, and a row of a record without its strings. */
@@ -94,12 +97,15 @@ export class RecordCache {
 
   get(key: string): GroupRecord | undefined {
     const record = this.#records.get(key);
-    // The increments are now part of the record, which changes its size.
+    // Update the memory charge, because `get` has merged pending incremental updates into the record.
     if (record !== undefined) this.#charge(key, this.#charges.get(key)!.writer);
     return this.#charges.has(key) ? record : undefined;
   }
 
-  /** Like `flatMap` of an array. Each call waits for its turn, and gets the share that pays for the record's time. */
+  /**
+   * Like `Array.flatMap` over the records, but yields the CPU between records. The callback receives the share that its
+   * CPU time is charged to.
+   */
   async flatMap<T>(use: (key: string, record: GroupRecord, share: Share) => readonly T[]): Promise<T[]> {
     const results: T[] = [];
     for (const [key, { writer }] of [...this.#charges]) {
@@ -138,7 +144,9 @@ export class RecordCache {
   }
 }
 
-/** Caches the sizes, so that an increment costs no walk through the writers of its record. */
+/**
+ * Caches each record's size, so that an incremental update does not require iterating over all writers in the record.
+ */
 const sizes = new WeakMap<RecordContent, number>();
 
 function bytesOf(record: RecordContent): number {

@@ -17,28 +17,28 @@ import type { DoneElsewhere, GroupSource, GroupState, LeaderJob } from "./source
 /** A new leader waits this long for other keepers, which may know more about the group. */
 const LOAD_MS = 5_000;
 /**
- * A `fromNow` group that is ready within this time begins after the keepers' current events. A slower group begins by
- * timestamp.
+ * If a new `fromNow` group is ready within this time, it starts after the events that the keepers have then. Otherwise
+ * it starts with the events whose timestamp follows the first worker's request.
  */
 const PROMPT_MS = 2_000;
 
 export interface TopicSourceOptions {
   readonly topics: Topics;
-  /** The key of the topic. */
+  /** The topic, as `<mesh>/<topic>`. */
   readonly key: string;
   readonly group: string;
-  /** The group's reads and new topics count against the user of this share. */
+  /** The group's reads and the topics that it creates are charged to this share. */
   readonly share: Share;
   /** Whether a new group begins with the next event instead of the first one. */
   readonly fromNow: boolean;
-  /** A new group begins with the events from this Unix time on. This field wins against `fromNow`. */
+  /** A new group begins with the events from this Unix time on. This field takes precedence over `fromNow`. */
   readonly fromMs: number | undefined;
 }
 
 export class TopicSource implements GroupSource {
   readonly #options: TopicSourceOptions;
   readonly #store: RecordStore;
-  /** The Unix time at which the first member has reached this keeper. */
+  /** The Unix time at which the group's first worker reached this keeper. */
   readonly #askedAtMs: number;
 
   constructor(options: TopicSourceOptions, kind: "group" | "alone" = "group") {
@@ -62,7 +62,7 @@ export class TopicSource implements GroupSource {
     const known = await this.#store.load({ timeoutMs: LOAD_MS, signal, share }).catch((error: MeshError) => {
       signal.throwIfAborted();
       if (error.code === "MESH_E_DATA_DIR") throw error;
-      // The other keepers do not answer. The members will report what they have done.
+      // The other keepers do not answer, so load the local state. The workers will report what they have done since.
       return this.#store.load({ from: "disk", signal, share });
     });
     if (known !== undefined) return this.#withLineages(known);
@@ -89,11 +89,11 @@ export class TopicSource implements GroupSource {
     const { topics, key, fromNow, fromMs, share } = this.#options;
     if (!fromNow && fromMs === undefined) return new Position();
     await this.#catchUp(key, signal);
-    // After a long wait, the member has already told its program that the group exists, and the program may have
-    // appended events.
+    // After a long wait, start by timestamp. The worker has already told its program that the group exists, so the
+    // program may have appended events that the group must not skip.
     const isPrompt = topics.host.clock.wallMs() - this.#askedAtMs <= PROMPT_MS;
     const isNow = fromMs === undefined && isPrompt;
-    // A new keeper may not know the events of its archive yet, and `leftOut` waits for them.
+    // An archived topic needs `leftOut` below, which waits until a new keeper has caught up with the archive.
     if (isNow && !topics.kept.limitsOf(key)?.archive) return this.stored();
     const { replica, release } = await topics.replicas.borrow(key);
     const beginning = isNow ? { last: 0 } : { sinceMs: fromMs ?? this.#askedAtMs };
@@ -150,7 +150,7 @@ export class TopicSource implements GroupSource {
     throw new MeshError("MESH_E_CLOSED", key);
   }
 
-  /** Returns the wanted failed events that have not run again yet. */
+  /** Yields the failed events in `request` that have not been retried yet. */
   async *#failedJobs(request: Position, again: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
     const failed = failedTopicOf(this.#options.key, this.#options.group);
     // Catch up first, because the retry request can arrive before a dead letter that an earlier leader has stored.
@@ -172,7 +172,10 @@ export class TopicSource implements GroupSource {
     return keepers === undefined || topics.passes.isAmong(key, from.id, keepers);
   }
 
-  /** Fetches the body of a dead letter that was too large to hold it, if the original event is still in its topic. */
+  /**
+   * Restores the body and headers that a dead letter omitted because of their size. Returns undefined if the original
+   * event is no longer in its topic.
+   */
   async #withContent(job: LeaderJob, signal: AbortSignal): Promise<LeaderJob | undefined> {
     const { topics, key: topic } = this.#options;
     const [writer = "", incarnation = "", n] = job.id.split("/");
@@ -217,8 +220,8 @@ export class TopicSource implements GroupSource {
 }
 
 /**
- * A record names only the last incarnations of each writer, so its positions cannot tell whether they contain an event
- * of an earlier incarnation. Returns a copy that knows all the incarnations of a log.
+ * Returns a copy of `position` that knows all incarnations of the log. A stored position lists only each writer's last
+ * incarnations, so it cannot be checked for events of earlier incarnations.
  */
 function relatedTo(log: Position, position: Position): Position {
   const related = new Position(new Incarnations(log.incarnations));

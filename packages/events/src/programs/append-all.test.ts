@@ -116,7 +116,7 @@ test("no event is stored after one that the disk has refused, also if the disk w
     const { drive } = mesh.machine("office");
     await office.append("visits", "first");
     drive.setFull(true);
-    // This append shares the first write of the list.
+    // This append goes into the same disk write as the first events of the list below.
     office.events.append("visits", "lost", undefined, () => drive.setFull(false));
     const events = Array.from({ length: 100_000 }, () => "x".repeat(100));
     const error = await failureOf(office.appendAll("visits", events));

@@ -1,8 +1,8 @@
 /**
- * A program's `appendAll` stores many events. No event has a promise or a timer of its own.
+ * Implements `appendAll`, which stores many events without creating a promise or timer for each event.
  *
- * 1. An event of a stream goes to the log within `LINGER_MS`, also if no further event follows.
- * 2. After a failure, the stored events are exactly the first ones, and the error says how many they are.
+ * 1. An event from an async iterable is passed to the log within `LINGER_MS`, even if no further event follows.
+ * 2. After a failure, exactly the first n events are stored, and the error reports n.
  */
 import { type Appended, EventPacker, isLarge, MAX_EVENT_BYTES, type PackedEvents, type Series } from "@meshwork/log";
 import { encodeEvent, isLabelled, MeshError } from "@meshwork/protocol";
@@ -14,9 +14,13 @@ import { checkedCopies, eventBody, reportUnknown } from "../values/arguments.js"
 import { describe } from "../values/user-values.js";
 import { encodeValue } from "./append.js";
 
-/** A call takes no further events while this many bytes wait for the disk or for copies. */
+/**
+ * `appendAll` stops consuming its input while this many bytes are waiting for the disk or for keepers' confirmations.
+ */
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
-/** An event of a stream waits this long for further events to be packed with. A write takes about as long. */
+/**
+ * An event from an async iterable waits this long to be batched with further events. A disk write takes about as long.
+ */
 const LINGER_MS = 10;
 
 type Many = Iterable<unknown> | AsyncIterable<unknown>;
@@ -65,7 +69,8 @@ export async function appendAll(
       stored = packer.add(body)!;
     }
     if (!isLabelled(stored)) return;
-    // These bytes happen to begin like a labelled event, so they have to be wrapped in one.
+    // The body happens to begin with the marker of an event that has a key or headers. Wrap the body in that format, so
+    // that readers do not misparse it.
     packer.remove(stored);
     sendAlone(encodeEvent({ body: Buffer.from(stored) }));
   };
@@ -154,7 +159,8 @@ class Window implements Series {
     return (error, _, n) => {
       this.#waitingBytes -= bytes;
       this.#waiting--;
-      // Events that have a number are on this disk, and reach the keepers even if their copies came too late.
+      // If `n` is positive, the events are stored locally. They will reach the keepers even if the wait for copies has
+      // timed out.
       if (n > 0) this.#stored += count;
       if (error !== undefined && this.error === undefined) {
         this.error = error;

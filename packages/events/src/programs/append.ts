@@ -33,7 +33,10 @@ export function appendValue(
   );
 }
 
-/** Returns the bytes that a log stores for a program's event. Only an event with labels carries its trace. */
+/**
+ * Returns the bytes that a log stores for a program's event. The trace context is included only if the event has a key,
+ * headers or an expiry.
+ */
 export function encodeValue(host: EventsHost, value: unknown, options: AppendOptions | undefined): Uint8Array {
   const body = eventBody(value);
   const labels = options === undefined ? {} : checkedLabels(host.clock, options);

@@ -68,7 +68,10 @@ export async function changeConsumer(
   return apply(node, target, change);
 }
 
-/** Answers with the number of events, or with null if this node is not a keeper under a rule. */
+/**
+ * Handles `mesh.topic.change`. The reply is the number of affected events, or null if the topic has no rule or this
+ * node does not keep it.
+ */
 export async function serveChange(topics: Topics, program: Program, call: SharedCall): Promise<Uint8Array> {
   const { host, realms, rights } = topics;
   const { from, share } = call;

@@ -1,8 +1,8 @@
 /**
- * A program's `read` with the option `reader`. The mesh remembers the reader's cursor under that name, so the program
- * needs no file, and can resume on another machine.
+ * Implements `read` with the option `reader`. The mesh stores the reader's cursor under that name, so the program needs
+ * no file, and can resume on another machine.
  *
- * A live reader outlasts every absence of keepers, both while it looks for its cursor and while it stores it.
+ * If no keeper is reachable, a live reader waits indefinitely, both to load its cursor and to store it.
  *
  * Owner: the program's loop. Bound: one cursor.
  */
@@ -25,7 +25,7 @@ import type { Topics } from "../topics/topics.js";
 import { checkGroupName } from "../values/arguments.js";
 import { checkedQuery } from "./read.js";
 
-/** A live reader appends its record again if no keeper has confirmed it within this time. */
+/** A live reader stores its cursor again if no keeper has confirmed the write within this time. */
 const RECORD_AGAIN_MS = 60_000;
 /**
  * After the program's signal has aborted, a write waits this long for a keeper. So a program that shuts down cleanly
@@ -33,8 +33,8 @@ const RECORD_AGAIN_MS = 60_000;
  */
 const LAST_WRITE_MS = 2_000;
 /**
- * With `last: 0`, a reader begins after the keepers' current events if they answer within this time, and otherwise by
- * timestamp.
+ * If the keepers answer within this time, a new reader with `last: 0` starts after their current events. Otherwise it
+ * starts with the events whose timestamp follows the call to `read`.
  */
 const PROMPT_MS = 1_000;
 /** These errors end even a live reader, because no keeper's return would fix them. */
@@ -44,7 +44,7 @@ interface NamedRead {
   readonly topics: Topics;
   readonly topic: Topic;
   readonly reader: string;
-  /** The query has the program's signal. */
+  /** The read's options. `query.signal` is the signal that the program has passed. */
   readonly query: ReadQuery;
   /** Aborts when the loop ends for any reason. The program may still call `done` afterwards. */
   readonly end: AbortController;
@@ -111,7 +111,10 @@ async function* batchesOf(
   }
 }
 
-/** A live reader waits until its keepers answer. It resolves with undefined if its loop ends meanwhile. */
+/**
+ * Loads the reader's cursor. For a live reader, this retries until the keepers answer, and resolves with undefined if
+ * the program's loop ends first.
+ */
 async function waitForCursor(read: NamedRead): Promise<Opened | undefined> {
   const { signal } = read.end;
   for (;;) {
@@ -147,7 +150,8 @@ async function openCursor(read: NamedRead): Promise<Opened> {
   const end = await endAtCall(read, { timeoutMs, signal, includeExpired: true });
   // If the loop has ended, the reads may have stopped early without an error.
   signal.throwIfAborted();
-  // The program may end before its first event. The stored cursor keeps it from missing what arrives meanwhile.
+  // Store the starting position now. If the program exits before its first event, it then still receives the events
+  // that arrive before its restart.
   await cursor.confirm(end);
   return { cursor, store };
 }

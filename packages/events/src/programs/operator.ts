@@ -19,8 +19,8 @@ import { INCLUDE_EXPIRED } from "./read.js";
  */
 export const AS_OPERATOR: unique symbol = Symbol.for("meshwork.asOperator");
 /**
- * The key limit of the table of records. It is high because each group or reader can have 256 further keys for its
- * increments.
+ * The maximum number of keys when `mesh.groups.<topic>` is opened as a table. It is high because each group or reader
+ * can have 256 further keys for incremental updates.
  */
 const MAX_RECORD_KEYS = 1_000_000;
 const WITH_EXPIRED = { [INCLUDE_EXPIRED]: true };
@@ -34,7 +34,7 @@ export interface GroupChange {
   readonly mesh?: string | undefined;
   readonly topic: string;
   readonly group: string;
-  /** The copies that make the change reach a keeper: 1, or 0 if this node is a keeper. */
+  /** The `copies` option that ensures that a keeper stores the change: 1, or 0 if this node is a keeper. */
   readonly copies: number;
 }
 
@@ -44,8 +44,8 @@ export function forEachFailed(node: Program, change: GroupChange, onEvent: (even
 }
 
 /**
- * Lets the failed events of a group run again, or discards them. With `id`, it takes only the event that had this id in
- * its topic. Resolves with the number of events.
+ * Retries or discards the failed events of a group. If `id` is given, only the event with that original id is affected.
+ * Resolves with the number of events.
  */
 export function settleFailed(node: Program, how: "retry" | "discard", change: GroupChange, id?: string) {
   return withRecords(node, change, async (records): Promise<number> => {
@@ -137,7 +137,10 @@ class Records {
     return { copies: this.#change.copies, [AS_OPERATOR]: true };
   }
 
-  /** Resolves with the sum of all requests to retry or discard. The table holds only the newest one. */
+  /**
+   * Resolves with all retry and discard requests merged. It reads the topic, because the table holds only the newest
+   * request.
+   */
   async requests(): Promise<RecordContent | undefined> {
     return (await this.sum("again")).get(recordKey("again", this.#change.group));
   }

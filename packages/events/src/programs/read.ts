@@ -20,9 +20,9 @@ export const INCLUDE_EXPIRED: unique symbol = Symbol("includeExpired");
 export interface ReadClient extends Tracking {
   /** The client passes the same object each time that it resumes, so that the log finds its offset at once. */
   readonly offset?: ReadOffset | undefined;
-  /** The read takes its memory and its time from this share. */
+  /** The read's memory and CPU time are charged to this share. */
   readonly share?: Share | undefined;
-  /** The client's position, as the topic's gate has admitted it. It replaces the option `after`. */
+  /** The client's position, already validated by the topic's `PositionGate`. It replaces the option `after`. */
   readonly after?: Position | undefined;
 }
 

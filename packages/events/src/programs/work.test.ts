@@ -114,7 +114,8 @@ test("a group from now whose only record is unreadable loses no waiting event", 
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", KEEP);
     await office.append("sales", "tea");
-    // Compaction leaves this state when a program of an earlier version has appended such an event.
+    // Simulate a program of an earlier version that appended an invalid event under the group's key, after which
+    // compaction removed the real record.
     const unreadable = encodeEvent({ body: Buffer.from('{"done":7}'), key: "group/fraud" });
     await appendTo(office.events.topic("mesh.groups.sales"), unreadable);
     await mesh.sleep(5_000);

@@ -1,9 +1,9 @@
 /**
- * Reads a topic ahead of a sink, and holds the events until the target has them. Keepers count these events as the
- * sink's lag.
+ * Reads a topic ahead of a sink, and buffers the events until the target database has stored them. Keepers count these
+ * events as the sink's lag.
  *
- * Owner: a Sink, which replaces it when the target's position is not the expected one. Bound: two full batches, and
- * two portions of the read.
+ * Owner: a Sink, which replaces it when the database has an unexpected position. Bound: two full batches, and two
+ * chunks of the read.
  */
 import type { Clock, Position } from "@meshwork/log";
 import { sleep } from "../timers.js";
@@ -16,7 +16,7 @@ import { positionAfter } from "../values/arguments.js";
  * transactions.
  */
 export const BATCH_EVENTS = 20_000;
-/** A batch ends with the event that reaches this size. */
+/** Events are added to a transaction until it reaches this size. */
 export const BATCH_BYTES = 4 * 1024 * 1024;
 
 export class Intake {

@@ -25,7 +25,10 @@ const CHECK_MS = 5_000;
 /** A batch that is not full waits this long for more events, because each transaction rewrites the position. */
 const LINGER_MS = 50;
 const [FIRST_RETRY_MS, MAX_RETRY_MS] = [250, 10_000];
-/** If the position is still unknown after this time, the sink shows the whole topic as its lag, which raises M024. */
+/**
+ * If the sink cannot load its position from the database within this time, it reports the whole topic as its lag. That
+ * raises the alert M024.
+ */
 const UNKNOWN_MS = 300_000;
 /** A sink that receives no history checks for the cause at this interval. Each check can download some events twice. */
 const EXPLAIN_MS = 60_000;
@@ -57,7 +60,9 @@ export class Sink {
   readonly #link: TargetLink;
   #intake: Intake | undefined;
   #expected: Checkpoint | undefined;
-  /** The position after the last batch whose answer was lost. */
+  /**
+   * The end position of the last batch that the database may or may not have committed, because its reply is missing.
+   */
   #inDoubt: string | undefined;
   #isSpare = false;
   #hasCaughtUp = false;
@@ -114,7 +119,7 @@ export class Sink {
     else await sleep(this.#options.clock, CHECK_MS, signal);
   }
 
-  /** Returns an intake that continues after the target's position. */
+  /** Returns an `Intake` that reads the events after the position found in the database. */
   #adopt(found: Checkpoint): Intake {
     const expected = this.#expected;
     const isExpected = found.position === expected?.position;
@@ -150,7 +155,7 @@ export class Sink {
     this.#tell("took-over");
   }
 
-  /** Stores batches until the topic is quiet, or until the target has another position. */
+  /** Stores batches until no more events arrive, or until the database has an unexpected position. */
   async #copy(intake: Intake): Promise<void> {
     if (!this.#hasCaughtUp) void intake.findEnd();
     const catchesUpNow = () => !this.#hasCaughtUp && intake.left === 0;

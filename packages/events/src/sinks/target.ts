@@ -1,8 +1,8 @@
-/** What a sink needs of the database that it fills. */
+/** Defines the interface between a sink and its target, the database into which it copies a topic. */
 import type { ReadEvent } from "../topics/reading/read-event.js";
 
 export interface Checkpoint {
-  /** The target has exactly the events of this position. It is empty before the first event. */
+  /** The position that covers exactly the events in the database. It is an empty string before the first event. */
   readonly position: string;
   /** Counts the events that sinks have stored since the position was empty. */
   readonly events: number;
@@ -15,7 +15,10 @@ export interface SinkBatch {
   readonly events: readonly ReadEvent[];
 }
 
-/** The sink makes one call at a time. After a failure, or after `timeoutMs`, it gives the connection up. */
+/**
+ * A connection to a sink's database. The sink makes one call at a time, and closes the connection after a failure or a
+ * timeout.
+ */
 export interface SinkConnection {
   /** Prepares the target if necessary. A target that has lost its events answers with the empty position. */
   checkpoint(timeoutMs: number): Promise<Checkpoint>;

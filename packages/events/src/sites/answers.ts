@@ -1,4 +1,7 @@
-/** Checks what a keeper of the roster answers. In an open mesh, any member can claim to be one and answer anything. */
+/**
+ * Validates the replies of the roster's keepers. In an open mesh, any member can claim to keep the roster, and send
+ * arbitrary data.
+ */
 import type { Completeness, Expectation, MissingKeeper, MissingWriter, Site } from "../api/site-types.js";
 import { expectationIn, isTime } from "./records.js";
 import type { SitesPage } from "./roster-keeper.js";

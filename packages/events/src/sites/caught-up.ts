@@ -1,7 +1,8 @@
 /**
- * Tracks which other keepers this keeper has caught up with. Such a keeper has reported its positions, and this disk
- * has reached them. Being listed in the directory is no proof, because a dead keeper stays listed for some seconds.
- * Nothing is stored on disk, because other keepers may take events while this keeper is offline.
+ * Tracks which other keepers this keeper has caught up with. It has caught up with a keeper when it has stored all
+ * events that this other keeper reported. Seeing the other keeper in the directory is not enough, because a dead keeper
+ * stays listed for some seconds. The state is not persisted, because other keepers may receive events while this keeper
+ * is offline.
  *
  * Owner: RosterKeeper. Bound: one entry for each site of the roster, and `MAX_RUNNING` positions.
  */
@@ -12,7 +13,10 @@ import type { Topics } from "../topics/topics.js";
 import { isOfPrograms, positionAt } from "./holdings.js";
 
 const MAX_RUNNING = 16;
-/** A comparison waits this long for the events of one topic, and is otherwise repeated later. */
+/**
+ * How long a comparison with another keeper waits for one topic's missing events. After a timeout, the comparison is
+ * repeated later.
+ */
 const COPY_MS = 5_000;
 const COPY_STEP_MS = 250;
 const FIRST_RETRY_MS = 1_000;

@@ -1,4 +1,4 @@
-/** Labels, retirements and expectations, which a keeper of the roster writes on request. */
+/** Applies requested changes to the roster: it adds, labels or retires a site, or sets what is expected of it. */
 import { writerOf } from "@meshwork/log";
 import { MeshError, SITE_LIMITS } from "@meshwork/protocol";
 import type { Expectation, ExpectationChange, Site } from "../api/site-types.js";
@@ -30,7 +30,7 @@ export async function applyChange(
     return witness.viewOf(writerOf(change.id))!.site;
   }
   const nowMs = Math.floor(topics.host.clock.wallMs());
-  // A writer that is older than the roster is known only by its key.
+  // A writer that left before the roster existed has no entry, and is known only by the first 16 digits of its id.
   if (change.ask === "retire" && isSiteKey(change.site) && witness.viewOf(change.site) === undefined) {
     const { site: id } = change;
     await store.write([{ kind: "retired", site: id, value: { atMs: nowMs } }]);

@@ -16,7 +16,7 @@ const WRITERS_MS = 7_000;
 /** How long the keeper waits for events in flight. A busy writer always has some when it answers. */
 const ON_THE_WAY_MS = 300;
 const MAX_MISSING = 1_000;
-/** The keeper checks this many writers before it yields to other users. */
+/** The keeper checks this many writers before it yields the CPU to other peers and clients. */
 const WRITERS_PER_TURN = 50;
 
 export interface RosterParts {
@@ -29,7 +29,7 @@ export interface RosterParts {
   readonly signal: AbortSignal;
 }
 
-/** What the keeper has found out before it judges the writers. */
+/** The information that the keeper collects before it decides which writers are complete. */
 interface Survey {
   /** Some keeper has events of these writers. */
   readonly withEvents: Set<string>;
@@ -77,8 +77,8 @@ async function stored(topics: Topics, topic: string): Promise<Position> {
 }
 
 /**
- * Returns the members that still have to be asked. It includes members that are not known writers, because their first
- * events may still be on their own disks.
+ * Returns the members that still have to be asked for a watermark. It includes members that are not known writers,
+ * because their first events may still be on their own disks.
  */
 function openQuestions({ topics, witness, watermarks }: RosterParts, asked: Asked, withEvents: ReadonlySet<string>) {
   const { topic, untilMs } = asked;

@@ -15,7 +15,10 @@ export async function storedEventsOf(topics: Topics, topic: string): Promise<Pos
   return (await positionsOfOthers(topics, topic)).positions[0];
 }
 
-/** Asks the other running keepers. The position with the most events comes first. `silent` holds the ids of the rest. */
+/**
+ * Asks the other running keepers for their positions, and returns the position with the most events first. `silent`
+ * lists the keepers that have not reported a position.
+ */
 export async function positionsOfOthers(topics: Topics, topic: string) {
   const { host, keepers, realms } = topics;
   const ids = keepers.of(realms.keyOf(topic)).map(({ id }) => id);
@@ -36,6 +39,9 @@ export async function positionAt({ host }: Topics, id: string, topic: string): P
   return keeps === true && typeof position === "string" ? positionFromText(position) : undefined;
 }
 
-/** Whether programs of the mesh write the topic. */
+/**
+ * Whether the topic is an application topic of this mesh, rather than a tenant's topic, the roster or a topic of group
+ * records.
+ */
 export const isOfPrograms = (mesh: string, key: string): boolean =>
   meshOf(key) === mesh && tenantOf(key) === undefined && !isGroupsTopic(key) && !isSitesTopic(key);

@@ -1,4 +1,4 @@
-/** A node that has stopped tells a keeper of the roster where its logs have ended. */
+/** Builds the message in which a stopping node tells a keeper of the roster where its logs end. */
 import { positionToText, writerOf } from "@meshwork/log";
 import { nameOf } from "../topics/keys.js";
 import type { Replica } from "../topics/storage/replica.js";

@@ -15,7 +15,7 @@ import { fieldsIn, isTime, MAX_END_CHARS } from "./records.js";
 const RUNNING_WRITE_MS = 1_000;
 
 export interface LogEnd {
-  /** The keeper has asked at this time of its own clock. */
+  /** When the keeper sent the request, by the keeper's clock. */
   readonly askedMs: number;
   /** All events that the writer has appended before this time are in `end`. */
   readonly untilMs: number;
@@ -23,12 +23,15 @@ export interface LogEnd {
 }
 
 /**
- * Decodes a log's end. It applies the size limit of an empty log, because the roster's keeper may have no log of the
- * topic.
+ * Decodes the position at which a writer's log ends. The position must fit the size limit for an empty topic, because
+ * the roster's keeper may not store the topic.
  */
 export const endIn = (text: string): Position => gateOf({ seen: new Position(), deleted: new Position() }).admit(text);
 
-/** Asks a writer, which may be this node. The earlier of both clocks counts, so a fast clock completes nothing early. */
+/**
+ * Asks a writer, which may be this node, where its log ends. The watermark uses the earlier of the writer's and the
+ * keeper's time, so that a fast clock cannot make a topic complete too early.
+ */
 export async function askLogEnd(topics: Topics, id: string, topic: string): Promise<LogEnd> {
   const { clock, network, self } = topics.host;
   const askedMs = Math.floor(clock.wallMs());

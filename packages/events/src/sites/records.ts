@@ -45,7 +45,7 @@ export interface Watermark {
   readonly untilMs: number;
   /** A position with the events of this writer alone. */
   readonly end: string;
-  /** The writer has shut down after this answer, at this time of the keeper's clock. */
+  /** When the writer shut down after reporting this watermark, by the keeper's clock. */
   readonly stoppedMs?: number | undefined;
 }
 

@@ -1,4 +1,7 @@
-/** The requests of the operation `mesh.topic.sites`, as JSON (docs/protocol/topics.proto). Both sides check them here. */
+/**
+ * Defines the JSON requests of the operation `mesh.topic.sites` (docs/protocol/topics.proto). Both the sender and the
+ * keeper validate them with this module.
+ */
 import {
   isNodeId,
   isNodeType,

@@ -1,4 +1,7 @@
-/** `node.sites` and `node.complete`. Sites never download the roster, so each call asks one of its keepers. */
+/**
+ * Implements `node.sites` and `node.complete`. Sites never download the roster, so each call sends a request to a
+ * keeper of the roster.
+ */
 import { isErrorCode, MeshError, SITE_LIMITS, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { Completeness, CompletenessOptions, CompleteOptions, Sites, SitesOptions } from "../api/site-types.js";
 import type { PeerCall } from "../host.js";
@@ -16,7 +19,7 @@ import { checkedRequest, type SitesRequest } from "./requests.js";
 /** The timeout of a request. Before a keeper answers, it waits up to 15 seconds for other keepers and for writers. */
 const ANSWER_MS = 20_000;
 const ASK_AGAIN_MS = 2_000;
-/** A node that has just started learns the members within this time. */
+/** How long a call waits for a newly started node to learn the mesh's members. */
 const MEMBERS_MS = 5_000;
 const MEMBERS_STEP_MS = 50;
 /** The most sites and types that a listing accepts, including retired sites. More would not fit into a roster. */

@@ -1,6 +1,6 @@
 /**
- * What a keeper of `mesh.sites` does with the roster: it witnesses the members, collects watermarks, and answers
- * requests. A write that fails, as on a full disk, is repeated at a later tick.
+ * Maintains the roster on a keeper of `mesh.sites`: it records which members it sees, collects watermarks, and answers
+ * requests. A failed write, for example on a full disk, is retried at a later tick.
  *
  * Owner: SiteService, which ends it with `close`.
  */
@@ -23,7 +23,10 @@ const TICK_MS = 5_000;
 const TICKS_PER_MINUTE = 60_000 / TICK_MS;
 /** The delay before new members are stored, so that members that join together share one write. */
 const URGENT_MS = 1_000;
-/** A page ends with the entry that reaches this size, far below the 1 MiB of a reply. */
+/**
+ * Entries are added to a page of the site list until it reaches this size, which is far below the 1 MiB limit of a
+ * reply.
+ */
 const PAGE_BYTES = 300_000;
 /** The prefix of a type's key in a listing. It sorts types after sites, whose keys are hexadecimal. */
 const TYPE_PREFIX = "type/";
@@ -123,7 +126,10 @@ export class RosterKeeper {
     this.#rounds.askDue();
   }
 
-  /** Resolves when the admission is on this disk. A site that has a label already keeps it. */
+  /**
+   * Adds a newly admitted site to the roster, and resolves when it is stored locally. An existing label is not
+   * overwritten.
+   */
   async admit(admitted: Admitted): Promise<void> {
     const { store, witness } = this.#parts;
     const [site, { label }] = [writerOf(admitted.id), admitted];
@@ -133,7 +139,7 @@ export class RosterKeeper {
       await store.write([{ kind: "label", site, value: { label } }]);
   }
 
-  /** The caller has checked the rights of `from`. */
+  /** Answers a request about the roster. Check the rights of the node `from` before calling this. */
   async answer(request: SitesRequest, from: string, share: Share): Promise<unknown> {
     const { store, witness } = this.#parts;
     switch (request.ask) {
@@ -150,7 +156,7 @@ export class RosterKeeper {
         const sites = await this.#sitesOf(witness.keys(), share);
         // Store new sites first, so that a crash cannot leave a change without its site.
         await witness.storeUrgent();
-        // The records of a change stay in memory, so they count against its user for as long as this node runs.
+        // The records of a change stay in memory, so they are charged to the requester for as long as this node runs.
         const [hold, bytesBefore] = [share.account.hold("rosterRecords", RECORD_BYTES), store.roster.bytes];
         return applyChange(this.#parts, sites, request).finally(() => {
           hold.set(Math.max(0, Math.min(RECORD_BYTES, store.roster.bytes - bytesBefore)));
@@ -200,7 +206,7 @@ export class RosterKeeper {
     return sites;
   }
 
-  /** Stores what is only in memory, because this node stops. */
+  /** Writes the unsaved state to disk. Call this when the node stops. */
   async stop(): Promise<void> {
     await this.#parts.witness.stop();
   }
