@@ -18,7 +18,10 @@ import { knowTypes } from "./state/type-colours.js";
 import { Strip } from "./strip.js";
 import { TopologyTab } from "./topology/topology-tab.js";
 
-/** The first view comes with the page. Each other view is loaded when it is first shown. */
+/**
+ * The component of each view. The Topology view is in the main bundle, and every other view is loaded when it is first
+ * shown.
+ */
 const VIEWS: Readonly<Record<Tab, ComponentType<TabProps>>> = {
   topology: TopologyTab,
   sites: lazyView(async () => (await import("./sites/sites-tab.js")).SitesTab),
@@ -45,8 +48,8 @@ export function App() {
   const { tab, item } = useRoute();
   const { phase, data, state } = useConnection();
   const View = VIEWS[tab];
-  // Filter the URL's query only when the tab changes. The query of the first URL may be meant for another view, which
-  // that URL names after the token.
+  // Remove the query parameters of other views only when the tab changes, not on the first render. The initial URL may
+  // name another view after its token, and the parameters are then meant for that view.
   const before = useRef(tab);
   useEffect(() => {
     if (before.current !== tab) replaceSearch(queryOf(tab, window.location.search));
@@ -139,7 +142,8 @@ const MAX_NAMES = 3;
 
 /**
  * Shows the cluster's health above every view: what is wrong, since when, and what to do next. The console computes the
- * text, and `mesh status` prints the same text. If the console is silent, the line shows its age and loses its colour.
+ * text, and `mesh status` prints the same text. If the console stops sending data, the text loses its colour and is
+ * shown with its age.
  */
 function HealthLine({ cluster }: { readonly cluster: Received<ClusterSummary> }) {
   const { lastEventAtMs, nowMs, state: connection } = useConnection();

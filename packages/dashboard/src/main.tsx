@@ -52,7 +52,8 @@ function Page() {
   const [refusal, setRefusal] = useState<string | null>(null);
 
   useEffect(() => {
-    // If a tab already shows the page, opening the printed address there only changes the fragment.
+    // If a tab already shows the page, opening the URL that the console printed changes only the fragment, and does not
+    // reload the page. Read the new token from the fragment then.
     const onHash = () => {
       if (tokenFromHash(window.location.hash).token === null) return;
       setRefusal(null);

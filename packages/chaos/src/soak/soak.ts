@@ -1,10 +1,11 @@
 /**
- * Runs a soak. After a warm-up, it reads a baseline of all counts. It then runs the planned faults, churn and traffic.
- * A quiet time follows, in which all counts should return to the baseline.
+ * Runs a soak test. After a warm-up, it reads a baseline of all resource counts, such as handles and collection sizes.
+ * It then runs the planned faults, churn and traffic. An idle period follows, in which all counts should return to the
+ * baseline.
  *
- * The faults run one after the other. The judge of `mesh chaos` (../judge/judge.ts) checks them, and also sends and
- * counts the test requests. Churn continues during the faults. The soak only records what happened, and the report
- * (report.ts) decides whether it passed.
+ * The faults run one after the other. The function `judge` (../judge/judge.ts) checks them, and also sends and counts
+ * the test requests. Churn continues during the faults. The soak only records what happened, and the report (report.ts)
+ * decides whether it passed.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -158,7 +159,7 @@ class Soak implements SampledSoak {
     await Promise.allSettled([...this.#nodes.values()].map((node) => this.#equip(node)));
   }
 
-  /** Starts or stops the node's requests and events. */
+  /** Turns the node's test requests and event appends on or off, according to `#isTrafficOn`. */
   async #equip(node: ClusterNode): Promise<void> {
     const { mesh, type } = node;
     node.onConfirmed = (event) =>
@@ -170,7 +171,10 @@ class Soak implements SampledSoak {
     this.#disks.set(node.id, dataDir);
   }
 
-  /** The main phase: starts events when they are due, and takes samples and readings at their intervals. */
+  /**
+   * Runs the soak's main phase. It starts faults and respawns when they are due, and periodically samples the
+   * processes, reads the stored events and saves the state.
+   */
   async #active(): Promise<void> {
     const state = this.#state;
     const fromMs = state.elapsedMs;
@@ -257,7 +261,8 @@ class Soak implements SampledSoak {
       onInvariants: (report) => this.#add(report),
     });
     if (this.signal.aborted) return;
-    // Discard the records that the judge has already counted. Later records belong to the time between two faults.
+    // Discard the recordings that the fault's checks have already evaluated. Later recordings belong to the time
+    // between two faults.
     cluster.nodes.forget();
     if (fault.settles === true && verdict.outcome !== "skipped") await this.#leaveConditions(targets[0] as ClusterNode);
     for (const { id } of targets) this.#impaired.set(id, monotonicMs() + AFTERMATH_MS);
@@ -276,8 +281,8 @@ class Soak implements SampledSoak {
   }
 
   /**
-   * Restarts the node under normal conditions. If the node leaves a small disk, the event check treats that disk as
-   * lost.
+   * Restarts the node with its normal disk and clock. If a fault had moved the node to a small disk, the event check
+   * treats that small disk as lost.
    */
   async #leaveConditions(node: ClusterNode): Promise<void> {
     const before = this.#disks.get(node.id) ?? "";
@@ -362,7 +367,8 @@ class Soak implements SampledSoak {
   }
 
   /**
-   * One permanent node of each mesh reads the events. It is not a keeper, so it has to get the events from the keepers.
+   * Returns one event reader for each mesh, on a node that no fault kills. That node is not a keeper, so it has to
+   * fetch the events from the keepers.
    */
   #readers(): EventReader[] {
     const places = this.#state.places.filter(({ mortal, type }) => !mortal && type === "compute");
@@ -437,8 +443,8 @@ class Soak implements SampledSoak {
 }
 
 /**
- * Classifies the waiting times of a verdict. For faults that kill their target, the times measure the detection of its
- * death. For all other faults, they measure the node's return.
+ * Sorts a fault's measured times into two kinds. For a fault that kills its target, the times show how quickly the
+ * death was detected. For any other fault, they show how quickly the node was back.
  */
 function waitsOf({ name, endsProcess }: SoakFault, { witnesses = [], healedMs }: Verdict) {
   const waits = witnesses.map(({ waitedMs }) => waitedMs);

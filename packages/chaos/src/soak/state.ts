@@ -1,7 +1,9 @@
 /**
- * The state of a soak. It is saved to `state.json` every minute, `--continue` resumes from it, and the report is built from it.
+ * The state of a soak test. It is saved to `state.json` every minute, `--continue` resumes from it, and the report is
+ * built from it.
  *
- * Bounds: as many events and waiting times as the schedule has, and one number per minute, metric and permanent process.
+ * Bounds: one record for each scheduled fault or respawn, and one number per minute and metric for each process that
+ * runs throughout the soak.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -39,9 +41,9 @@ export interface SoakState {
   readonly plantedLeak: { readonly place: number; readonly bytesPerHour: number } | null;
   readonly places: readonly Place[];
   status: "running" | "stopped" | "finished";
-  /** Time since the schedule began, over all parts. */
+  /** The time since the schedule began, summed over all runs if the soak was continued. */
   elapsedMs: number;
-  /** Each start of the cluster begins a new part. */
+  /** The runs of this soak: one entry for the first run, and one for each `--continue`. */
   readonly parts: { readonly startedAt: string; readonly fromMs: number; convergedMs: number }[];
   /** The measured series, keyed by process: `node 4`, `console` or `launcher`. */
   readonly series: Record<string, SeriesState>;
@@ -56,7 +58,10 @@ export interface SoakState {
   /** Delivery counts of stored events. States saved by older versions lack this field. */
   events?: MessageTotals;
   lostEvents?: readonly string[];
-  /** The combined result of all parts that reached their end; null before the first one did. */
+  /**
+   * Whether the resource counts returned to the baseline, combined over all runs of the soak that finished. Null until
+   * a run has finished.
+   */
   quiet: BaselineReturn | null;
   consumers: Consumer[];
 }
@@ -64,11 +69,11 @@ export interface SoakState {
 export interface SeriesState {
   label: string;
   readonly kind: "node" | "console" | "launcher";
-  /** For each part: the minimum of each minute, by metric. */
+  /** One entry for each run of the soak. An entry maps each metric to its minimum in each minute. */
   readonly parts: Record<string, (number | null)[]>[];
 }
 
-/** One number per minute of the schedule. */
+/** The resource usage of the whole cluster. Each array has one value per minute of the soak. */
 export interface TotalsState {
   /** Mean over the minute, summed over all processes. */
   readonly cpuCores: (number | null)[];

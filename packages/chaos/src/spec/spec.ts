@@ -31,7 +31,10 @@ export interface Plan {
   readonly rounds: number;
 }
 
-/** A fault stays active for a while even if it is detected at once, because violations of the invariants need time to show. */
+/**
+ * The default minimum duration of a fault. A fault stays active even if it is detected at once, because violations of
+ * the invariants take time to appear.
+ */
 export const DEFAULT_FOR_MS = 5_000;
 const MAX_FOR_MS = 600_000;
 const MIN_EVERY_MS = 1_000;
@@ -41,7 +44,7 @@ const FIELDS = ["selector", "action", "duration", "schedule"];
 const LABEL = /^[a-z0-9][a-z0-9-]{0,62}$/;
 const SELECTOR = /^[a-z0-9][a-z0-9.-]{0,255}$/;
 
-/** Throws MESH_E_BAD_OPTION, MESH_E_NO_SUCH_FAULT. */
+/** Validates a spec and fills in its defaults. Throws MESH_E_BAD_OPTION or MESH_E_NO_SUCH_FAULT. */
 export function planOf(spec: ChaosSpec): Plan {
   const fields = recordOf(spec, "a spec");
   const stranger = Object.keys(fields).find((field) => !FIELDS.includes(field));

@@ -1,6 +1,12 @@
-/** The actions whose dialogs or reports are shown. Owner: the page, for its whole life. */
+/**
+ * Keeps track of the user's actions, such as stopping a node, whose dialogs or results are on screen. Owner: the page,
+ * for its whole life.
+ */
 
-/** Actions on the node's process, and `remove`, which takes away its pass. `start` restarts a node that was stopped. */
+/**
+ * The actions on a node. `remove` revokes the node's pass, and all other actions control its process. `start` restarts
+ * a node that was stopped.
+ */
 export type NodeActionKind = "start" | "stop" | "kill" | "restart" | "freeze" | "thaw" | "remove";
 
 export type ActionRequest =
@@ -15,7 +21,7 @@ export interface ShownAction {
   readonly request: ActionRequest;
 }
 
-/** The most actions that are shown at once. A further action closes the oldest report. */
+/** The maximum number of actions on screen at once. A further action closes the oldest one. */
 const MAX_SHOWN = 4;
 
 export class ActionController {

@@ -1,4 +1,7 @@
-/** The dialogs of the requested actions, and the reports of those that run or have ended. Rendered once, above all views. */
+/**
+ * Renders a dialog for each requested action, and a progress report for each action that is running or has ended. The
+ * page has one instance, above all views.
+ */
 
 import type { DemoResult, NodeData } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
@@ -46,7 +49,7 @@ function ActionDialog({ action, data, onClose }: { action: ActionRequest; data: 
  */
 const DEMO_MS = 30_000;
 
-/** Confirms starting or stopping the demo traffic, then shows whether it runs. */
+/** Asks the user to confirm starting or stopping the demo traffic, and then shows whether the traffic is running. */
 function DemoDialog({ on, live, onClose }: { on: boolean; live: number; onClose: () => void }) {
   const [state, run] = useCall<DemoResult>();
   const verb = on ? "Start" : "Stop";

@@ -1,7 +1,10 @@
 /** Explanations of node actions. */
 import type { NodeActionKind } from "./action-controller.js";
 
-/** Why the console of `mesh console` offers no actions on processes, no faults and no tests. */
+/**
+ * Tells the user why a console that was started with `mesh console` cannot control processes, inject faults or run
+ * tests.
+ */
 export const NO_LAUNCHER =
   'This console was started with "mesh console". It joined a running mesh and cannot control its nodes: do that on the hosts where they run.';
 

@@ -1,4 +1,7 @@
-/** Confirms an action on a node, runs it, and reports the result in a corner: first the console's answer, then what the other nodes report. */
+/**
+ * Asks the user to confirm an action on a node, and runs the action. A corner of the page then shows the console's
+ * answer, followed by what the other nodes report.
+ */
 
 import type { NodeView } from "@meshwork/console/api-types";
 import { useState } from "react";

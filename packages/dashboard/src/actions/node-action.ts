@@ -4,7 +4,10 @@ import { type ApiClient, failureOf } from "../state/api-client.js";
 import type { NodeActionKind } from "./action-controller.js";
 import { isSeenByAll, type SeenSoFar, seenSoFar } from "./outcome.js";
 
-/** Polling ends after this time. Detecting the death of a whole neighbourhood takes longest, but less than this. */
+/**
+ * Polling ends after this time. It exceeds the slowest case, which is detecting a node that died together with all its
+ * neighbours.
+ */
 const PATIENCE_MS = 30_000;
 const PAUSE_MS = 400;
 /**

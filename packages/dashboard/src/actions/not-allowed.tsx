@@ -1,4 +1,6 @@
-/** Shown instead of faults or tests if this console cannot run them. The children say how to allow them. */
+/**
+ * Replaces the Chaos or Tests view if this console cannot run faults or tests. `children` explains how to enable them.
+ */
 import type { ClusterSummary } from "@meshwork/console/api-types";
 import type { ReactNode } from "react";
 import { Empty } from "../parts/section.js";

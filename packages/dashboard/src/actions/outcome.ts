@@ -7,11 +7,14 @@ import type { SeenView } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
 import type { NodeActionKind } from "./action-controller.js";
 
-/** The state that other members must report before the action counts as seen. */
+/** The state that other members must report for a node to confirm that an action on it took effect. */
 interface Expectation {
   readonly word: string;
   readonly states: readonly string[];
-  /** The state must have begun after the action, because the node already had the same state before. */
+  /**
+   * If true, the state must have begun after the action. This is needed where the node may have had the same state
+   * before, as with `alive` around a restart.
+   */
   readonly since: boolean;
 }
 
@@ -30,14 +33,20 @@ const SLACK_MS = 250;
 export interface SeenSoFar {
   readonly seen: number;
   readonly asked: number;
-  /** When the last of these members saw the state. Null if none has, or if their answers have no times. */
+  /**
+   * The time from the action until the last member in `seen` saw the expected state. Null if no member has seen it, or
+   * if the answers contain no times.
+   */
   readonly afterMs: number | null;
-  /** Members that report another state. */
+  /** The members that report a state other than the expected one. */
   readonly others: readonly { readonly observer: string; readonly state: string }[];
   readonly unanswered: readonly string[];
 }
 
-/** `elapsedMs` is the time from the action to this answer. */
+/**
+ * Summarizes which members report the expected state after an action. `elapsedMs` is the time from the action until
+ * `view` arrived.
+ */
 export function seenSoFar(kind: NodeActionKind, view: SeenView, elapsedMs: number): SeenSoFar {
   const { states, since } = EXPECTED[kind];
   const holds = ({ state, stateAgeMs }: SeenView["by"][number]) =>
@@ -63,7 +72,10 @@ export function seenText(kind: NodeActionKind, { seen, asked, afterMs }: SeenSoF
   return `${seen} of ${asked} report it as ${EXPECTED[kind].word}${after}`;
 }
 
-/** Members that report another state or do not answer, with at most three names each. */
+/**
+ * Describes the members that report an unexpected state or do not answer. At most three members are named for each
+ * state.
+ */
 export function othersText({ others, unanswered }: SeenSoFar): string {
   const named = (names: readonly string[]) =>
     names.length <= 3 ? names.join(", ") : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;

@@ -20,7 +20,7 @@ const MIB = 1_048_576;
 
 interface Spawned {
   readonly result: SpawnResult;
-  /** For each started node: how many of the members asked list it. */
+  /** For each started node, how many of the queried members have it in their directories. */
   readonly listed: readonly Listed[];
 }
 
@@ -97,7 +97,10 @@ const NUMBERS = [
   { field: "ram", label: "memory budget (MiB)", min: 1, max: 67_108_864, step: "any" },
 ] as const;
 
-/** The demo's types have budgets of their own. Other nodes may use the whole machine or container. */
+/**
+ * Returns the default CPU and memory budgets for a node type. The demo's types have specific budgets. Nodes of other
+ * types may use the whole machine or container.
+ */
 function defaultBudgetOf(type: string, budgets: ClusterSummary["defaultBudgets"]) {
   if (budgets === null) return undefined;
   const budget = Object.hasOwn(budgets.byType, type) ? budgets.byType[type]! : budgets.otherTypes;

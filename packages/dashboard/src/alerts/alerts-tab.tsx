@@ -1,4 +1,7 @@
-/** Open and acknowledged alerts, then those resolved within a week, then the rules. */
+/**
+ * The Alerts tab. It lists the open and acknowledged alerts, then the alerts that were resolved in the last week, and
+ * then the alert rules.
+ */
 
 import type { AlertRuleView, AlertView } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
@@ -165,7 +168,7 @@ function AlertAction({ id, action }: { readonly id: number; readonly action: key
   );
 }
 
-/** A metric with its unit, as alerts state it. */
+/** Formats an alert's measured value with its unit. */
 function figureText(value: number | null, unit: string): string {
   if (value === null) return UNKNOWN;
   if (unit === "bytes") return bytesText(value);
@@ -177,7 +180,7 @@ const WHY = { cleared: "condition ended", gone: "node or mesh is gone" } as cons
 const RESOLVED = num("Resolved", "Time since the alert was resolved");
 const RESOLVED_HEADS = ["Code", "Alert", "Node or mesh", "Cause", "Reason", num("Duration"), RESOLVED];
 
-/** Alerts that were resolved within a week. */
+/** Lists the alerts that were resolved in the last week. */
 function ResolvedTable({ alerts }: { readonly alerts: readonly Received<AlertView>[] }) {
   return (
     <Table heads={RESOLVED_HEADS} scrolls="Resolved alerts" saved={() => alerts}>
@@ -208,7 +211,7 @@ const RULE_HEADS = [
   num("Unknown", "Nodes or meshes without recent metrics, which the rule cannot check"),
 ];
 
-/** All alert rules, each with the number of subjects that it can judge now. */
+/** Lists all alert rules, each with the number of subjects, such as nodes, for which it currently has enough data. */
 function RuleTable({ rules }: { readonly rules: readonly AlertRuleView[] }) {
   return (
     <Table heads={RULE_HEADS} className="stacked">

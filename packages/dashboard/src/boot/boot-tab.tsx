@@ -1,4 +1,4 @@
-/** The boot of every node on one time scale. Stalled and failed steps are red. */
+/** The Boot tab. It draws the boot steps of all nodes on a common time scale. Stalled and failed steps are red. */
 import type { BootTrace, NodeView } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { displayName, durationText, stepName } from "../format/texts.js";
@@ -81,7 +81,8 @@ function BootRow({ node, totalMs, open }: { node: NodeView; totalMs: number; ope
   const name = displayName(node);
   const { boot } = node;
   const ref = node.name ?? node.id;
-  // The stream announces a trace, and the page then loads it. It loads the trace again when a further step has ended.
+  // The live stream carries only a summary of the boot trace, so the trace is loaded separately. `version` changes
+  // whenever another step ends, which reloads the trace.
   const version = `${boot?.traceId} ${boot?.state} ${boot?.step} ${boot?.durationMs}`;
   const isKnown = ref !== null && boot?.traceId != null;
   const target = isKnown ? targetOf("GET /api/boot/{name}", { path: { name: ref } }) : null;

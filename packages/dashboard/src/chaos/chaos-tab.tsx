@@ -1,4 +1,7 @@
-/** Injects faults into running nodes: the current run, the results of earlier runs, and the available faults. */
+/**
+ * The Chaos tab, which injects faults into running nodes. It shows the current run, the results of earlier runs, and
+ * the available faults.
+ */
 
 import type { ChaosFault, ChaosRun, ChaosVerdict } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
@@ -164,7 +167,9 @@ function selectorsText({ specs }: ChaosRun): string {
 }
 
 const BADGE = { passed: "state-alive", failed: "tone-bad", skipped: "state-left" } as const;
-/** Above this load, the machine is too busy to meet time limits of seconds. */
+/**
+ * Above this load average per core, the machine is too busy to detect faults within their time limits of a few seconds.
+ */
 const BUSY_PER_CORE = 3;
 
 /** The result of one fault: passed, failed with all reasons, or skipped. It includes detection times and messages lost meanwhile. */

@@ -95,10 +95,13 @@ export function RunDialog({ faults, nodes, onClose, onStarted }: RunDialogProps)
   );
 }
 
-/** The run picks a random target. */
+/** The target value that makes the run pick a random node. */
 export const RANDOM_TARGET = "";
 
-/** The possible targets of a fault: live nodes whose own process this launcher supervises. The console is never a target. */
+/**
+ * Returns the possible targets of a fault: the live nodes that have a process of their own and are supervised by the
+ * launcher. The console is never a target.
+ */
 export function targetsOf(nodes: readonly NodeView[]) {
   const possible = nodes.filter(
     ({ live, name, process }) => live && name !== null && process?.supervised === true && !process.shared,

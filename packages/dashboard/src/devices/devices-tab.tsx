@@ -1,4 +1,7 @@
-/** Devices and programs that use a node over MQTT or HTTP: who is there, what is retained, and who may log in. */
+/**
+ * The Devices tab. It shows the devices and programs that use a node over MQTT or HTTP, the retained MQTT messages, and
+ * the clients that may log in.
+ */
 import { countText } from "../format/texts.js";
 import { PageHead, Totals } from "../parts/page.js";
 import { Empty, Section } from "../parts/section.js";

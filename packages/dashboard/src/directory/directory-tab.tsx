@@ -1,4 +1,7 @@
-/** The directory of any node, and its differences from another node's directory. The console asks other nodes for theirs over the mesh. */
+/**
+ * The Directory tab. It shows any node's directory, and compares it with another node's. The console fetches the
+ * directories from the nodes over the mesh.
+ */
 import type { DirectoryLine, DirectoryView } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { groupsOf } from "../format/groups.js";
@@ -109,11 +112,15 @@ function meshCounts({ entries }: DirectoryView): string {
 }
 
 /**
- * The shortest time between two loads. Each load costs the node a request, and gossip needs a moment to reach the node.
+ * The shortest time between two reloads of a directory. Each reload sends a request to the node, and a change needs a
+ * moment to reach that node by gossip anyway.
  */
 const AGAIN_MS = 2_000;
 
-/** Loads a node's directory, and loads it again after membership events. Null loads the console's own directory, undefined loads nothing. */
+/**
+ * Loads the directory of the node `as`, and reloads it after membership events. If `as` is null, the console's own
+ * directory is loaded. If it is undefined, nothing is loaded.
+ */
 function useDirectory(data: LiveData, as: string | null | undefined): ApiResult<DirectoryView> {
   const newest = data.events.find(({ value }) => value.kind.startsWith("node."))?.value.id ?? 0;
   const version = useThrottled(newest, AGAIN_MS);
@@ -288,7 +295,7 @@ export function compareDirectories(first: DirectoryView, second: DirectoryView):
 }
 
 function linesOf({ entries, departed }: DirectoryView): Map<string, DirectoryLine> {
-  // Live entries overwrite departed ones, because the member has come back.
+  // If a member is in both lists, it has come back, so its live entry overwrites its departed entry.
   return new Map([...departed, ...entries].map((line) => [`${line.mesh} ${line.id}`, line]));
 }
 

@@ -1,4 +1,7 @@
-/** Charts of a node's figures, one below the other. The pointer shows the same moment in all of them. Loaded on demand, with the chart library. */
+/**
+ * Charts of a node's metrics over time, one below the other. Their cursors are synchronized. This module is loaded on
+ * demand, together with the chart library.
+ */
 import type { FigurePoint, HistoryMark, NodeFigures } from "@meshwork/console/api-types";
 import { useEffect } from "react";
 import uPlot from "uplot";
@@ -20,7 +23,7 @@ const CHARTS: readonly Chart[] = [
   { label: "mean request", text: durationText, of: (point) => point.requestMs },
 ];
 const HEIGHT = 74;
-/** The scale ends this much above the highest value. */
+/** The top of the y-axis is the highest value times this factor. */
 const HEADROOM = 1.1;
 /**
  * The possible steps of the time axis, in seconds. The labels show no seconds, so a step below a minute would repeat a
@@ -100,7 +103,7 @@ function valueAt(plot: uPlot, series: number, index: number | null): number | nu
   return plot.data[series]?.at(index ?? -1) ?? null;
 }
 
-/** Draws a red line for each death, and a yellow line for every other mark. */
+/** Draws a red line for each death, and a yellow line for every other timeline event. */
 function drawMarks(plot: uPlot, marks: readonly HistoryMark[], palette: Palette): void {
   const { ctx, bbox } = plot;
   ctx.save();

@@ -15,7 +15,7 @@ export interface SearchBarProps {
   /** The URL parameters that the search bar sets. The first parameter holds the search text. */
   readonly keys: readonly [string, ...string[]];
   readonly placeholder: string;
-  /** What the text is compared with, for screen readers. */
+  /** Tells screen readers which fields the search covers. */
   readonly about: string;
   readonly suggestions?: readonly string[] | undefined;
   readonly onEnter?: () => void;
@@ -63,7 +63,7 @@ interface FilterSelectProps {
   /** The URL parameter that holds the selected value. */
   readonly param: string;
   readonly by?: string;
-  /** The text while the filter is off. */
+  /** The label of the option that turns the filter off. */
   readonly any?: string;
   readonly options: readonly Option[];
   readonly testId: string;

@@ -1,4 +1,7 @@
-/** Groups items by a key, in the order of their first items. `Map.groupBy` is newer than the browsers that the page supports. */
+/**
+ * Groups items by a key. The groups are in the order of their first items. This replaces `Map.groupBy`, which some
+ * supported browsers lack.
+ */
 export function groupsOf<T>(items: Iterable<T>, keyOf: (item: T) => string): Map<string, T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) {

@@ -37,7 +37,10 @@ export function coresText(value: Maybe): string {
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 
-/** Bytes in powers of 1,024, like budgets, with three significant digits: `512 B`, `73.8 MiB`, `2 GiB`. */
+/**
+ * Formats bytes in powers of 1,024, with three significant digits: `512 B`, `73.8 MiB`, `2 GiB`. Memory budgets use the
+ * same units.
+ */
 export function bytesText(value: Maybe): string {
   if (!known(value)) return UNKNOWN;
   let unit = 0;
@@ -61,12 +64,18 @@ export function durationText(ms: Maybe): string {
   return `${trimmed(ms / 60_000, 1)} min`;
 }
 
-/** The used share of a budget. It can exceed 1. Null if either value is unknown or the budget is 0. */
+/**
+ * Returns `used` as a fraction of `budget`. The result can exceed 1. It is null if either value is unknown or the
+ * budget is 0.
+ */
 export function shareOf(used: Maybe, budget: Maybe): number | null {
   return known(used) && known(budget) && budget > 0 ? used / budget : null;
 }
 
-/** A percentage: `12 %`, `0.4 %`. A small share is `<0.1 %`, not 0. */
+/**
+ * Formats `part` as a percentage of `whole`, such as `12 %` or `0.4 %`. A very small part is shown as `<0.1 %`, not as
+ * 0.
+ */
 export function partText(part: Maybe, whole: Maybe): string {
   const share = shareOf(part, whole);
   if (share === null) return UNKNOWN;
@@ -100,7 +109,10 @@ export function briefAgeText(ms: number | null | undefined): string {
   return text.split(" ").slice(0, 2).join(" ");
 }
 
-/** The age that a message stated, plus the time since the page received it. */
+/**
+ * Returns the current age of a value: the age that the console reported, plus the time since the page received that
+ * report.
+ */
 export function ageNow(ageMs: number | null | undefined, receivedAtMs: number, nowMs: number): number | null {
   return ageMs === null || ageMs === undefined ? null : ageMs + Math.max(0, nowMs - receivedAtMs);
 }
@@ -138,7 +150,10 @@ export function byType(a: string, b: string): number {
   return compareText(a, b);
 }
 
-/** Compares by code points. Names and ids are ASCII, and sorting a thousand of them with `localeCompare` takes as long as a frame. */
+/**
+ * Compares strings by character code, which is enough because names and ids are ASCII. `localeCompare` would need a
+ * whole animation frame to sort a thousand names.
+ */
 export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
@@ -180,7 +195,7 @@ export function stepName(span: string): string {
   return span.replace(/^mesh\.boot\./, "").replaceAll("_", " ");
 }
 
-/** A time for an input of the type `datetime-local`, in the reader's time zone. */
+/** Formats a time for an input of the type `datetime-local`, in the user's time zone. */
 export function localTime(atMs: number): string {
   const zoneMs = new Date(atMs).getTimezoneOffset() * 60_000;
   return new Date(atMs - zoneMs).toISOString().slice(0, 19);

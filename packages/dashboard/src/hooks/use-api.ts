@@ -22,8 +22,8 @@ interface Held<T> extends Omit<ApiResult<T>, "refresh"> {
 const NOTHING = { data: null, receivedAtMs: 0, failure: null, loading: true };
 
 /**
- * Loads `path`, or nothing if `path` is null. The data is reloaded whenever `version` changes, so pass a value from the
- * stream that changes with the data.
+ * Loads `path`, or nothing if `path` is null. The data is reloaded whenever `version` changes. As `version`, pass a
+ * value from the live stream that changes whenever the data does.
  */
 export function useApi<T>(path: Target<T> | null, version: unknown = null): ApiResult<T> {
   const { api } = useSession();
@@ -64,8 +64,8 @@ export function useSlowApi<T>(path: Target<T>, version: unknown): ApiResult<T> {
 }
 
 /**
- * The delay before a failed call is retried. It can be long, because the stream reconnects faster and the page shows
- * the stream's state.
+ * The delay before a failed call is retried. The delay can be long, because the page's connection status comes from the
+ * live stream, which reconnects sooner.
  */
 const RETRY_MS = 5_000;
 
@@ -160,7 +160,7 @@ export function useCall<T>(): [
   return [state, run, cancel];
 }
 
-/** A copy of a value that changes at most once per `everyMs`. */
+/** Returns `value`, throttled so that the result changes at most once per `everyMs`. */
 export function useThrottled<T>(value: T, everyMs: number): T {
   const [shown, setShown] = useState(value);
   const lastMs = useRef(0);

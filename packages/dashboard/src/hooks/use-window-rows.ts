@@ -1,6 +1,6 @@
 /**
- * The rows of a long list that the window shows, updated while the page scrolls. All rows count as `rowPx` high. If some are higher, only the scroll
- * bar is slightly off.
+ * Tracks which rows of a long list are in the viewport while the page scrolls. Every row is assumed to be `rowPx` high.
+ * Taller rows only make the scroll bar slightly inaccurate.
  */
 import { type RefObject, useEffect, useState } from "react";
 

@@ -1,4 +1,4 @@
-/** The tables of the mesh: topics of which the keepers keep the newest value of each key. */
+/** The Tables tab. It lists the mesh's tables, which are topics that hold the newest value of each key. */
 import type { TopicView } from "@meshwork/console/api-types";
 import { bytesText, countText, rateText } from "../format/texts.js";
 import { PageHead } from "../parts/page.js";

@@ -50,12 +50,18 @@ function useKeys(onHelp: () => void): void {
   }, [onHelp]);
 }
 
-/** Closes the node panel, unless a report is open. Reports lie above the panel, so Escape closes them first. */
+/**
+ * Closes the node panel, unless an action's progress report is open. Such reports are drawn on top of the panel, so
+ * Escape closes them first.
+ */
 function closePanel(): void {
   if (document.querySelector(".report") === null) document.querySelector<HTMLElement>("[data-close-panel]")?.click();
 }
 
-/** Views without a search switch to the topology and use its search. */
+/**
+ * Focuses the search field. If the current view has none, switches to the Topology view and focuses the search field
+ * there.
+ */
 function toSearch(): void {
   const focus = () => {
     const input = document.querySelector<HTMLInputElement>("[data-search]");

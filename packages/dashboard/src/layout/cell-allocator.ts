@@ -1,9 +1,10 @@
 /**
- * Assigns each node a cell in its mesh's lane on the canvas map. Cells are numbered row by row.
+ * Assigns each node a grid cell on the canvas map. Each mesh has its own rectangle of cells, called a lane. Cells are
+ * numbered row by row.
  *
- * A node keeps its cell as long as it is listed. A new node takes the first free cell.
- * The capacity of the lanes only grows, in steps, so that the grid rarely changes. The same set of nodes gives the same cells after a reload.
- * Owner: main.tsx, for the life of the page. An entry is removed with its node.
+ * A node keeps its cell as long as it is listed. A new node is placed in the first free cell. The capacity of the lanes
+ * only grows, in steps, so that the grid rarely changes. After a reload, the same set of nodes is placed in the same
+ * cells. Owner: main.tsx, for the life of the page. An entry is removed with its node.
  */
 import { byType, compareText } from "../format/texts.js";
 
@@ -19,14 +20,14 @@ const GROWTH = 1.1;
 
 export class CellAllocator {
   readonly #cells = new Map<string, { readonly mesh: string; readonly cell: number }>();
-  /** The number of cells per lane, equal for all lanes. */
+  /** The number of cells for each mesh. It is the same for all meshes. */
   capacity = FIRST_CAPACITY;
 
   get size(): number {
     return this.#cells.size;
   }
 
-  /** Returns the cells of the given nodes by id. All other nodes lose theirs. */
+  /** Returns the cells of the given nodes by id, and frees the cells of all other nodes. */
   arrange(nodes: readonly CellNode[]): ReadonlyMap<string, number> {
     const meshOf = new Map(nodes.map(({ id, mesh }) => [id, mesh]));
     for (const [id, { mesh }] of this.#cells) if (meshOf.get(id) !== mesh) this.#cells.delete(id);

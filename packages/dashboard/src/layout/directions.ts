@@ -1,4 +1,7 @@
-/** Finds the next node for an arrow key: the nearest one in that direction. Distance to the side counts 2.5 times. */
+/**
+ * Finds the node that an arrow key moves to, which is the nearest node in the key's direction. Sideways distance is
+ * weighted by a factor of 2.5.
+ */
 import type { Point } from "./geometry.js";
 
 export const DIRECTIONS: Readonly<Record<string, Point>> = {

@@ -1,4 +1,7 @@
-/** The grid of the canvas map: each mesh is a lane of equal cells, as large as the frame allows. */
+/**
+ * Computes the grid of the canvas map. Each mesh has a rectangle, called a lane, of equal cells that are as large as
+ * the available space allows.
+ */
 import type { Point, Size } from "./geometry.js";
 
 export interface FieldLane extends Point, Size {
@@ -24,7 +27,10 @@ const MOST_STRETCH = 1.4;
 const MIN_LANE_WIDTH = 260;
 const MOST_ACROSS = 12;
 
-/** Chooses the number of lanes per row that gives the largest cells, and with equal cells the fewest rows. */
+/**
+ * Chooses how many meshes to draw side by side so that the cells are as large as possible. On a tie, the layout with
+ * the fewest rows wins.
+ */
 export function fieldGrid(meshes: readonly string[], capacity: number, width: number, height: number): FieldGrid {
   const most = Math.max(1, Math.min(meshes.length, MOST_ACROSS, Math.floor(width / MIN_LANE_WIDTH)));
   let best = gridOf(most, meshes, capacity, width, height);

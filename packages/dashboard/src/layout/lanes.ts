@@ -1,6 +1,8 @@
 /**
- * Pixel positions of the card map: each mesh is a lane with cards on its left and right side. Rows have equal heights, so cards never overlap. Links use
- * the space in the middle. Each side has several columns if the lane would otherwise be too high for the window, or its middle too wide.
+ * Computes the pixel positions of the map that draws each node as a card. Each mesh has a rectangle, called a lane,
+ * with cards along its left and right sides. Rows have equal heights, so cards never overlap. The lines between nodes
+ * use the space in the middle. Each side has several columns if the lane would otherwise be too high for the window, or
+ * its middle too wide.
  */
 import type { FieldLane } from "./field-grid.js";
 import type { Point, Size } from "./geometry.js";
@@ -20,11 +22,17 @@ export interface LaneGrid extends Size {
   readonly rowStep: number;
 }
 
-/** The upper left corner of a card, and the two points where links attach: the middle of either side. */
+/**
+ * The upper left corner of a node's card, and the middles of its left and right edges, where lines to other nodes
+ * attach.
+ */
 export interface CardPlace extends Point {
   readonly inner: Point;
   readonly outer: Point;
-  /** Where links to cards of the same column turn back: the lane's middle, or the gap to the next column. */
+  /**
+   * The x coordinate at which a line between two cards of the same column curves back. It is in the middle of the
+   * mesh's lane, or in the gap to the next column.
+   */
   readonly turnX: number;
 }
 
@@ -41,8 +49,8 @@ const MIN_LANE_WIDTH = 420;
 const MIN_CARD_WIDTH = 136;
 const MAX_CARD_WIDTH = 210;
 /**
- * `MIDDLE` is the preferred width of the space for links in the middle of a lane. If that space would exceed
- * `MOST_MIDDLE`, the cards get another column.
+ * `MIDDLE` is the preferred width of the space for connection lines in the middle of a mesh's lane. If that space would
+ * exceed `MOST_MIDDLE`, another column of cards is added.
  */
 const MIDDLE = 120;
 const MOST_MIDDLE = 600;
@@ -118,7 +126,10 @@ export function laneCentre(lane: Lane): Point {
   return { x: lane.x + lane.width / 2, y: lane.y + HEADER + (lane.height - HEADER - EDGE) / 2 };
 }
 
-/** Rows fill the columns of their side in turn, from the middle outwards, so that no card moves when a row is added. */
+/**
+ * Returns the pixel position of a node's card. Consecutive slots are spread over the columns of their side, from the
+ * middle outwards, so that no card moves when a slot is added.
+ */
 export function cardPlace(lane: Lane, slot: Slot, grid: LaneGrid): CardPlace {
   const { cardWidth, columns, columnStep, rowStep } = grid;
   const fromMiddle = slot.row % columns;

@@ -1,9 +1,11 @@
 /**
- * Assigns each node a slot for its card: a row on the left or right side of its mesh's lane.
+ * Assigns each node a slot for its card on the map. A slot is a row on the left or right side of the mesh's rectangle,
+ * which is called a lane.
  *
- * A node keeps its slot as long as it is listed. A new node takes a free slot near others of its type.
- * Lanes only grow, so no card moves when nodes come and go. The same set of nodes gives the same slots after a reload.
- * Owner: main.tsx, for the life of the page, so that slots survive a change of tab. An entry is removed with its node.
+ * A node keeps its slot as long as it is listed. A new node is placed in a free slot near other nodes of its type.
+ * Lanes only grow, so no card moves when nodes come and go. After a reload, the same set of nodes is placed in the same
+ * slots. Owner: main.tsx, for the life of the page, so that slots survive a change of tab. An entry is removed with its
+ * node.
  */
 import { byType } from "../format/texts.js";
 
@@ -22,7 +24,10 @@ export interface SlotNode {
 
 export interface SlotLane {
   readonly mesh: string;
-  /** The side that faces the other lanes. It is filled first, because the types that come first have links to other meshes. */
+  /**
+   * The side that faces the other meshes on the map. It is filled first, because the types that sort first, such as
+   * gateways, have connections to other meshes.
+   */
   readonly inner: Side;
   readonly nodes: readonly SlotNode[];
 }
@@ -38,7 +43,7 @@ export class SlotAllocator {
     return this.#places.size;
   }
 
-  /** Returns the slots of the given nodes. All other nodes lose theirs. */
+  /** Returns the slots of the given nodes, and frees the slots of all other nodes. */
   arrange(lanes: readonly SlotLane[]): ReadonlyMap<string, Slot> {
     const listed = new Map(lanes.flatMap(({ mesh, nodes }) => nodes.map((node) => [node.key, mesh] as const)));
     for (const [key, { mesh }] of this.#places) if (listed.get(key) !== mesh) this.#places.delete(key);

@@ -1,4 +1,7 @@
-/** Runs tests on temporary meshes: the current run, the results of earlier runs, and all tests. */
+/**
+ * The Tests tab, which runs tests on temporary meshes. It shows the current run, the results of earlier runs, and the
+ * available tests.
+ */
 
 import type { TestCard, TestResult, TestRun } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";

@@ -1,4 +1,4 @@
-/** Messages, newest first. The open message shows its details below its row. */
+/** The table of messages, newest first. The selected message shows its details below its row. */
 import type { MessageView, SpanView } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { Fragment } from "react";
@@ -127,8 +127,8 @@ function Half({ title, span, missing }: { title: string; span: SpanView | null; 
 }
 
 /**
- * Finds the two spans of a message in its trace: the client span, which the message's key names, and its child, the server span. If only the server
- * span has arrived, the key names that one.
+ * Finds the two spans of a message in its trace: the client span and its child, the server span. The message's key
+ * contains the id of the client span, or the id of the server span if only that span has arrived.
  */
 export function halvesOf({ key }: MessageView, spans: readonly SpanView[]) {
   const spanId = key.slice(key.indexOf("-") + 1);
@@ -145,8 +145,9 @@ export function halvesOf({ key }: MessageView, spans: readonly SpanView[]) {
 const isReceived = ({ kind }: SpanView) => kind === "server" || kind === "consumer";
 
 /**
- * The time outside the receiver's handler. Each duration comes from a single clock, so the difference is valid. Null for one-way messages, where it
- * has no meaning.
+ * Returns how much of a request's duration was spent outside the receiver's handler. Clock skew does not matter,
+ * because each of the two durations comes from a single clock. Returns null for a one-way message, whose sender does
+ * not wait for the handler.
  */
 export function transitOf(sent: SpanView | null, received: SpanView | null): number | null {
   if (sent === null || received === null || sent.kind === "producer") return null;

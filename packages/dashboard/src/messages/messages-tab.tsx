@@ -1,4 +1,7 @@
-/** The latest requests and one-way messages, live, from the spans of senders and receivers. */
+/**
+ * The Messages tab. It shows a live list of the latest requests and one-way messages, built from the spans of senders
+ * and receivers.
+ */
 
 import type { MessageView, NodeView } from "@meshwork/console/api-types";
 import { useMemo, useState } from "react";
@@ -75,8 +78,8 @@ export function MessagesTab({ data, item }: TabProps) {
 }
 
 /**
- * Orders messages by the time at which they were sent. The stream's order is unsuitable, because it puts a message
- * first on every update, and a long call is updated late.
+ * Orders messages by the time at which they were sent. The live stream orders them by their last update instead, which
+ * would show a long call as newer than it is.
  */
 function newestFirst(a: Received<MessageView>, b: Received<MessageView>): number {
   return b.receivedAtMs - b.value.ageMs - (a.receivedAtMs - a.value.ageMs);
@@ -179,10 +182,10 @@ export function topicRows(nodes: readonly NodeView[]) {
 }
 
 /**
- * Lists each byte stream once. Streams that nodes open internally, for example to a keeper, are left out. Both ends
- * report a stream. The row comes from the node that opened it, or from the other end if the console gets no reports
- * from that node. `from` is null if the console does not list the node that opened the stream, such as the node of
- * `mesh cp`.
+ * Lists each byte stream once, although both ends report it. Streams that nodes open internally, for example to a
+ * keeper, are left out. The row uses the report of the node that opened the stream. If that node sends no reports, the
+ * other end's report is used. `from` is null if the console does not list the node that opened the stream, such as the
+ * node of `mesh cp`.
  */
 export function streamRows(nodes: readonly NodeView[]) {
   const reporting = nodes.filter(({ live, streams }) => live && streams !== null);

@@ -31,7 +31,7 @@ export interface PassText {
   /** The node or authority that issued the pass. */
   readonly from: string | null;
   readonly detail: string;
-  /** The node has no valid pass, although its mesh has an authority. */
+  /** True if the node has no valid pass, although its mesh has an authority. */
   readonly isMissing: boolean;
 }
 

@@ -39,7 +39,7 @@ export function consumerRank({ topCpu, topRam, alone }: Consumers, key: string):
   return top ? "top" : null;
 }
 
-/** The number of active peers in its own mesh. Null if the node has not reported them. */
+/** Returns the number of the node's gossip neighbours in its own mesh, or null if the node has not reported them. */
 function peersOf({ activeViews, mesh }: NodeView): number | null {
   return activeViews == null ? null : (activeViews[mesh]?.length ?? 0);
 }

@@ -1,9 +1,9 @@
-/** Message flows between meshes with their rates, from the service graph's calls per minute. */
+/** Computes the message flows between meshes. Their rates come from the calls per minute in the service graph. */
 import type { ServiceGraph } from "@meshwork/console/api-types";
 import { ageNow } from "../format/texts.js";
 import type { Received } from "../state/live-state.js";
 
-/** Rates cover the last minute. A flow without calls for longer is no longer shown. */
+/** A flow is hidden once it has had no calls for this long, which is also the window over which rates are measured. */
 const FLOWING_MS = 60_000;
 /** From this rate on, a flow's line has its full width. */
 const BROAD_PER_MINUTE = 1_000;

@@ -1,17 +1,20 @@
-/** Classifies links: whether an end only observes the mesh, and which ends report the link. */
+/**
+ * Classifies the connections between gossip neighbours (`LinkView`): by whether one end only observes the mesh, and by
+ * which ends report the connection.
+ */
 import type { LinkView, NodeView, PathView } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
 import { ageNow } from "../format/texts.js";
 import type { Received } from "../state/live-state.js";
 
 /**
- * A link is a `member` link if both ends are members of its mesh, and an `observer` link if at least one end only
- * observes that mesh.
+ * A gossip connection is of the kind `member` if both ends are members of its mesh, and of the kind `observer` if at
+ * least one end only observes that mesh.
  */
 export type LinkKind = "member" | "observer";
 /**
- * Which ends report a link. With `both`, each end has the other in its active view. With `one`, only one end does. With
- * `unheard`, one end has not reported its active view at all.
+ * Which ends report a gossip connection. With `both`, each end has the other in its active view. With `one`, only one
+ * end does. With `unheard`, one end has not reported its active view at all.
  */
 export type LinkReport = "both" | "one" | "unheard";
 
@@ -26,9 +29,10 @@ export function linkReport(link: LinkView): LinkReport {
 }
 
 /**
- * Returns the time since an end last reported the link. The stream resends a link only when it changes, but every
- * metrics report of a node confirms its links. The result is therefore the age of the newest metrics of the reporting
- * ends. If there are no metrics, as in the timeline's view of the past, the link's own age is used.
+ * Returns the time since either end last reported a gossip connection. The live stream resends a connection only when
+ * it changes, but every metrics report of a node confirms that node's connections. The result is therefore the age of
+ * the newest metrics from the reporting ends. If there are no metrics, as in the timeline's view of the past, the age
+ * in the `LinkView` is used.
  */
 export function reportAgeMs(
   { value: { a, b, aReports, bReports, ageMs }, receivedAtMs }: Received<LinkView>,
@@ -43,7 +47,7 @@ export function reportAgeMs(
   return Number.isFinite(newest) ? newest : (ageNow(ageMs, receivedAtMs, nowMs) ?? 0);
 }
 
-/** Describes who reports the link, from the view of the end `id`. */
+/** Describes which ends report a gossip connection, from the point of view of the node `id`. */
 export function reportText(link: LinkView, id: string): string {
   const [own, other] = id === link.a ? [link.aReports, link.bReports] : [link.bReports, link.aReports];
   if (own === true && other === true) return "reported by both ends";
@@ -52,7 +56,7 @@ export function reportText(link: LinkView, id: string): string {
   return own === null ? "reported by the other end; no report from this end yet" : "reported only by the other end";
 }
 
-/** Links grouped by the id of each end. */
+/** Groups gossip connections by node id. Each connection is listed under both of its ends. */
 export function linksByEnd(links: Iterable<LinkView>): ReadonlyMap<string, readonly LinkView[]> {
   const ends = [...links].flatMap((link) => [link.a, link.b].map((id) => ({ id, link })));
   return new Map([...groupsOf(ends, ({ id }) => id)].map(([id, own]) => [id, own.map(({ link }) => link)]));

@@ -47,7 +47,10 @@ function missedIn({ alerts }: LiveData): (node: NodeView) => boolean {
   return (node) => isGone(node) && names.has(node.name ?? node.key);
 }
 
-/** A filter for the members that views show unless the user asks for more. A node that can be started again stays until it is deleted. */
+/**
+ * Returns a filter for the members that views show by default. A stopped node that the launcher can restart is shown
+ * until it is deleted.
+ */
 export function shownByDefault(
   data: LiveData,
   nowMs: number,
@@ -75,7 +78,7 @@ export function drawnRows(data: LiveData, nowMs: number): Received<NodeView>[] {
   return shown.filter(({ value }) => !left.has(value.key));
 }
 
-/** A state that one or more nodes report of a member. The console counts as one of them. */
+/** A state of a member, with the nodes that report this state. The console may be one of these nodes. */
 export interface Opinion {
   readonly state: string;
   readonly by: readonly { readonly name: string; readonly stateAgeMs: number; readonly toldAgeMs: number | null }[];
@@ -98,7 +101,10 @@ export function opinionsOf(node: NodeView, consoleName: string): readonly Opinio
     .sort((a, b) => Number(isDoubt(b.state)) - Number(isDoubt(a.state)));
 }
 
-/** The names to show after the state. Empty if the list of differing views already contains the console's suspicion. */
+/**
+ * Returns the names of the nodes that suspected the member or declared it dead, to show after its state. Returns no
+ * names if the console's suspicion already appears in the list of differing views (`opinionsOf`).
+ */
 export function ownAccusers({ state, accusedBy, observers }: NodeView): readonly string[] {
   return state === "suspected" && observers.length > 0 ? [] : accusedBy;
 }

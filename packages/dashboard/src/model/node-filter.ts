@@ -8,7 +8,7 @@ export interface NodeFilter {
   readonly q: string;
   readonly mesh: string;
   readonly type: string;
-  /** A `Ring` (member-state.ts), or `live`. */
+  /** The state that a node must have: a value of `Ring` (member-state.ts), or `live`. */
   readonly state: string;
 }
 

@@ -42,7 +42,7 @@ export function perNode({ value, known }: Sum): number | null {
 
 type Amount = number | null | undefined;
 
-/** A process that several nodes share counts once. */
+/** Sums a metric over the nodes. A process that several nodes share is added only once. */
 function sum(nodes: readonly NodeView[], pick: (node: NodeView) => [own: Amount, ofProcess: Amount]): Sum {
   let total: number | null = null;
   let known = 0;

@@ -1,4 +1,7 @@
-/** Frames sent and received since each node's start, by kind. A kind that a node does not report is a dash. */
+/**
+ * The table of the frames that each node has sent and received since it started, by kind. If a node does not report a
+ * kind, the cell shows a dash.
+ */
 import type { NodeView } from "@meshwork/console/api-types";
 import { useRef } from "react";
 import { bytesText, countText, displayName } from "../format/texts.js";

@@ -20,7 +20,7 @@ export function orderText({ by, descending }: Sorting): string {
   return `${descending ? "-" : ""}${by}`;
 }
 
-/** `rows` must be in the default order, which also decides between equal values. */
+/** Sorts the rows of nodes. Pass `rows` in the default order, because rows with equal values keep their order. */
 export function orderRows(
   rows: readonly Received<NodeView>[],
   order: Sorting | null,

@@ -1,4 +1,4 @@
-/** One row per node: state, uptime, links, CPU, memory and frame rates. */
+/** The table of nodes. Each row shows a node's state, uptime, gossip connections, CPU, memory and frame rates. */
 import type { MeshRules, NodeView } from "@meshwork/console/api-types";
 import type { ReactNode } from "react";
 import { countText, displayName, rateText, UNKNOWN } from "../format/texts.js";
@@ -51,9 +51,9 @@ const headsOf = (admission: readonly MeshRules[], withLines: boolean) => [
   num("Record age", "Age of the node's record in the console's directory"),
 ];
 
-/** The height of a row without differing views of other nodes. */
+/** The normal height of a row. A row is taller if nodes disagree about the state of its node. */
 const ROW_PX = 36;
-/** From this width on, the table has room for the CPU lines. */
+/** From this width on, the table has room for the CPU sparklines. */
 const ROOMY_PX = 1_380;
 
 export function NodeTable({ shown, chosen, order, onOrder }: NodeTableProps) {
@@ -87,7 +87,7 @@ interface NodeRowProps {
   readonly shown: ShownNodes;
   readonly chosen: string | null;
   readonly row: Received<NodeView>;
-  /** The node's CPU line, if there is room. */
+  /** The node's CPU sparkline, if the table has room for it. */
   readonly children: ReactNode;
 }
 

@@ -128,7 +128,10 @@ export function ConsumerMark({ consumers, rowKey }: { readonly consumers: Consum
   );
 }
 
-/** The CPU lines of all nodes by name, loaded once a minute. Empty if they are not `wanted`. */
+/**
+ * Returns the CPU sparklines of all nodes by name, and reloads them once a minute. If `wanted` is false, the map is
+ * empty.
+ */
 export function useCpuLines({ wanted = true, withTimes = false }): ReadonlyMap<string | null, ReactNode> {
   const minute = Math.floor(useNow() / 60_000);
   const { data } = useApi(wanted ? targetOf("GET /api/figures") : null, minute);
@@ -151,7 +154,7 @@ interface CpuLineProps {
   readonly line: CpuLines["nodes"][number];
   /** The time of the last point. */
   readonly untilMs: number;
-  /** Shows the times at both ends. */
+  /** Whether to label both ends of the sparkline with their times. */
   readonly withTimes: boolean;
 }
 
@@ -160,7 +163,7 @@ function CpuLine({ line: { name, points, marksAtMs }, untilMs, withTimes }: CpuL
   const x = (atMs: number) => WIDTH * (1 - (untilMs - atMs) / SPAN_MS);
   const isKnown = points.some(({ cpuUsedCores }) => cpuUsedCores !== null);
   const most = Math.max(0.01, ...points.map(({ cpuUsedCores }) => cpuUsedCores ?? 0));
-  // An unknown value ends a line, and the next known one begins another.
+  // Leave a gap in the line wherever a value is unknown.
   const path = points.map(({ atMs, cpuUsedCores: cores }, at) => {
     if (cores === null) return "";
     const begins = (points[at - 1]?.cpuUsedCores ?? null) === null;

@@ -1,4 +1,4 @@
-/** All nodes with their metrics: state and load above, frames by kind below. */
+/** The Nodes tab. It shows the state and load of all nodes, and below that their frame counts by kind. */
 import { useMemo, useState } from "react";
 import { FilterBar } from "../filter/filter-bar.js";
 import { useLive, useNow } from "../hooks/use-live.js";
@@ -39,7 +39,7 @@ export function NodesTab({ data, item }: TabProps) {
   const order = useMemo(() => parseOrder(sort), [sort]);
   const known = useMemo(() => inOrder(nodes.values()), [nodes]);
   const byEnd = useMemo(() => {
-    // As on the map, only links between members of the mesh count.
+    // As on the map, show only connections between members of the mesh, and leave out connections to observers.
     const meshOf = (id: string) => nodes.get(id)?.value.mesh;
     const members = [...links.values()].filter(({ value }) => linkKind(value, meshOf) === "member");
     return linksByEnd(members.map(({ value }) => value));
@@ -127,7 +127,10 @@ const ORDERS = [
   ["-up", "longest uptime first"],
 ] as const;
 
-/** Selects the order of the nodes. Phones need it, because the column heads are out of reach there. */
+/**
+ * A drop-down list that selects the sort order of the nodes. Phones need it, because most column headings are off
+ * screen there.
+ */
 function OrderSelect({ order, onOrder }: { order: Sorting | null; onOrder: (order: Sorting | null) => void }) {
   const value = order === null ? "" : orderText(order);
   const isListed = ORDERS.some(([text]) => text === value);

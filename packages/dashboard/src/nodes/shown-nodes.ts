@@ -2,7 +2,7 @@ import type { LinkView, MeshRules, NodeView } from "@meshwork/console/api-types"
 import type { Consumers } from "../model/consumers.js";
 import type { Received } from "../state/live-state.js";
 
-/** The nodes of the tab, and what their rows and cards need. */
+/** The nodes that the Nodes tab shows, with the data needed to render their rows or cards. */
 export interface ShownNodes {
   readonly rows: readonly Received<NodeView>[];
   readonly links: ReadonlyMap<string, readonly LinkView[]>;

@@ -2,7 +2,10 @@ import type { NodeView } from "@meshwork/console/api-types";
 import { bytesText, coresText, shareOf } from "../format/texts.js";
 import { steadyCpuCores } from "../model/consumers.js";
 
-/** What a node uses of its budget, as text and as a bar. Unknown use is a dash without a bar. */
+/**
+ * Shows how much of its CPU or memory budget a node uses, as text and as a bar. If the usage is unknown, it shows a
+ * dash and no bar.
+ */
 export function BudgetBar({ node, of }: { readonly node: NodeView; readonly of: "CPU" | "memory" }) {
   const [used, budget, text] =
     of === "CPU"

@@ -22,8 +22,8 @@ export function Modal({ title, onClose, children, testId }: ModalProps) {
       ref={ref}
       className="box modal"
       aria-labelledby="modal-title"
-      // The browser fires `close` late. If a report has replaced the dialog by then, the event must not close that
-      // report.
+      // The browser fires `close` asynchronously. If the action's progress report has replaced the dialog by then, the
+      // event must not close that report.
       onClose={({ currentTarget }) => currentTarget.isConnected && onClose()}
       data-testid={testId}
     >
@@ -51,8 +51,8 @@ interface ReportProps extends ModalProps {
 }
 
 /**
- * What an action is doing or has done. It is shown in a corner, so that the map stays visible. Escape closes it. After a success it closes by
- * itself, unless the pointer is on it.
+ * Shows the progress or result of an action in a corner of the page, so that the map stays visible. Escape closes the
+ * report. If the action succeeded, the report closes by itself, unless the pointer is over it.
  */
 export function Report({ title, onClose, children, testId, hasSucceeded = false }: ReportProps) {
   const [isPointedAt, setPointedAt] = useState(false);

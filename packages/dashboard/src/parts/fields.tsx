@@ -1,4 +1,4 @@
-/** Buttons and fields. */
+/** The basic buttons and form fields that all views use. */
 import { type ComponentProps, type ReactNode, useId } from "react";
 
 /** A button that submits no form. */
@@ -59,7 +59,7 @@ export function Select({ label, value, options, onChoose, ...props }: SelectProp
   );
 }
 
-/** A field of a form with its label, or without one. */
+/** Wraps a form field in a `<label>`, if `label` is given. */
 function Labelled({ label, children }: { readonly label: string | undefined; readonly children: ReactNode }) {
   if (label === undefined) return children;
   return (

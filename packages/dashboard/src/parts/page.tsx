@@ -1,10 +1,10 @@
-/** The parts that the pages about events share: a heading, a row of large figures, and a state in words. */
+/** Components shared by the pages about stored events: a heading, a row of key numbers, and a status label. */
 import type { ReactNode } from "react";
 import "../styles/pages.css";
 
 interface PageHeadProps {
   readonly title: string;
-  /** The list to which this page belongs. */
+  /** The breadcrumb link to the list to which this page belongs. */
   readonly parent?: readonly [text: string, href: string];
   readonly about?: ReactNode;
   readonly children?: ReactNode;

@@ -1,4 +1,4 @@
-/** A search field and the pages of a list that the console cuts into pages. */
+/** The search field and page controls for a list that the console's API paginates. */
 import { type ReactNode, useEffect, useState } from "react";
 import { countText } from "../format/texts.js";
 import { useThrottled } from "../hooks/use-api.js";
@@ -40,7 +40,7 @@ export function Pager({
   children,
 }: PagerProps) {
   const lastOffset = Math.max(0, Math.ceil((matching ?? 0) / PAGE_ROWS) - 1) * PAGE_ROWS;
-  // The last page disappears when its last row is deleted.
+  // If deletions have emptied the current page, go to the last page that still has rows.
   useEffect(() => {
     if (matching !== undefined && offset > lastOffset) setOffset(lastOffset);
   });

@@ -1,7 +1,9 @@
-/** A QR code as SVG. The dialog that shows it loads this module, because no other view needs the encoder. */
+/**
+ * Renders a QR code as SVG. The invitation dialog loads this module lazily, because no other view needs the encoder.
+ */
 import { encode } from "uqr";
 
-/** Scanners need this many light modules around the code. */
+/** The width of the blank margin that scanners need around the code, measured in the code's squares. */
 const BORDER = 4;
 const MODULE_PX = 4;
 

@@ -15,7 +15,7 @@ export function Section({ title, aside, children }: { title: string; aside?: Rea
   );
 }
 
-/** Shown instead of missing data: what that means and what to do. */
+/** A placeholder for missing data. It explains why there is no data and what the user can do. */
 export function Empty({ title, children }: { readonly title: string; readonly children?: ReactNode }) {
   return (
     <div className="empty">
@@ -25,7 +25,7 @@ export function Empty({ title, children }: { readonly title: string; readonly ch
   );
 }
 
-/** A failed API call: what failed, why, what to do, and the error code. Nothing if it did not fail. */
+/** Shows a failed API call: what failed, why, what to do, and the error code. Renders nothing if `failure` is null. */
 export function FailureNote({ failure, what }: { readonly failure: ApiFailure | null; readonly what: string }) {
   if (failure === null) return null;
   return (

@@ -1,5 +1,6 @@
 /**
- * The labels of sites, for every place that names a node. They are loaded again only when one of them has changed.
+ * Provides the labels of sites to every component that displays a node's name. The labels are reloaded only when one of
+ * them has changed.
  *
  * Owner: the page. Bound: one label for each site of the rosters.
  */
@@ -35,13 +36,16 @@ export function useLabels(): ReadonlyMap<string, string> {
 
 export interface NodeTextProps {
   readonly name: string;
-  /** Shows only the type and the id of a node without a label. */
+  /** If true, a node that has no label is shown by its type and id only. */
   readonly brief?: boolean;
-  /** Shows the whole name after a label, and not only the id. */
+  /** If true, the node's label is followed by its full name instead of just its id. */
   readonly whole?: boolean;
 }
 
-/** Names a node. Two sites may have the same label, so the node's id follows the label. */
+/**
+ * Displays a node's label, or its name if it has no label. Two sites may have the same label, so the node's id follows
+ * the label.
+ */
 export function NodeText({ name, brief = false, whole = false }: NodeTextProps) {
   const label = useLabels().get(name);
   if (label === undefined) return <bdi>{brief ? shortName(name) : name}</bdi>;

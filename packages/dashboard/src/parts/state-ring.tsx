@@ -1,7 +1,7 @@
 /**
- * A node's symbol: the first letter of its type inside a ring that shows its state.
- * If nodes disagree about the state, the ring has one arc per state. Its length is the share of the nodes, including the console, that report this
- * state.
+ * A node's symbol: the first letter of its type inside a ring that shows its state. If nodes disagree about the state,
+ * the ring has one arc per state. An arc's length is proportional to the number of nodes, including the console, that
+ * report that state.
  */
 import type { NodeView } from "@meshwork/console/api-types";
 import { type Ring, ringOf } from "../model/member-state.js";
@@ -9,7 +9,10 @@ import { typeStyle } from "../state/type-colours.js";
 
 const RADIUS = 11;
 const ROUND = 2 * Math.PI * RADIUS;
-/** The shortest arc, so that a single differing view among many stays visible. */
+/**
+ * The minimum length of an arc, as a fraction of the ring. It keeps a state visible even if only one of many nodes
+ * reports it.
+ */
 const LEAST_SHARE = 0.14;
 
 export function StateRing({ node, type }: { readonly node: NodeView | null; readonly type: string }) {

@@ -1,4 +1,4 @@
-/** An age that keeps growing. */
+/** Displays an age, and updates it every second. */
 
 import type { NodeView } from "@meshwork/console/api-types";
 import { Fragment, type ReactNode } from "react";
@@ -48,7 +48,7 @@ interface EventAgeProps {
   readonly receivedAtMs: number;
 }
 
-/** The age of an event. It leads to the timeline, which shows the mesh at that moment. */
+/** Displays the age of an event as a link to the timeline, which then shows the mesh at the time of the event. */
 export function EventAge({ event, receivedAtMs }: EventAgeProps) {
   return (
     <a

@@ -1,4 +1,4 @@
-/** The time scale above a waterfall. Labels near the right edge stand left of their tick. */
+/** The time axis above a waterfall chart. Labels near the right edge are placed to the left of their ticks. */
 import { durationText } from "../format/texts.js";
 
 const LAST_PERCENT = 90;
@@ -29,7 +29,9 @@ interface Placement {
   readonly width: number;
 }
 
-/** A very short span gets `minPercent` of the width to stay visible. */
+/**
+ * Returns the position of a span's bar. The bar is at least `minPercent` wide, so that a very short span stays visible.
+ */
 export function barPosition(offsetMs: number, durationMs: number, totalMs: number, minPercent = 0.3): Placement {
   if (!(totalMs > 0)) return { left: 0, width: 100 };
   const width = Math.min(100, Math.max(minPercent, (durationMs / totalMs) * 100));

@@ -1,6 +1,7 @@
 /**
- * The flame graph on a canvas. Callers are above the functions that they call, and width is time.
- * A click on a box zooms in, a click on a box above it zooms out. The arrow keys select a box, Enter zooms in, Escape zooms out.
+ * Draws the flame graph on a canvas. Callers are above the functions that they call, and a box's width is proportional
+ * to its time. Clicking a box zooms in, and clicking one of its callers zooms out. The arrow keys select a box, Enter
+ * zooms in, and Escape zooms out.
  */
 
 import { type KeyboardEvent, type MouseEvent, useEffect, useMemo, useRef, useState } from "react";

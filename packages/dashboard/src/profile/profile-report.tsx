@@ -106,7 +106,10 @@ function FunctionTable({ functions, busyMs }: FunctionTableProps) {
 
 const ROLE = { main: "runs JavaScript", profiler: "sampler", other: "" } as const;
 
-/** CPU time per native thread, without and with the sampler. JavaScript profiles do not contain it. */
+/**
+ * Shows the CPU time of each native thread, measured without and with the sampling profiler. A JavaScript profile does
+ * not contain these times.
+ */
 function ThreadTable({ quiet, sampled }: { readonly quiet: ProfileWindow; readonly sampled: ProfileWindow }) {
   if (quiet.threads === null) return <Empty title="This platform does not report CPU time per thread" />;
   const heads = [
@@ -137,8 +140,8 @@ function ThreadTable({ quiet, sampled }: { readonly quiet: ProfileWindow; readon
 type Thread = NonNullable<ProfileWindow["threads"]>[number];
 
 /**
- * Combines threads of the same name, such as a thread pool, into one row with the higher count of the two measurements. Ordered by CPU time without the
- * sampler, highest first.
+ * Combines threads of the same name, such as a thread pool, into one row. If the two measurements saw different numbers
+ * of threads, the row shows the higher number. Rows are ordered by their CPU time without the profiler, highest first.
  */
 export function threadRows(quiet: ProfileWindow, sampled: ProfileWindow) {
   const named = ({ threads }: ProfileWindow) => groupsOf(threads ?? [], ({ name, role }) => `${name}|${role}`);

@@ -1,4 +1,7 @@
-/** Records a CPU profile of any live node. Leaving the tab cancels it, and the console then stops the recording on the node. */
+/**
+ * The Profile tab, which records a CPU profile of any live node. Leaving the tab cancels the request, and the console
+ * then stops the recording on the node.
+ */
 import type { ProfileResult } from "@meshwork/console/api-types";
 import { profileTakesMs } from "@meshwork/node/cpu-profile";
 import { useState } from "react";

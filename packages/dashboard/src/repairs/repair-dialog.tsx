@@ -1,6 +1,6 @@
 /**
- * A dialog that asks the user to confirm a repair and then runs it. If the console refuses the repair, the dialog stays
- * open and shows the reason.
+ * A dialog that asks the user to confirm a repair, such as rewinding a group, and then runs it. If the console refuses
+ * the repair, the dialog stays open and shows the reason.
  */
 import { type ReactNode, useEffect, useRef } from "react";
 import { ActionForm } from "../actions/action-form.js";
@@ -16,8 +16,8 @@ import type { ApiClient } from "../state/api-client.js";
 export const PATIENT = { timeoutMs: 130_000 } as const;
 
 /**
- * Whether the page may make repairs. It may not if its token is read-only, or if the console was started with
- * `--read-only`.
+ * Whether the page may make changes such as rewinding a group. It may not if its token is read-only, or if the console
+ * was started with `--read-only`.
  */
 export const useMayRepair = (): boolean => useLive().data?.cluster.value.readOnly === false;
 

@@ -1,4 +1,4 @@
-/** Moves a group or a named reader to another time. */
+/** A dialog that makes a group or a named reader resume from a chosen point in time. */
 import { useState } from "react";
 import { countText, localTime, minuteText } from "../format/texts.js";
 import { TextInput } from "../parts/fields.js";

@@ -1,4 +1,7 @@
-/** Holds which dialog of a list is open, and what the last repair has done. */
+/**
+ * Holds the state of a list whose items the user can change: which confirmation dialog is open, and the result message
+ * of the last change.
+ */
 import { useState } from "react";
 import { type RepairHandlers, useMayRepair } from "./repair-dialog.js";
 

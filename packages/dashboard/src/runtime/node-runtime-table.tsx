@@ -1,4 +1,7 @@
-/** One row per node: memory, handles, event-loop delay, items in its collections. */
+/**
+ * The Runtime tab's table of nodes. Each row shows a node's memory, handles, event-loop delay, and the number of items
+ * in its collections.
+ */
 import { ageNow, ageText, bytesText, countText, durationText } from "../format/texts.js";
 import { useNow } from "../hooks/use-live.js";
 import { NodeText } from "../parts/site-labels.js";

@@ -1,4 +1,7 @@
-/** Memory, handles, event-loop delay and collection sizes of every node, and whether they grow. */
+/**
+ * The Runtime tab. It shows the memory, handles, event-loop delay and collection sizes of every node, and whether they
+ * grow.
+ */
 
 import { useEffect, useState } from "react";
 import { countText } from "../format/texts.js";
@@ -53,7 +56,7 @@ export function RuntimeTab({ data, item }: TabProps) {
   );
 }
 
-/** The runtime stream, open while the component is mounted. */
+/** Subscribes to the stream of runtime metrics while the component is mounted, and returns the latest data. */
 function useRuntime(): RuntimeData | null {
   const { stream } = useSession();
   const [data, setData] = useState<RuntimeData | null>(null);
@@ -100,7 +103,7 @@ const NAME = { by: "name", text: "Collection" };
 const CHANGE = { by: "change", ...num("Change", "Since you opened this tab") };
 const NODE_HEADS = [NAME, { by: "size", ...num("Size") }, CHANGE, "Trend"];
 
-/** Sizes of all collections: of one node with their trends, or summed over all nodes. */
+/** Shows the sizes of one node's collections, with their trends. */
 function NodeCollections({ row }: { readonly row: RuntimeRow }) {
   const own = [...row.trends].filter(([name]) => name !== MEMORY && name !== HANDLES);
   const { filled, empty } = parted(own, ([, trend]) => trend.value !== 0 || trend.change !== 0);

@@ -12,7 +12,7 @@ export function parseSilence(text: string): number | "never" | null | undefined 
   return ms > 0 ? ms : undefined;
 }
 
-/** Uses the largest unit that gives a whole number. */
+/** Formats a duration in the largest unit in which it is a whole number. */
 export function silenceText(ms: number | null): string {
   if (ms === null) return "any time";
   const [unit, unitMs] = Object.entries(UNITS_MS).find(([, each]) => ms % each === 0) ?? ["s", UNITS_MS.s];

@@ -2,13 +2,13 @@
 import type { SiteView } from "@meshwork/console/api-types";
 
 export interface SiteGroup {
-  /** The group's name in the page's URL. */
+  /** The name of this category of sites in the page's URL. */
   readonly show: string;
   readonly text: string;
   readonly includes: (site: SiteView) => boolean;
 }
 
-/** The first group is the default. */
+/** The categories by which the user can filter the sites. The first category is the default. */
 export const SITE_GROUPS: readonly SiteGroup[] = [
   { show: "", text: "All", includes: ({ state }) => state !== "retired" },
   { show: "missing", text: "Missing", includes: ({ state }) => state !== "retired" && state !== "present" },

@@ -1,4 +1,4 @@
-/** The sites that are missing, for the summary strip. A console without a roster shows nothing. */
+/** Shows the number of missing sites in the summary strip. Renders nothing if the console has no roster. */
 import type { SiteTotals } from "@meshwork/console/api-types";
 import { countText } from "../format/texts.js";
 import { Figure } from "../parts/figure.js";

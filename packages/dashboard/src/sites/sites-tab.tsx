@@ -1,4 +1,4 @@
-/** The roster of each mesh: which sites are there, and which are missing. */
+/** The Sites tab. It shows the roster of each mesh, with the sites that are present and the sites that are missing. */
 import type { RosterView, SiteView } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { useEffect, useMemo, useState } from "react";
@@ -17,8 +17,8 @@ import { matchingSites, SITE_GROUPS } from "./site-filter.js";
 import { SiteTable } from "./site-table.js";
 
 /**
- * The list is reloaded at this interval to update the number of events that wait at each site. Changes of the roster
- * itself are announced by the stream.
+ * The list is reloaded at this interval to update each site's number of unsent events. Changes of the roster itself
+ * need no polling, because the live stream announces them.
  */
 const RELOAD_MS = 10_000;
 const MIN_RELOAD_MS = 1_000;
@@ -28,7 +28,8 @@ export function SitesTab({ data, item }: TabProps) {
   const version = useThrottled(`${totals?.revision} ${Math.floor(useNow() / RELOAD_MS)}`, MIN_RELOAD_MS);
   const { data: list, receivedAtMs, failure, refresh } = useApi(targetOf("GET /api/sites"), version);
   const filter = useParams(SITE_FILTER);
-  // A link to a leaf names it as the route's item. The name moves into the search, where the user can change it.
+  // A hyperlink to a leaf has the form `#/sites/<name>`. Move that name into the search field, where the user can
+  // change it.
   useEffect(() => {
     if (item === null) return;
     setParams({ site: item, show: "" });

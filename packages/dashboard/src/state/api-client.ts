@@ -38,7 +38,10 @@ export class ApiClient {
   }
 }
 
-/** Replaces the error if the console did not answer. What the user should do then depends on the call. */
+/**
+ * Returns an error handler that adds `hint` to the error if the console did not answer. The hint is a parameter because
+ * the right advice depends on the call.
+ */
 function withHint(hint: string): (error: unknown) => never {
   return (error) => {
     if (!(error instanceof ApiFailure) || error.status !== 0) throw error;

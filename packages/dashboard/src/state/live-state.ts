@@ -1,8 +1,9 @@
 /**
- * The data of the main stream as one immutable value, and the functions that apply snapshots and deltas.
+ * Holds the data of the console's main stream as one immutable value, and applies snapshots and deltas to it.
  *
- * Each row records when the page received it, by the page's monotonic clock. An age is what the message stated, plus the time since then.
- * Bounds: nodes, links and alerts are limited by the console. Messages, events and marks are cut to the newest `KEPT`.
+ * Each row records when the page received it, by the page's monotonic clock. The current age of a row is the age that
+ * the console reported, plus the time since the page received it. Bounds: the console limits the numbers of nodes,
+ * connections and alerts. Of messages, events and timeline markers, only the newest `KEPT` are kept.
  */
 import type {
   AlertView,
@@ -40,7 +41,7 @@ export interface LiveData {
   readonly events: readonly Received<EventView>[];
   readonly services: Received<ServiceGraph>;
   readonly alerts: ReadonlyMap<string, Received<AlertView>>;
-  /** Timeline marks since the snapshot, newest first. `GET /api/history` returns earlier marks. */
+  /** The timeline's markers since the snapshot, newest first. `GET /api/history` returns earlier markers. */
   readonly marks: readonly Received<HistoryMark>[];
 }
 
@@ -48,7 +49,7 @@ export const KEPT = 200;
 /** Above this number of nodes, events arrive constantly, so a new event no longer triggers an immediate rendering. */
 const MANY_NODES = 200;
 
-/** The main stream. New events are shown at once. */
+/** Describes how to read the console's main stream. Unless there are many nodes, a new event is rendered at once. */
 export const LIVE_STREAM: StreamRules<LiveData, Snapshot, Delta> = {
   url: "/api/stream",
   fromSnapshot,
@@ -129,7 +130,7 @@ function newest<T>(
   return [...[...fresh.values()].map((value) => ({ value, receivedAtMs })), ...kept].slice(0, KEPT);
 }
 
-/** What every view of the page gets. */
+/** The props that every view of the page receives. */
 export interface TabProps {
   readonly data: LiveData;
   readonly item: string | null;

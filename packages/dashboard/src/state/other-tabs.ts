@@ -1,6 +1,7 @@
 /**
- * A new browser tab gets the token from another tab that shows this console. The browser delivers these messages only
- * to pages of the same origin. Nothing else stores the token, so it is forgotten when the last tab closes.
+ * Passes the console's token to a new browser tab from a tab that already has it, over a `BroadcastChannel`. The
+ * browser delivers the channel's messages only to pages of the same origin. The token is stored only in the tabs, so it
+ * is forgotten when the last tab closes.
  */
 const CHANNEL = "meshwork.token";
 

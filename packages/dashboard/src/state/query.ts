@@ -5,7 +5,10 @@ import type { Tab } from "./route.js";
  * the search text.
  */
 export const NODE_FILTER = ["q", "mesh", "type", "state"] as const;
-/** `site` is the search text, and `show` names a group of sites. */
+/**
+ * The URL parameters of the site filter. `site` is the search text, and `show` selects a category of sites, such as
+ * `missing`.
+ */
 export const SITE_FILTER = ["site", "show"] as const;
 export const MESSAGE_FILTER = ["text", "outcome", "between"] as const;
 /**
@@ -14,7 +17,7 @@ export const MESSAGE_FILTER = ["text", "outcome", "between"] as const;
  */
 export const TRACE_FILTER = ["operation", "kind", "service", "min", "errors", "meshes"] as const;
 
-/** The parameters of each view. All other views have none. */
+/** The URL parameters that each view uses. Views that are not listed use none. */
 const KEYS: Partial<Record<Tab, readonly string[]>> = {
   sites: SITE_FILTER,
   topology: NODE_FILTER,
@@ -58,8 +61,8 @@ export function withValues(search: string, values: object): string {
 }
 
 /**
- * Parses the time in the URL (`?at=1797610689000`), which is in ms by the history's clock. Returns null, which means
- * now, if the value is empty or invalid.
+ * Parses the time in the URL (`?at=1797610689000`), which is in milliseconds by the clock of the console's history. If
+ * the value is empty or invalid, returns null, which stands for the present.
  */
 export function parseMoment(text: string): number | null {
   return /^\d{1,15}$/.test(text) ? Number(text) : null;

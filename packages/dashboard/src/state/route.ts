@@ -1,4 +1,7 @@
-/** The current view in the URL's fragment: `#/nodes`, `#/traces/<id>`, `#/directory/<name>`. */
+/**
+ * Parses and builds the URL fragment that selects the current view, such as `#/nodes`, `#/traces/<id>` or
+ * `#/directory/<name>`.
+ */
 
 /** The views of the tab bar, in its order. */
 export const MAIN_TABS = [

@@ -30,7 +30,9 @@ export const RUNTIME_STREAM: StreamRules<RuntimeData, RuntimeSnapshot, Delta> = 
   isUrgent: () => false,
 };
 
-/** After a reconnect, the new snapshot continues the known trends. */
+/**
+ * Builds the runtime data from a snapshot. After a reconnect, the trends in `before` are continued instead of reset.
+ */
 export function runtimeFrom(snapshot: RuntimeSnapshot, nowMs: number, before: RuntimeData | null): RuntimeData {
   const rows = new Map(snapshot.runtime.map((view) => [view.key, rowOf(view, before?.rows.get(view.key), nowMs)]));
   return { seq: snapshot.seq, sinceMs: before?.sinceMs ?? nowMs, rows };

@@ -1,12 +1,14 @@
 /**
- * One stream for all tabs of a browser. Browsers allow six connections per host, so a stream per tab would leave none for calls.
+ * Shares one event stream among all tabs of a browser. Browsers allow six connections per host, so with a stream per
+ * tab, six tabs would leave no connection for API calls.
  *
- * - Each tab opens a stream and passes its events on to the other tabs.
- * - A tab that hears an older tab closes its own stream and uses the older tab's events.
- * - If the older tab falls silent, the tab opens its stream again and resumes after the last event.
+ * - Each tab opens a stream and broadcasts its events to the other tabs.
+ * - A tab that receives events from an older tab closes its own stream and uses those events.
+ * - If the older tab falls silent, the younger tab reopens its own stream and resumes after the last event.
  *
- * Two tabs may have a stream for a moment, so the same change can arrive twice. `onEvent` has to accept that.
- * This needs no Web Locks, which browsers offer only over HTTPS and on loopback addresses. Owner: a store. It ends with `close()`.
+ * Two tabs may both have a stream for a moment, so the same change can arrive twice. `onEvent` has to tolerate
+ * duplicates. This design avoids Web Locks, which browsers offer only over HTTPS and on loopback addresses. Owner: a
+ * `StreamStore`, which ends the stream with `close()`.
  */
 import type { StreamEvent } from "@meshwork/console/client";
 import { StreamClient, type StreamClientOptions } from "./stream-client.js";
@@ -42,7 +44,8 @@ export class SharedStream {
     this.#options = options;
     this.#since = Date.now() + options.random();
     this.#source = this.#since;
-    // Tabs with another token must not get the events, because the console may refuse that token.
+    // The channel's name includes the token. A tab with a different token, which the console might refuse, thus
+    // receives no events.
     this.#tabs = new BroadcastChannel(`${options.url} ${options.token}`);
     this.#tabs.onmessage = ({ data }: MessageEvent<Passed>) => this.#hear(data);
   }

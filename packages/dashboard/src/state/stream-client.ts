@@ -1,6 +1,7 @@
 /**
- * Keeps one stream open. It resumes after the last event, and reconnects with back-off.
- * It replaces a connection on which even the console's pings are missing. It ends with `stop()`, or when the console refuses the token.
+ * Keeps an event stream from the console open. If the stream breaks, the client reconnects with back-off and resumes
+ * after the last event. It also reconnects if nothing arrives, not even the console's pings. It ends with `stop()`, or
+ * when the console refuses the token.
  */
 import { ApiFailure, ConsoleApi, type StreamEvent, streamEvents } from "@meshwork/console/client";
 import type { StreamPhase } from "./connection.js";
@@ -53,7 +54,9 @@ export class StreamClient {
     }
   }
 
-  /** Reconnects at once, because the network is back or the page has become visible. */
+  /**
+   * Skips the back-off and reconnects at once. It is called when the network is back or the page has become visible.
+   */
   retryNow(): void {
     this.#wake?.();
   }
@@ -111,7 +114,7 @@ const FIRST_MS = 250;
 const MAX_MS = 5_000;
 const JITTER = 0.2;
 
-/** `attempt` counts from 0. `random` is in [0, 1). */
+/** Returns the delay before a reconnect. `attempt` starts at 0, and `random` is in [0, 1). */
 export function backOffMs(attempt: number, random: number): number {
   const base = Math.min(MAX_MS, FIRST_MS * 2 ** Math.min(attempt, 16));
   return Math.round(base * (1 - JITTER + 2 * JITTER * random));

@@ -29,9 +29,12 @@ export interface LeakFinding {
   readonly lower: number | null;
   readonly upper: number | null;
   readonly points: number;
-  /** A single step can explain the growth. */
+  /** True if a single jump in memory use can explain the growth. */
   readonly oneStep: boolean;
-  /** The growth would be a leak, but memory outside the heap may still be rising to its high-water mark. */
+  /**
+   * True if the growth is fast enough for a leak, but memory outside the heap may still be rising to its high-water
+   * mark.
+   */
   readonly rising: boolean;
 }
 
@@ -47,8 +50,9 @@ export const HIGH_WATER_MINUTE = 240;
 const CONFIDENCE = 0.95;
 
 /**
- * In `parts`, x is in minutes since the part's processes started and y in bytes. `hasHighWater` marks metrics of the whole process instead of its
- * heap.
+ * Judges whether a memory series shows a leak. `parts` has one list of points for each run of the soak, where x is in
+ * minutes since the run's processes started and y is in bytes. `hasHighWater` is true for metrics that cover the whole
+ * process instead of only its heap.
  */
 export function judgeLeak(
   parts: readonly (readonly Point[])[],

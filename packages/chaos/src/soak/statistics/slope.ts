@@ -59,7 +59,10 @@ function pairSlopes(points: readonly Point[]): number[] {
 
 const kendallVariance = (n: number) => (n * (n - 1) * (2 * n + 5)) / 18;
 
-/** The factor by which the points' dependence increases the variance; at least 1. Only correlations that are significant at 5 % count. */
+/**
+ * Returns the factor, at least 1, by which autocorrelation of the points increases the variance. Only correlations that
+ * are significant at the 5 % level are included.
+ */
 function correction(points: readonly Point[], slope: number): number {
   const n = points.length;
   const ranks = ranksOf(points.map(({ x, y }) => y - slope * x));
@@ -72,14 +75,14 @@ function correction(points: readonly Point[], slope: number): number {
     for (let index = lag; index < n; index++)
       product += ((ranks[index] as number) - mean) * ((ranks[index - lag] as number) - mean);
     const correlation = product / spread;
-    // Stops at the first lag that is not significant, because later ones are chance.
+    // Stop at the first lag whose correlation is not significant. Any correlation at a larger lag is treated as chance.
     if (correlation < 1.96 / Math.sqrt(n)) break;
     sum += (n - lag) * (n - lag - 1) * (n - lag - 2) * correlation;
   }
   return 1 + (2 / (n * (n - 1) * (n - 2))) * sum;
 }
 
-/** Ranks count from 1. Equal values get their mean rank. */
+/** Returns the rank of each value, starting at 1. Equal values share the mean of their ranks. */
 function ranksOf(values: readonly number[]): number[] {
   const order = values.map((_, index) => index).sort((a, b) => (values[a] as number) - (values[b] as number));
   const ranks = new Array<number>(values.length).fill(0);
@@ -92,7 +95,10 @@ function ranksOf(values: readonly number[]): number[] {
   return ranks;
 }
 
-/** `sorted` must be ascending. Interpolates between values. */
+/**
+ * Returns a quantile of `sorted`, which must be in ascending order. The result is interpolated between neighbouring
+ * values.
+ */
 export function quantileOf(sorted: ArrayLike<number>, quantile: number): number {
   const place = (sorted.length - 1) * quantile;
   const below = sorted[Math.floor(place)] ?? Number.NaN;

@@ -7,7 +7,10 @@ import { normalQuantile, type Point, quantileOf, slopeInterval } from "./slope.j
 
 const SERIES = 33;
 
-/** One point per minute, starting at 30 MB, with a slope, noise and whatever `further` adds, in MB. */
+/**
+ * Generates a memory series with one point per minute. It starts at 30 MB, and has the given slope and noise. `further`
+ * returns extra megabytes for each minute.
+ */
 function series(seed: number, minutes: number, mbPerHour: number, noiseMb: number, further = (_minute: number) => 0) {
   const random = new Random(seed, "series").next;
   const noise = () => noiseMb * (random() + random() + random() - 1.5);
@@ -41,7 +44,8 @@ test("a straight line has an interval of zero width", () => {
 });
 
 test("the interval has the bounds that Sen's ranks give", () => {
-  // For n = 10 and independent residuals, σ² is 125 and z·σ is 21.9. Of 45 slopes, these are ranks 11.5 and 33.5.
+  // For n = 10 and independent residuals, σ² is 125 and z·σ is 21.9. The interval's bounds are therefore at ranks 11.5
+  // and 33.5 of the 45 pairwise slopes.
   const y = [1, 3, 2, 5, 4, 6, 5, 8, 7, 9];
   const points = y.map((value, x) => ({ x, y: value }));
   const slopes = points.flatMap((b) => points.filter((a) => a.x < b.x).map((a) => (b.y - a.y) / (b.x - a.x)));
@@ -55,7 +59,7 @@ test("the interval contains the true slope as often as its confidence says", () 
     const interval = slopeInterval([series(seed, 45, 2, 1)], 0.95);
     if (interval !== undefined && interval.lower <= 2e6 / 60 && 2e6 / 60 <= interval.upper) held += 1;
   }
-  // The expected number is 190; 177 is 4 standard deviations below.
+  // On average, 190 of the intervals contain the true slope. 177 is four standard deviations below that.
   expect(held).toBeGreaterThanOrEqual(177);
 });
 
@@ -100,7 +104,7 @@ test("growth that a single step explains is reported as such", () => {
 });
 
 test("memory outside the heap may rise for hours and is judged afterwards", () => {
-  // Rises by 20 MB, mostly in the first two hours.
+  // This curve rises by 20 MB, mostly in the first two hours.
   const toHighWater = (x: number) => 20 * (1 - Math.exp(-x / 45));
   const judge = (minutes: number, mbPerHour: number, hasHighWater: boolean) =>
     judgeLeak([series(3, minutes, mbPerHour, 0.2, toHighWater)], SERIES, hasHighWater);

@@ -1,4 +1,4 @@
-/** Shows that each check of the virtual soak's report fails if its subject is broken. */
+/** Tests that each check in the report of a virtual-time soak fails when the property that it checks is violated. */
 import { expect, test } from "vitest";
 import { buildVirtualReport } from "./report.js";
 import type { FinishedVirtualSoak } from "./run.js";

@@ -6,7 +6,7 @@ import type { Check } from "../check.js";
 import { type FinishedVirtualSoak, SOAK_FAULTS, type VirtualVerdict } from "./run.js";
 
 const DEATH_P99_MS = 5_000;
-/** Faults of `mesh chaos` that nothing in the simulator resembles. */
+/** The faults of `mesh chaos` that have no equivalent in the simulator, each with the reason. */
 const NOT_SIMULATED: Readonly<Record<string, string>> = {
   "disk-full": "the simulator has no disks; kill and restart have the same effect on the mesh",
   "dns-gone": "the simulator does not resolve host names",
@@ -131,7 +131,7 @@ function deathsText({ falseDeaths }: FinishedVirtualSoak): string {
 
 const CUT_SHORT = "the soak was stopped before its quiet time";
 
-/** Applies the same rules as `mesh soak` (baseline.ts). */
+/** Checks that the collection sizes have returned to their baseline, by the same rules as `mesh soak` (baseline.ts). */
 function returnCheck({ before, after, stopped }: FinishedVirtualSoak): Check {
   if (stopped) return { id: "return to the baseline", outcome: "skipped", detail: CUT_SHORT };
   const { compared, differences } = compareCounts(before, after);
@@ -151,7 +151,8 @@ function rememberedCheck({ after, options, stopped }: FinishedVirtualSoak): Chec
       detail: `the quiet time lasts ${hours(options.quietMs)} h, but the records expire after 24 h`,
     };
   }
-  // Seeds stay in the healing list, so that list may keep up to one entry for each member.
+  // `healingEntries` is the list of nodes to dial in order to heal a partition. Seeds never leave that list, so it may
+  // keep one entry for each member.
   const broken = [...after].flatMap(([node, { counts }]) =>
     REMEMBERED.filter((count) => (counts[count] ?? 0) > (count === "healingEntries" ? options.nodes : 0)).map(
       (count) => `${count} of ${node}: ${counts[count]}`,

@@ -1,7 +1,7 @@
 /**
- * A soak in virtual time. For days, a simulated mesh gets one of the simulator's faults after another, and must recover
- * from each. Then it rests until even the records of departed nodes have expired. The sizes of all collections are read
- * before, during and after the faults.
+ * Runs a soak test in virtual time. For several simulated days, one fault after another is injected into a simulated
+ * mesh, which must recover from each. The mesh then stays idle until even the records of departed nodes have expired.
+ * The sizes of all collections are read before, during and after the faults.
  *
  * Faults may end the processes of every second node. The other nodes run from start to end, and the sizes of their
  * collections are compared.
@@ -79,7 +79,7 @@ export interface FinishedVirtualSoak {
   readonly trace: string;
   readonly cpuSeconds: number;
   readonly seconds: number;
-  /** The signal ended the run early. */
+  /** True if the abort signal ended the run early. */
   readonly stopped: boolean;
 }
 
@@ -108,7 +108,7 @@ export async function runVirtualSoak({ options, progress, signal }: VirtualRun):
   while (!signal.aborted && elapsedMs() < durationMs + quietMs) {
     const atMs = elapsedMs();
     if (atMs < durationMs) {
-      // Each soak measures at least one death.
+      // The first fault is always a kill, so that every soak measures the detection of at least one death.
       const fault = verdicts.length === 0 ? "kill" : world.random.pick(SOAK_FAULTS);
       const watch = new MembershipWatch(cluster);
       verdicts.push({ atMs, fault, ...strike(cluster, watch, fault, isMortal) });
@@ -148,7 +148,10 @@ export async function runVirtualSoak({ options, progress, signal }: VirtualRun):
   };
 }
 
-/** Injects a fault, ends it, and waits until the mesh is whole. A new node takes the place of one that has ended. */
+/**
+ * Injects a fault, reverts it, and waits until the mesh has converged again. If the fault ended a node, a new node
+ * replaces it.
+ */
 function strike(cluster: Cluster, watch: MembershipWatch, fault: FaultKind, isMortal: (index: number) => boolean) {
   const { world, network } = cluster;
   const { random } = world;
