@@ -1,4 +1,7 @@
-/** Only the delete action removes a node's events, and the request must state their number. */
+/**
+ * Tests that only the delete action removes a node's stored events, and only if the request states their correct
+ * number.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

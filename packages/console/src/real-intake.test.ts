@@ -99,7 +99,7 @@ describe("OTLP/HTTP", () => {
     const metrics = JSON.stringify({ resourceMetrics: [{ scopeMetrics: [{ metrics: [gauge] }] }] });
     const inJson = await offer("metrics", JSON_TYPE, metrics);
     expect(JSON.parse(inJson.body.toString()).partialSuccess).toMatchObject({ rejectedDataPoints: "2" });
-    // A gauge with one point and a summary with two, of a program that is not a node.
+    // The request holds a gauge with one point and a summary with two points. Its sender is not a node.
     const points = [0x12, 4, 0x2a, 2, 0x0a, 0, 0x12, 6, 0x5a, 4, 0x0a, 0, 0x0a, 0];
     const body = new Uint8Array([0x0a, points.length + 2, 0x12, points.length, ...points]);
     const inProtobuf = await offer("metrics", PROTOBUF, body);

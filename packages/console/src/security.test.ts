@@ -339,7 +339,8 @@ test("a client that sends requests but reads no answers is disconnected", async 
       () => false,
     );
   const deaf = connect(port, "127.0.0.1").pause();
-  // Connect first. With room for one connection, later requests succeed only after this one is closed.
+  // Make sure that the stalled client connects first. The server allows only one connection, so later requests succeed
+  // only after it has dropped this client.
   await once(deaf, "connect");
   deaf.write(get("/big.js").repeat(3) + get("/api/stream"));
   await expect.poll(isFree).toBe(true);

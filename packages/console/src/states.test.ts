@@ -1,4 +1,7 @@
-/** Members' states in the API: from the console's own directory, from other nodes, and as events. */
+/**
+ * Tests how the API shows the states of members: as the console's directory lists them, as other nodes report them, and
+ * as events.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

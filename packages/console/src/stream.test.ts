@@ -95,7 +95,8 @@ test("a client gets a snapshot if the removals that it missed are no longer kept
   const first = await openStream(harness);
   const { id } = (await first.next())!;
   first.close();
-  // Each round makes links and drops them again. Together that is more removals than are kept.
+  // Each round adds gossip links and removes them again. In total, this causes more removals than the console
+  // remembers.
   for (let round = 0; round < 60; round += 1) {
     const peers = Array.from({ length: 20 }, (_, i) => entryOf("mesh1", "x", 1_000 + round * 20 + i).id);
     harness.node.pushStats(statsOf(gateway, { activeViews: { mesh1: peers } }));
@@ -142,7 +143,7 @@ test("a client that stops reading does not delay others, and later gets one delt
   socket.pause();
   const fast = await openStream(harness);
   await fast.next();
-  // 10 MB, which is more than twice what the buffers of a connection hold.
+  // These rounds send 10 MB, which is more than twice what the buffers of a connection hold.
   const rounds = 22;
   for (let round = 0; round < rounds; round += 1) {
     harness.node.pushStats(big());

@@ -1,4 +1,4 @@
-/** Repairs that always succeed, with one row in each list. */
+/** A fake `Repairs` whose functions always succeed, and whose lists have one row each. */
 import type { TopicEvent } from "@meshwork/node";
 import type { Repairs } from "../src/ports/repairs.js";
 

@@ -1,4 +1,7 @@
-/** Gives a console with fakes enough data that every family of `GET /metrics` has figures: two reports, a roster, stats, processes, calls and an alert. */
+/**
+ * Fills a test console with enough fake data that every metric family of `GET /metrics` has samples: two reports, a
+ * roster, stats, processes, calls and an alert.
+ */
 import { expect, vi } from "vitest";
 import type { AlertList } from "../src/schemas/api-types.js";
 import { entryOf, statsOf } from "./fake-node.js";
@@ -7,7 +10,7 @@ import { processOf } from "./fake-supervisor.js";
 import { HANG_LIMIT_MS, type Harness } from "./harness.js";
 import { startReporter } from "./reporter.js";
 
-/** The harness needs the real OTLP decoders (`decoders`). */
+/** The harness must have been started with the real OTLP decoders (option `decoders`). */
 export async function fillMesh(harness: Harness): Promise<void> {
   const gateway = entryOf("mesh1", "gateway", 1);
   const broker = entryOf("mesh1", "broker", 2);

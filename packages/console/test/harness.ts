@@ -1,4 +1,4 @@
-/** Starts a console with a fake node and supervisor, and has the clients that the tests need. */
+/** Starts a console with a fake node and a fake supervisor, and provides HTTP clients for the tests. */
 import { request as httpRequest } from "node:http";
 import { connect, type Socket } from "node:net";
 import type { IntakeSpan } from "@meshwork/telemetry";
@@ -116,7 +116,7 @@ export async function startHarness(options: Partial<ConsoleOptions> = {}) {
 
 export type Harness = Awaited<ReturnType<typeof startHarness>>;
 
-/** Allows headers that `fetch` does not, e.g. Host. */
+/** Sends an HTTP request that may have headers that `fetch` forbids, such as Host. */
 export function rawRequest(port: number, path: string, headers: Record<string, string>, method = "GET") {
   return new Promise<{ status: number; body: string; headers: Record<string, unknown> }>((resolve, reject) => {
     const request = httpRequest({ host: "127.0.0.1", port, path, method, headers }, (response) => {

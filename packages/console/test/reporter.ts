@@ -12,7 +12,7 @@ export interface Figures {
   /** Connected peers by kind of path. */
   readonly paths?: Readonly<Record<string, number>>;
   readonly relay?: RelayStats;
-  /** Messages that met a full queue, by queue. */
+  /** How many messages found a queue full, by the queue's name. */
   readonly overflows?: Readonly<Record<string, number>>;
   readonly disk?: DiskFigures;
   /** The topics that the node keeps, and the topics to which it only writes, by name. */

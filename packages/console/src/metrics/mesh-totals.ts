@@ -1,9 +1,11 @@
 /**
- * Counters of whole meshes. They add up how much each node's counters grew from one report to the next. The plain sum of the nodes' counters would
- * fall whenever a node leaves, and Prometheus would take that for a restart.
+ * Computes counters for whole meshes by adding up how much each node's counters grew from one report to the next. The
+ * plain sum of the nodes' counters would fall whenever a node leaves, and Prometheus would interpret that as a counter
+ * reset.
  *
- * A node's first report is only the starting point, because earlier work is unknown or was counted by an earlier console. The first report after the
- * node restarts counts in full. Owner: ConsoleMetrics. Bounded by meshes and labels. Nothing is removed, because counters must not disappear.
+ * A node's first report only sets the baseline, because an earlier console may already have counted its values. After a
+ * node restarts, the values of its first report are added in full. Owner: ConsoleMetrics. Bounded by meshes and labels.
+ * Nothing is removed, because counters must not disappear.
  */
 import type { MetricName } from "./catalogue.js";
 import type { Exposition, HistogramValue, Labels } from "./exposition.js";
@@ -69,7 +71,7 @@ export class MeshTotals {
   }
 }
 
-/** How much a counter has grown. If it fell although the node did not restart, it began again and counts in full. */
+/** Returns how much a counter has grown. If the counter has fallen, it was reset, so its whole value is returned. */
 function growthOf(now: Total, then: Total | undefined): Total {
   if (typeof now === "number") return typeof then !== "number" || now < then ? now : now - then;
   if (typeof then !== "object" || !sameBounds(now, then) || now.count < then.count) return now;

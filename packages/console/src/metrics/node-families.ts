@@ -26,7 +26,7 @@ export interface Aged<T> {
   readonly ageMs: number;
 }
 
-/** A node's load, whatever the source. */
+/** A node's CPU and memory use, from its record, its report or its stats. */
 export interface NodeLoad {
   readonly cpuUsedCores: number | undefined;
   readonly cpuBudgetCores: number | undefined;

@@ -61,14 +61,14 @@ export interface NodeReport extends NodeFigures {
   readonly opened: Map<string, number>;
   /** Closed connections, by reason. */
   readonly closed: Map<string, number>;
-  /** Messages that met a full queue, by queue. */
+  /** How many messages found a queue full, by the queue's name. */
   readonly overflows: Map<string, number>;
   /** Connected peers by kind of path. */
   readonly paths: Map<string, number>;
   /** The durations of requests, by outcome. */
   readonly requests: Map<string, HistogramValue>;
   readonly directory: { readonly mesh: string; readonly state: string; readonly entries: number }[];
-  /** Kept topics on the node's disk, by name. */
+  /** The figures of each topic that the node stores on its disk, by the topic's name. */
   readonly topics: Map<string, TopicReport>;
 }
 

@@ -50,23 +50,33 @@ import { AlertWebhook, type AlertWebhookOptions } from "../webhook/alert-webhook
 const STREAM_MESSAGES = 100;
 const STREAM_EVENTS = 100;
 const STREAM_MARKS = 200;
-/** Alerts that a chaos run caused need this long to end after it. */
+/** How long after a chaos run its alerts still count as expected, because they need time to resolve. */
 const CHAOS_ECHO_MS = 15_000;
 
 export interface ModelOptions {
   /** The console's own node, which should observe the other meshes. The console does not close it. */
   readonly node: MeshNode;
-  /** If absent, the console knows no processes, and endpoints that need them answer MESH_E_NO_LAUNCHER. */
+  /**
+   * The client of the supervisor, which runs the nodes' processes. If absent, endpoints that need processes answer
+   * MESH_E_NO_LAUNCHER.
+   */
   readonly supervisor?: SupervisorClient | undefined;
-  /** The budgets that the supervisor gives a node if the spawn request names none. The page shows them. */
+  /** The CPU and memory budgets that a new node gets if the spawn request specifies none. The dashboard shows them. */
   readonly defaultBudgets?: DefaultBudgets | undefined;
-  /** If absent, `/api/demo` answers MESH_E_NO_DEMO. */
+  /** Starts and stops the demo traffic. If absent, `/api/demo` answers MESH_E_NO_DEMO. */
   readonly demo?: DemoSwitch | undefined;
-  /** If absent, `/api/chaos/…` answers MESH_E_NO_CHAOS. The console does not close it. */
+  /**
+   * The controller of chaos runs, which the console does not close. If absent, `/api/chaos/…` answers MESH_E_NO_CHAOS.
+   */
   readonly chaos?: ChaosController | undefined;
-  /** If absent, `/api/tests/…` answers MESH_E_NO_CHAOS. The console does not close it. */
+  /**
+   * The controller of test runs, which the console does not close. If absent, `/api/tests/…` answers MESH_E_NO_CHAOS.
+   */
   readonly tests?: TestController | undefined;
-  /** If absent, the console cannot remove nodes from closed meshes (MESH_E_NO_AUTHORITY). */
+  /**
+   * Signs revocations with the authorities' files. If absent, the console cannot remove nodes from closed meshes
+   * (MESH_E_NO_AUTHORITY).
+   */
   readonly authorities?: AuthorityFiles | undefined;
   /** If absent, the repair endpoints answer MESH_E_NO_REPAIRS. */
   readonly repairs?: Repairs | undefined;
@@ -76,10 +86,16 @@ export interface ModelOptions {
   readonly alertWebhook?: AlertWebhookOptions | undefined;
   /** Refuses every request that changes something (MESH_E_READ_ONLY). The telemetry intake stays open. Default false. */
   readonly readOnly?: boolean | undefined;
-  /** Present if the members are synthetic. The page, the API and the commands then say so. */
+  /**
+   * Set if the members are simulated (`mesh up --synthetic`). The dashboard, the API and the commands then label them
+   * as synthetic.
+   */
   readonly synthetic?: (() => SyntheticView) | undefined;
   readonly clock: ConsoleClock;
-  /** Scales the usual bounds of traces, edges between nodes, events and history. Default 1. */
+  /**
+   * A factor for how many traces, edges between nodes, events and history entries the console keeps in memory. Default
+   * 1.
+   */
   readonly keep?: number | undefined;
   /** Changes of the node's directory before this console started, oldest first. They become events. */
   readonly past?: readonly PastChange[] | undefined;
@@ -87,7 +103,10 @@ export interface ModelOptions {
   readonly journal?: ConsoleJournal | undefined;
 }
 
-/** What a client of the stream gets: everything, only events without figures from nodes, or the resources that each node holds. */
+/**
+ * Selects what a client of the live stream receives: everything, only the console's events, or each node's resource use
+ * (`runtime`).
+ */
 export type StreamPart = "all" | "events" | "runtime";
 
 export class ConsoleModel {
@@ -109,9 +128,9 @@ export class ConsoleModel {
   readonly topicQuestions: TopicQuestions = new TopicQuestions(this);
   readonly tables: OpenTables;
   readonly webhook: AlertWebhook | undefined;
-  /** Set by the stream hub. */
+  /** Returns the number of clients of the live stream. `StreamHub` sets this function. */
   streamClients: () => number = () => 0;
-  /** Set by the stream hub. */
+  /** Called when an event is logged. `StreamHub` sets this function, so that it can send the event at once. */
   onEvent: () => void = () => {};
   readonly #leaveChaos: (() => void) | undefined;
   /**
@@ -165,7 +184,8 @@ export class ConsoleModel {
     this.live.replay(options.past ?? []);
     this.topicChecks = topicChecksOf(node, this.live, clock);
     this.rosters = new Rosters(node, this.live, clock);
-    // Ignore earlier rosters under a launcher, because it starts its meshes anew, perhaps without a roster.
+    // Restore which meshes had a roster, unless a launcher runs this console. A launcher starts its meshes anew,
+    // perhaps without a roster.
     if (supervisor === undefined) for (const [mesh, agoMs] of pastRosters) this.rosters.remember(mesh, agoMs);
     this.rosters.onExists = (mesh) => journal?.append("roster", mesh);
     this.live.table.restoreDeaths(this.alerts.deaths());
@@ -314,7 +334,10 @@ export class ConsoleModel {
     });
   }
 
-  /** When the last chaos run began and ended, by the console's clock. `endedMs` is undefined if it goes on. */
+  /**
+   * Returns when the last chaos run began and ended, by the console's clock. `endedMs` is undefined while the run is in
+   * progress.
+   */
   lastChaos(): { readonly beganMs: number; readonly endedMs: number | undefined } | undefined {
     const [run] = this.options.chaos?.runs() ?? [];
     if (run === undefined) return undefined;
@@ -335,7 +358,7 @@ export class ConsoleModel {
     return { cluster, version: this.#clusterVersion };
   }
 
-  /** What a new client of the stream gets first. */
+  /** Builds the full state, which is the first message to a new client of the live stream. */
   snapshot(part: StreamPart): Snapshot | EventSnapshot | RuntimeSnapshot {
     // Build the summary before the rows, because building it applies pending changes.
     const cluster = part === "all" && { cluster: this.versionedCluster().cluster };
@@ -393,7 +416,10 @@ export class ConsoleModel {
     return { from, seq: this.versions.value, atMs: this.clock.wallMs(), ...parts };
   }
 
-  /** Deltas are complete for readers at or above this version. */
+  /**
+   * The oldest version from which a stream client can catch up with a delta. A client with an older version needs a new
+   * snapshot.
+   */
   get horizon(): number {
     return Math.max(this.live.horizon, this.alerts.removals.horizon);
   }

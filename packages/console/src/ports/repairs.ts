@@ -1,6 +1,6 @@
 /**
- * The repair functions that the console needs. Each does the same as a `mesh` command, with the rights of the console's
- * node.
+ * The functions with which the console changes stored data, such as failed events, cursors and tables. Each does the
+ * same as a `mesh` command, with the rights of the console's node.
  */
 import type { MeshNode, TopicEvent } from "@meshwork/node";
 import type { NewClient, NodeClients } from "../schemas/api-types.js";
@@ -40,7 +40,10 @@ export interface Repairs {
    * Retries or discards one failed event, or all of them if `event` is undefined. Resolves with the number of events.
    */
   settle(action: "retry" | "discard", group: GroupRef, event: string | undefined): Promise<number>;
-  /** Resolves with the number of programs that take part now, or with undefined if there is no such group or reader. */
+  /**
+   * Resolves with the number of programs that currently use the group or named reader, or with undefined if it does not
+   * exist.
+   */
   programsOf(group: GroupRef, kind: "group" | "reader"): Promise<number | undefined>;
   rewind(group: GroupRef, kind: "group" | "reader", sinceMs: number): Promise<void>;
   textsOf(table: Table): TableTexts;
@@ -52,7 +55,7 @@ export interface Repairs {
    * client file.
    */
   clients(): Promise<NodeClients>;
-  /** Resolves with the token. */
+  /** Adds a client to the console's node, and resolves with the client's token. */
   addClient(client: NewClient): Promise<string>;
   /** Resolves with false if there is no such client. */
   removeClient(name: string): Promise<boolean>;

@@ -1,6 +1,7 @@
 /**
- * What the console needs to run chaos and tests in its cluster. The console forwards requests and shows results. The implementation starts and ends the
- * processes, and ensures that only the cluster's own nodes are hit and that every fault is undone.
+ * The interfaces through which the console starts chaos runs and test runs. The console only forwards requests and
+ * shows results. The implementation starts and ends the processes, injects faults only into the cluster's own nodes,
+ * and undoes every fault.
  */
 import type { z } from "@hono/zod-openapi";
 import type * as chaos from "../schemas/chaos-schemas.js";
@@ -21,7 +22,10 @@ interface RunController<Run> {
 type Verdict = z.infer<typeof chaos.ChaosVerdict>;
 type AlwaysKnown = "fault" | "outcome" | "reasons" | "expects" | "targets";
 
-/** Unknown fields of a verdict are absent. */
+/**
+ * A chaos run as the controller reports it. If a field of a verdict is unknown, it is absent here, whereas the API uses
+ * null.
+ */
 export type ReportedRun = Omit<z.infer<typeof chaos.ChaosRun>, "verdicts"> & {
   readonly verdicts: readonly (Pick<Verdict, AlwaysKnown> & Partial<Verdict>)[];
 };
@@ -51,11 +55,11 @@ export interface ChaosController extends RunController<ReportedRun> {
   /** Number of active faults. */
   running(): number;
   faults(): Promise<readonly z.infer<typeof chaos.ChaosFault>[]>;
-  /** Whether the cluster has a node that matches and that a fault could hit. */
+  /** Whether the selector `wanted` matches a node into which a fault could be injected. */
   hasTarget(wanted: string): Promise<boolean>;
   /** Starts a run, or returns undefined if another run is active. Throws MESH_E_NO_SUCH_FAULT, MESH_E_BAD_OPTION. */
   start(order: ChaosRequest): ReportedRun | undefined;
-  /** Returns undefined if there is no such run. */
+  /** Undoes the run's active fault early. Returns undefined if there is no such run. */
   revertNow(id: number): ReportedRun | undefined;
   onEvent(listener: (event: ReportedEvent) => void): () => void;
 }

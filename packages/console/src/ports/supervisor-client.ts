@@ -1,6 +1,6 @@
 /**
- * What the console needs from the supervisor, which owns the processes. The console only forwards requests and shows results. The supervisor
- * validates them again and serialises them.
+ * The console's interface to the supervisor, which owns the nodes' processes. The console only forwards requests and
+ * shows results. The supervisor validates the requests again and serialises them.
  */
 import type { Link, ManagedNode, SupervisorOperations } from "@meshwork/supervisor";
 
@@ -39,11 +39,16 @@ export interface DemoSwitch {
   running(): boolean;
 }
 
-/** What the console needs to remove nodes: the files of authorities, which it opens only to sign. */
+/**
+ * Gives the console access to the key files of authorities, so that it can revoke nodes. A file is opened only to sign.
+ */
 export interface AuthorityFiles {
   /** The meshes for which the authority's file is available. */
   readonly meshes: readonly string[];
-  /** Signs the removal of the node, and returns the documents that tell the mesh of it. `known` is the charter that the mesh uses now. */
+  /**
+   * Revokes the node, and returns the signed documents that must be published to the mesh. `known` is the mesh's
+   * current charter.
+   */
   revoke(mesh: string, id: string, known: Uint8Array): readonly Uint8Array[];
 }
 
@@ -56,7 +61,10 @@ export function failureOf({ state, exit }: ManagedNode): string | null {
 /** The timeout of a spawn. A spawn waits until all its nodes have booted, and some of them may have to queue first. */
 const SPAWN_TIMEOUT_MS = 60_000;
 
-/** Wraps a `link` from `connectSupervisor()`. The client's listeners end when the link ends. */
+/**
+ * Creates a `SupervisorClient` on a connection from `connectSupervisor()`. The client's listeners end when the
+ * connection closes.
+ */
 export function supervisorClientOf(link: Pick<Link<SupervisorOperations>, "call" | "onAnnounce">): SupervisorClient {
   const pidOf = async (key: string): Promise<number | null> => {
     const nodes = await link.call("list", undefined);

@@ -36,7 +36,10 @@ export const ActionResult = z
   })
   .openapi("ActionResult");
 
-/** What would be lost with the node's data directory, besides its key and the files that it received. */
+/**
+ * The events in a node's data directory. Deleting the directory would remove them, along with the node's key and the
+ * files that it received.
+ */
 export const NodeData = z
   .object({
     name: z.string(),
@@ -85,7 +88,7 @@ export const SendResult = z
     to: unknownOr(z.string()),
     operation: z.string(),
     oneWay: z.boolean(),
-    /** Null for one-way messages. */
+    /** The size of the reply. Null for one-way messages. */
     replyBytes: unknownOr(count),
     replyBase64: unknownOr(z.string()),
     /** The reply as text. Null if it is not valid UTF-8. */

@@ -74,7 +74,7 @@ export const InvitationRequest = z
       .min(1_000)
       .max(366 * DAY_MS)
       .default(DAY_MS),
-    /** The ticket is for members of other meshes, which only observe this one and call its nodes. */
+    /** If true, the ticket admits members of other meshes, which may only observe this mesh and call its nodes. */
     observer: z.boolean().default(false),
   })
   .openapi("InvitationRequest");
@@ -104,7 +104,7 @@ export const Revocation = z
     name: unknownOr(z.string()),
     /** The meshes that no longer admit the node. */
     meshes: z.array(z.string()),
-    /** Nodes that the console admitted with the same ticket. They stay in the mesh. */
+    /** The other nodes that the console admitted with the same ticket as the revoked node. They stay in the mesh. */
     sameTicket: z.array(z.string()),
   })
   .openapi("Revocation");

@@ -8,7 +8,7 @@ export const About = z.object({ mesh: z.string(), topic: z.string(), group: z.st
 
 export const AlertView = z
   .object({
-    /** Grows by one with each alert since the console started. */
+    /** The alert's id, which increases by one with each new alert. */
     id: count,
     /** The rule's stable code. */
     code: z.string(),
@@ -21,13 +21,13 @@ export const AlertView = z
     state: z.enum(["open", "acknowledged", "resolved"]),
     node: unknownOr(z.string()),
     mesh: unknownOr(z.string()),
-    /** What the console found when the condition last held. */
+    /** Describes the problem, as of the last check that found it. */
     cause: z.string(),
     /** A more specific version of the title. Absent if the title says enough. */
     headline: z.string().optional(),
     /** The last failed or slow call, as `<trace id>/<span id>`. Absent if the alert is not about calls. */
     call: z.string().optional(),
-    /** Absent if the alert is not about a topic. */
+    /** The topic and group that the alert is about, if any. */
     about: About.optional(),
     meaning: z.string(),
     /** What the operator should do. */
@@ -41,9 +41,12 @@ export const AlertView = z
     raisedAgeMs: ageMs,
     acknowledgedAgeMs: unknownOr(ageMs),
     resolvedAgeMs: unknownOr(ageMs),
-    /** Null for an alert that is not resolved, or that a user dismissed. */
+    /**
+     * Why the alert was resolved: its condition has `cleared`, or its subject is `gone`. Null if the alert is
+     * unresolved, or if a user dismissed it.
+     */
     resolution: unknownOr(z.enum(["cleared", "gone"])),
-    /** A user resolved the alert although its condition may last. */
+    /** True if a user has closed the alert, although its condition may still hold. */
     dismissed: z.boolean(),
     /** Names of the nodes that report the condition, or at which calls failed or were slow. Empty if the console found it itself. */
     by: z.array(z.string()),
@@ -56,14 +59,14 @@ export const AlertCounts = z
     acknowledged: count,
     /** Alerts that were resolved within the last hour, at most 128. */
     resolved: count,
-    /** Judgements that were impossible because figures are missing or too old. */
+    /** The number of rule checks that had no result, because their figures are missing or too old. */
     unknown: count,
     /** Alerts that were not raised because too many are open. */
     leftOut: count,
   })
   .openapi("AlertCounts");
 
-/** A rule, and how many of its subjects can be judged now. */
+/** An alert rule, with the number of subjects (such as nodes or topics) that it currently checks. */
 export const AlertRuleView = AlertView.pick({
   code: true,
   title: true,
@@ -75,7 +78,9 @@ export const AlertRuleView = AlertView.pick({
   .extend({
     raiseAfterMs: ageMs,
     clearAfterMs: ageMs,
-    /** Subjects with a known figure, and subjects without one. */
+    /**
+     * `judged` counts the subjects for which the rule has a current figure, and `unknown` counts the other subjects.
+     */
     judged: count,
     unknown: count,
   })

@@ -95,7 +95,7 @@ export const ChaosVerdict = z
   .object({
     fault: z.string(),
     outcome: z.enum(["passed", "failed", "skipped"]),
-    /** Why the fault did not pass. */
+    /** Why the check of this fault failed or was skipped. */
     reasons: z.array(z.string()).readonly(),
     expects: z.string(),
     targets: z.array(z.string()).readonly(),
@@ -108,7 +108,7 @@ export const ChaosVerdict = z
     reverted: unknownOr(z.boolean()),
     /** Time from undoing the fault until every directory was correct again. Null if it took too long. */
     healedMs: unknownOr(ageMs),
-    /** Messages that were sent during the fault. */
+    /** Counts the test messages that were sent during the fault, by outcome. */
     notes: unknownOr(z.object({ acknowledged: count, failed: count, lost: count, doubled: count })),
     /** The most connections that a single node opened during the fault. */
     maxConnectionsOpened: unknownOr(count),
@@ -144,7 +144,7 @@ export const ChaosRun = z
     blind: z.boolean(),
     ageMs,
     tookMs: unknownOr(ageMs),
-    /** The active fault, or the next one in the phase `waiting`. Null after the run. */
+    /** The fault that is in progress. If `phase` is `waiting`, it is the next fault. Null after the run. */
     current: unknownOr(
       z.object({
         fault: z.string(),

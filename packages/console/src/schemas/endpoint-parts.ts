@@ -20,7 +20,7 @@ const endpointOf =
 
 export const get = endpointOf("get", 200);
 export const post = endpointOf("post", 200);
-/** A POST that makes something new. */
+/** Defines a POST endpoint that creates a resource and responds with status 201. */
 export const create = endpointOf("post", 201);
 export const del = endpointOf("delete", 200);
 

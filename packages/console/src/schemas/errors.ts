@@ -234,7 +234,7 @@ export class ConsoleError extends Error {
 
 /** A 405 has to name the methods that the endpoint supports (RFC 9110, section 15.5.6). Each endpoint with GET also supports HEAD. */
 export class MethodError extends ConsoleError {
-  /** For the header `Allow`. */
+  /** The value of the `Allow` header. */
   readonly allow: string;
   constructor(request: string, supported: Iterable<string>) {
     super("MESH_E_METHOD", request);

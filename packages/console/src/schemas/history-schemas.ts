@@ -6,10 +6,10 @@ import { ageMs, count, NodeRef, unknownOr } from "./schema-parts.js";
 
 const moment = z.number().nonnegative();
 
-/** An event or a change of a link, for the timeline. */
+/** An annotation on the timeline: a console event, or a gossip link that came up or went down. */
 export const HistoryMark = z
   .object({
-    /** Grows by one with each mark. */
+    /** The id increases by one with each annotation. */
     id: count,
     atMs: moment,
     ageMs,
@@ -39,10 +39,13 @@ export const HistoryView = z
   .object({
     atMs: moment,
     windowMs: ageMs,
-    /** The oldest moment that can be rebuilt. It depends on the console's start, the window and the bounds. */
+    /**
+     * The oldest moment for which the history can rebuild the state. It depends on when the console started, on
+     * `windowMs`, and on the size limits.
+     */
     reachesAtMs: moment,
     store: HistoryStore,
-    /** The marks, oldest first. */
+    /** The annotations of the timeline, oldest first. */
     marks: z.array(HistoryMark),
   })
   .openapi("History");
@@ -131,7 +134,10 @@ export const history = get(
 export const historyState = get("/api/history/state", HistoryState, "Members and links as they were at that moment", {
   request: {
     query: z.strictObject({
-      /** A moment by the history's own clock. A future moment means now. */
+      /**
+       * The time for which to return the state, on the same clock as the history's `atMs` values. A future time returns
+       * the current state.
+       */
       at: z.coerce.number().min(0).max(Number.MAX_SAFE_INTEGER).openapi(REQUIRED),
     }),
   },

@@ -1,8 +1,9 @@
 /**
  * Schemas of nodes and directories. schemas.ts explains ages and nulls.
  *
- * A member's state is always an observer's view. `state` of a row comes from the console's own directory; `observers` lists nodes that disagree. A
- * suspicion belongs to one observer. A death holds for the whole mesh, because two members signed it.
+ * Nodes can disagree about a member's state. `state` comes from the console's own directory, and `observers` lists the
+ * nodes that disagree. A suspicion is local to one node. A death applies to the whole mesh, because two members have
+ * signed it.
  */
 import { z } from "@hono/zod-openapi";
 import { PassView } from "./admission-schemas.js";
@@ -28,7 +29,7 @@ export const TopicTraffic = z
 export const ByteStream = z
   .object({
     operation: z.string(),
-    /** The other end. `null` if the console does not know the id. */
+    /** The name of the node at the other end, or null if the console does not know that node. */
     peer: unknownOr(z.string()),
     direction: z.enum(["inbound", "outbound"]),
     sentBytes: count,
@@ -38,7 +39,7 @@ export const ByteStream = z
   })
   .openapi("ByteStream");
 
-/** One end of a link as the reporting node knows it. `name` is null if the console does not know the id. */
+/** A gossip neighbour of a node. `name` is null if the console does not know the neighbour. */
 export const PeerRef = z.object({ id: z.string(), name: unknownOr(z.string()) }).openapi("PeerRef");
 
 /** The process that runs the node. CPU and RAM come from the node's stats, `state` from the supervisor. */
@@ -50,7 +51,10 @@ export const ProcessView = z
     cpuUsedCores: unknownOr(z.number().nonnegative()),
     rssBytes: unknownOr(count),
     supervised: z.boolean(),
-    /** The supervisor's word for the state. Null if it did not start the process or does not answer. */
+    /**
+     * The state of the process, according to the supervisor. Null if the supervisor did not start the process or does
+     * not answer.
+     */
     state: unknownOr(z.string()),
   })
   .openapi("Process");
@@ -83,7 +87,7 @@ export const BootView = z
  */
 export const NodeState = z.enum(["starting", "alive", "suspected", "left", "dead", "expired", "exited"]);
 
-/** What another node says of a member, in its directory or in the spans that it exports. */
+/** The state in which another node sees a member, according to that node's directory or spans. */
 export const ObserverView = z
   .object({
     observer: z.string(),
@@ -120,7 +124,7 @@ export const NodeView = z
     agreeing: count,
     /** Null if the node has no valid pass, and for nodes that are not live. Only meshes with an authority (`Cluster.admission`) have passes. */
     pass: unknownOr(PassView),
-    /** The authority removed the node from its mesh. Its process may still run. */
+    /** True if the authority has revoked the node. The node's process may still run. */
     revoked: z.boolean(),
     /** Time since the console first saw the id in its current generation. */
     knownForMs: unknownOr(ageMs),
@@ -141,7 +145,7 @@ export const NodeView = z
     version: unknownOr(z.string()),
     generation: unknownOr(count),
     sequence: unknownOr(count),
-    /** The node's own active view of each topic that it has joined, by mesh. These are its links. */
+    /** The node's gossip neighbours in each mesh that it has joined, by mesh. */
     activeViews: unknownOr(z.record(z.string(), z.array(PeerRef))),
     cpuUsedCores: unknownOr(z.number().nonnegative()),
     /** Mean of `cpuUsedCores` over about a minute. Nodes are ranked by it. */

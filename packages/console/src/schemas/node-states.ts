@@ -1,4 +1,4 @@
-/** What the states of a node mean. */
+/** Predicates that classify the states of nodes and processes. */
 import type { NodeState } from "./api-types.js";
 
 /** Whether the console's directory lists a node in this state. A suspected member still counts as live. */

@@ -26,7 +26,10 @@ const ThreadShare = z
   })
   .openapi("ThreadShare");
 
-/** CPU and threads cover the whole process. Connections and frames cover only the node. */
+/**
+ * The resource use during one phase of profiling. CPU and threads cover the whole process, while connections and frames
+ * cover only the node.
+ */
 export const ProfileWindow = z
   .object({
     durationMs: amount,

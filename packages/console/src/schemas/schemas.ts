@@ -22,7 +22,7 @@ export { ErrorBody, NodeRef, PathView } from "./schema-parts.js";
 
 export const Health = z.object({ status: z.literal("ok") }).openapi("Health");
 
-/** A link appears once per pair and mesh. `a` is the smaller id. */
+/** A gossip link between two neighbours. It is listed once per mesh, and `a` is the smaller of the two node ids. */
 export const LinkView = z
   .object({
     /** `<mesh>|<a>|<b>` */
@@ -32,12 +32,12 @@ export const LinkView = z
     b: z.string(),
     aName: unknownOr(z.string()),
     bName: unknownOr(z.string()),
-    /** Whether this end's own active view holds the other end. Null if this end's stats are unknown. */
+    /** Whether `a` lists `b` as its neighbour, and vice versa. Null if the console has no stats from that node. */
     aReports: unknownOr(z.boolean()),
     bReports: unknownOr(z.boolean()),
     /**
-     * The path that the two ends report. While the path changes, the ends may disagree, and it counts as `relay`. Null
-     * if neither end reports a path, as with older versions.
+     * The network path between the two nodes. If their reports disagree, as happens while the path changes, it is shown
+     * as `relay`. Null if neither node reports a path, as with older versions.
      */
     path: unknownOr(PathView),
     /** Time since an end first reported the link. */
@@ -71,7 +71,7 @@ export const MessageView = z
     /** The error's text. Absent if the message did not fail. */
     error: z.string().optional(),
     durationMs: unknownOr(z.number().nonnegative()),
-    /** Both the sender's and the receiver's span have arrived. */
+    /** True if both the sender's and the receiver's span have arrived. */
     paired: z.boolean(),
   })
   .openapi("Message");
@@ -130,7 +130,7 @@ export const SpanView = z
   .object({
     spanId: z.string(),
     parentSpanId: unknownOr(z.string()),
-    /** The span names a parent that the store does not hold. */
+    /** True if the span has a parent that is not in the trace store. */
     orphan: z.boolean(),
     /**
      * The span's depth in the tree, where a root has 0. Spans are listed depth first, so the depth is enough to draw
@@ -150,7 +150,7 @@ export const SpanView = z
     statusMessage: z.string(),
     attributes,
     events: z.array(z.object({ name: z.string(), offsetMs: z.number(), attributes })),
-    /** Null for spans of less than 10 ms that did not fail, and for byte streams. */
+    /** Why the span was slow. Null for spans of less than 10 ms that did not fail, and for byte streams. */
     slow: unknownOr(SlowReason),
   })
   .openapi("Span");
@@ -294,7 +294,10 @@ export const MeshSummary = z
   })
   .openapi("MeshSummary");
 
-/** Present if the members are synthetic (`mesh up --synthetic`). Every answer of the API then says so in a header as well. */
+/**
+ * Describes the simulated members of `mesh up --synthetic`. In this mode, every API response also has the header
+ * `meshwork-synthetic`.
+ */
 export const SyntheticView = z
   .object({
     /** Number of synthetic members, including the nodes that carry their gossip. */
@@ -310,7 +313,7 @@ const Budget = z
   .object({ cpuBudgetCores: z.number().positive(), ramBudgetBytes: z.number().positive() })
   .openapi("Budget");
 
-/** The budgets that a new node gets if its spawn request names none. */
+/** The CPU and memory budgets that a new node gets if its spawn request specifies none. */
 export const DefaultBudgets = z.object({ byType: z.record(z.string(), Budget), otherTypes: Budget });
 
 /**
@@ -329,13 +332,13 @@ export const ClusterHealth = z
     advice: unknownOr(z.string()),
     /** The labels of the nodes in `names`, by name. Absent if none of these nodes has a label. */
     labels: z.record(z.string(), z.string()).optional(),
-    /** The view of the page that shows the cause. */
+    /** The tab of the dashboard that shows the cause. */
     view: z.literal("sites").optional(),
     /** The number of other, less urgent findings. */
     further: count,
-    /** The last failed or slow call, as `<trace id>/<span id>`. Absent if the sentence is not about calls. */
+    /** The last failed or slow call, as `<trace id>/<span id>`. Absent if `text` is not about calls. */
     call: z.string().optional(),
-    /** Absent if the sentence is not about a topic. */
+    /** The topic and group that `text` is about, if any. */
     about: About.optional(),
   })
   .openapi("ClusterHealth");
@@ -358,9 +361,12 @@ export const ClusterSummary = z
     }),
     /** The meshes that have an authority. All others admit every node. */
     admission: z.array(MeshRules),
-    /** Whether this console can control processes, inject faults and run tests. `mesh console` cannot: it joined a running mesh. */
+    /**
+     * Whether this console can control processes, inject faults and run tests. It is false for `mesh console`, which
+     * has not started the nodes.
+     */
     launcher: z.boolean(),
-    /** Null without a launcher. */
+    /** The default CPU and memory budgets of new nodes. Null without a launcher. */
     defaultBudgets: unknownOr(DefaultBudgets),
     /** Processes of the supervisor. Null if there is none, or if it does not answer. */
     supervised: unknownOr(z.object({ processes: count, running: count, ageMs })),
@@ -376,7 +382,7 @@ export const ClusterSummary = z
     /** The number of cores of the console's machine, and its load average over the last minute. */
     host: z.object({ cores: count, load: z.number().nonnegative() }),
     alerts: AlertCounts,
-    /** Null if no mesh has a roster. */
+    /** The numbers of sites in all rosters. Null if no mesh has a roster. */
     sites: unknownOr(SiteTotals),
     /** Sums over all kept topics, from the last answer of each live node. */
     topics: z.object({
@@ -460,7 +466,7 @@ export const Delta = z
     events: z.array(EventView).optional(),
     /** This field is sent only on a stream with `only=runtime`. */
     runtime: z.array(RuntimeView).optional(),
-    /** New marks for the timeline, oldest first, at most 200. `GET /api/history` returns the earlier ones. */
+    /** New annotations for the timeline, oldest first, at most 200. `GET /api/history` returns the earlier ones. */
     marks: z.array(HistoryMark).optional(),
     /** Changed alerts, newest first. */
     alerts: z.array(AlertView).optional(),

@@ -27,7 +27,9 @@ export const SiteView = z
     expectMs: unknownOr(ageMs),
     /** The topics for which the site or its type is declared as a writer. */
     writes: z.array(z.string()),
-    /** The events that wait at the site for a keeper. Null if the site has not told the console lately. */
+    /**
+     * The number of events that wait at the site for a keeper. Null if the site has not reported this number recently.
+     */
     waiting: unknownOr(count),
     /** True for a leaf. A leaf is not among the console's nodes, and the console never asks it for figures. */
     isLeaf: z.boolean().optional(),
@@ -49,9 +51,9 @@ export const RosterView = z
     /** The keeper that has answered last, and the age of its answer. */
     keeper: unknownOr(z.string()),
     ageMs: unknownOr(ageMs),
-    /** False if another keeper has not answered in time, so that its latest changes may be missing. */
+    /** False if the roster may lack recent changes, because one of its other keepers did not answer in time. */
     isCurrent: z.boolean(),
-    /** The roster has reached its limit, and takes no new sites. */
+    /** True if the roster has reached its size limit and accepts no new sites. */
     isFull: z.boolean(),
   })
   .openapi("Roster");

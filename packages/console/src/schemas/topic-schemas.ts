@@ -38,9 +38,12 @@ const TopicGroup = z
     kind: z.enum(["group", "reader"]),
     done: count,
     running: count,
-    /** Events that no program has taken yet. */
+    /** The number of events that have not been handed to a program yet. */
     waiting: count,
-    /** Events that failed for good. They are in the topic `failedTopic`, with their errors. */
+    /**
+     * The number of events that have used up their retries. They are stored in the topic `failedTopic`, with their
+     * errors.
+     */
     failed: count,
     failedTopic: unknownOr(z.string()),
     /** The number of programs that are in the group now. It is 0 for a named reader. */
@@ -58,7 +61,10 @@ const MqttClient = z
   .object({
     /** The id that the client chose. Long ids and topic names are truncated. */
     id: z.string(),
-    /** Null for a program of the hub's machine that has not logged in. */
+    /**
+     * The user name with which the client logged in. Null for a client on the hub's own machine that connected without
+     * a login.
+     */
     user: unknownOr(z.string()),
     /** Null if the client is disconnected and only its persistent session remains. */
     address: unknownOr(z.string()),
@@ -195,13 +201,13 @@ const TopicEvent = z
     id: z.string(),
     /** When the event was appended, by the writer's clock. */
     atMs: z.number(),
-    /** Null if the node is gone. */
+    /** The writer's name. Null if the writer is no longer a known member. */
     writer: unknownOr(z.string()),
     writerId: z.string(),
     /** Null if the event was appended without a key. */
     key: unknownOr(z.string()),
     n: count,
-    /** Earlier events of this writer that are missing. */
+    /** The number of this writer's earlier events that are missing. */
     missed: count,
     bytes: count,
     /** The event's body as text, truncated to 2,000 characters. */
@@ -234,7 +240,7 @@ export const TopicSearch = z
 
 export const TopicTable = z
   .object({
-    /** All keys that have a value. */
+    /** The number of keys that have a value. */
     keys: count,
     /** The number of keys that match `contains`. */
     matching: count,
@@ -242,7 +248,7 @@ export const TopicTable = z
     rows: z.array(z.object({ key: z.string(), text: z.string(), isCut: z.boolean().optional() })).readonly(),
     /** False if the console's node has not caught up with a keeper, so that the values may be old. */
     isCurrent: z.boolean(),
-    /** True if a keeper's limit has deleted events that the table never got. */
+    /** True if a keeper's retention deleted events before the table had read them. */
     hasMissedEvents: z.boolean(),
   })
   .openapi("TopicTable");
@@ -259,7 +265,7 @@ export const TableValue = z
 export const TopicEventBody = z
   .object({
     event: TopicEvent,
-    /** The whole event. */
+    /** The event's whole body, in base64. */
     base64: z.string(),
   })
   .openapi("TopicEventBody");
@@ -324,7 +330,7 @@ export const topicTable = get("/api/topics/table", TopicTable, "The newest value
       ...topic,
       contains: contains.optional(),
       offset: offset.optional(),
-      /** Default 500. */
+      /** The maximum number of rows. Default 500. */
       limit: z.coerce.number().int().min(1).max(500).optional(),
     }),
   },

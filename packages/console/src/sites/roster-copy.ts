@@ -17,7 +17,7 @@ const MIN_GAP_MS = 1_000;
  * kB a second.
  */
 const GAP_MS_PER_SITE = 5;
-/** While nothing changes, two queries are at least this many minimum gaps apart. */
+/** While nothing changes, the minimum time between two queries is multiplied by this factor. */
 const QUIET_GAPS = 4;
 /**
  * How long the roster is queried more often after a member has changed, because a keeper may learn of the change later

@@ -1,11 +1,11 @@
-/** Pure functions that extract from a roster what the alert rules and the health sentence need. */
+/** Pure functions that extract from a roster the figures for the alert rules and the health summary. */
 import type { RosterCopy } from "./roster-copy.js";
 
 export interface OverdueSite {
   readonly id: string;
   readonly name: string;
   readonly label: string | undefined;
-  /** A Unix time. */
+  /** The time of the last contact with the site, as Unix time. */
   readonly lastContactMs: number;
   /** The time since the last contact. */
   readonly forMs: number;
@@ -22,13 +22,13 @@ export interface RosterFacts {
   /** Counts the sites that are not retired. */
   readonly listed: number;
   readonly isFull: boolean;
-  /** The site with the oldest contact comes first. */
+  /** The sites that have been out of contact for too long, starting with the site that has been silent longest. */
   readonly silent: readonly OverdueSite[];
-  /** A keeper has just started, and cannot tell yet whether these sites are silent. */
+  /** The overdue sites that do not count as silent yet, because the roster's keeper has only just started. */
   readonly unchecked: readonly OverdueSite[];
 }
 
-/** Leaves out the meshes without a roster. */
+/** Returns the figures of each mesh that has a roster. */
 export function rosterFactsOf(copies: readonly RosterCopy[], nowMs: number): RosterFacts[] {
   return copies.filter((copy) => copy.stateAt(nowMs) !== "none").map((copy) => factsOf(copy, nowMs));
 }

@@ -1,8 +1,8 @@
 /**
- * Keeps a copy of the roster of each mesh that the console watches. Pages, alerts and metrics read only these copies,
- * so the number of clients does not matter to the keepers.
+ * Keeps a copy of the roster of each mesh that the console watches. The dashboard, alerts and metrics read only these
+ * copies, so more clients cause no additional load on the keepers.
  *
- * Owner: ConsoleModel, which ends it with `close`. Bounds: one copy and one running question for each mesh.
+ * Owner: ConsoleModel, which ends it with `close`. Bounds: one copy and one running query for each mesh.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { writerOf } from "@meshwork/log";
@@ -15,7 +15,7 @@ import type { SiteTotals } from "../schemas/api-types.js";
 import { RosterCopy } from "./roster-copy.js";
 import { stateOf } from "./site-views.js";
 
-/** A request to the console waits this long for the first answer of a roster. */
+/** If the console has no copy of a roster yet, an API request waits up to this long for a keeper to send it. */
 const FIRST_ANSWER_MS = 3_000;
 /** How often the journal records that a mesh has a roster. */
 const RECORD_MS = 3_600_000;

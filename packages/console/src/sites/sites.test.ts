@@ -15,7 +15,10 @@ const READ_TOKEN = "read-token-of-the-sites";
 const SILENT = { state: "away", isOverdue: true, isSilent: true } as const;
 const POLL = { timeout: 60_000 };
 
-/** Starts a console whose mesh has one office. Without `sites`, the office keeps nothing. */
+/**
+ * Starts a console whose mesh has one node of type `office`. If `sites` is given, that node keeps a roster with these
+ * sites.
+ */
 async function start(sites: readonly Site[] | undefined, options: Partial<ConsoleOptions> = {}) {
   const office = entryOf("mesh1", "office", 0xffff);
   const record = { ...office.record, refreshIntervalMs: 86_400_000, ...(sites && { keeps: ["mesh.sites"] }) };

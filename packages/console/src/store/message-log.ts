@@ -144,7 +144,8 @@ export function slowCalls(
   for (const { spans, receivedOf, lastSeenMs } of traces) {
     for (const sent of spans.values()) {
       const called = operationOf(sent) ?? "";
-      // Skip demo switches, as the service map does, and byte streams, whose duration says nothing about speed.
+      // Skip the calls that start and stop the demo, as the service map does. Also skip byte streams, whose duration
+      // says nothing about speed.
       if (sent.name !== SPAN_MESSAGE_SENT || isStream(sent) || isDemoSwitch(called)) continue;
       if (operation !== undefined && called !== operation) continue;
       const call = messageOf(sent, receivedOf?.get(sent.spanId), nowMs - lastSeenMs);

@@ -1,7 +1,7 @@
 /**
- * The newest calls of an edge, which the alert rules judge. A failure rate would not work for an operation that is
- * called once a minute, and would stay high for a minute after a repair. Owner: one edge of the service graph. Holds at
- * most `MOST` calls.
+ * Stores the newest calls between two services, for the alert rules. The rules examine single calls instead of a
+ * failure rate per minute. Such a rate would be meaningless for a rare operation, and would stay high for a minute
+ * after a repair. Owner: one edge of the service graph. Holds at most `MOST` calls.
  */
 export interface RecentCall {
   /** When the call ended, by the console's clock. */
@@ -41,7 +41,7 @@ export class RecentCalls {
   }
 }
 
-/** Percentiles of the newest durations of an edge. */
+/** Computes percentiles over the durations of the newest calls on one edge of the service graph. */
 export class RecentDurations {
   readonly #most: number;
   readonly #newest: number[] = [];

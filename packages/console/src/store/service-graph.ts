@@ -198,7 +198,8 @@ export class ServiceGraphCounter {
   }
 
   /**
-   * Advances the version once per slot until all rates have fallen to 0, because rates change even without new calls.
+   * Marks the graph as changed every 5 s until all call rates have fallen to 0, because the rates decay even without
+   * new calls.
    */
   settle(nowMs: number): void {
     const slot = slotOf(nowMs);

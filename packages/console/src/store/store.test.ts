@@ -98,7 +98,7 @@ test("a node's boot is the trace of its own boot, not one in which it only recei
   store.add([ready(own, "mesh1.broker.aaaaaa"), received(), ready(ofConsole, "mesh1.console.cccccc"), received()]);
   expect(store.bootOf("mesh1.broker.aaaaaa")?.traceId).toBe(own);
   expect(booted).toEqual(["mesh1.broker.aaaaaa", "mesh1.console.cccccc"]);
-  // A message of the boot arrived before the boot.
+  // The boot trace is complete, although one of its message spans arrived before the boot spans.
   expect(bootTraceOf(store.get(ofConsole)!, "mesh1.console.cccccc", 0)).toMatchObject({ state: "ready" });
 });
 
@@ -212,7 +212,8 @@ test("a call counts once when its client span and server span have arrived, in e
   const { graph, messages, store } = counters();
   const [from, to] = ["mesh1.gateway.aaaaaa", "mesh2.broker.bbbbbb"];
   const inOrder = callOf(from, to);
-  // Now the graph knows that the spans of this mesh arrive here.
+  // The first span shows the graph that the called mesh exports spans to this console, so the graph waits for the
+  // server span of the next call.
   store.add([callOf(to, to)[1], inOrder[0]]);
   expect(graph.view(0)).toMatchObject({ edges: [], unpaired: 1 });
   store.add([inOrder[1]]);

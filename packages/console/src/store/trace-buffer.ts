@@ -20,13 +20,18 @@ export interface StoredTrace {
 export interface TraceBufferLimits {
   readonly maxSpans: number;
   readonly maxBytes: number;
-  /** Further spans of a trace are rejected, so that one trace cannot push out all others. */
+  /**
+   * The maximum number of spans in one trace. Further spans are rejected, so that one trace cannot evict all others.
+   */
   readonly maxSpansPerTrace: number;
 }
 
 /** Heap size of a decoded span without its strings: the object, ids, array slots and its share of the resource. Measured in a console under load. */
 const SPAN_BASE_BYTES = 550;
-/** Heap size of a trace without its spans: two maps and their tables. Measured in the same way. Most traces have one or two spans. */
+/**
+ * The heap size of a trace without its spans: two maps and their tables. Measured in a console under load, where most
+ * traces have one or two spans.
+ */
 const TRACE_BASE_BYTES = 240;
 
 function sizeOf(value: AttributeValue): number {

@@ -17,20 +17,20 @@ import {
 } from "./vocabulary.js";
 
 export interface TraceStoreOptions {
-  /** Default 20,000. */
+  /** The maximum number of spans in the store. Default 20,000. */
   readonly maxSpans?: number;
   /** The limit for the estimated heap size. Default 16 MiB. */
   readonly maxBytes?: number;
-  /** Default 2,000. */
+  /** The maximum number of spans in one trace. Default 2,000. */
   readonly maxSpansPerTrace?: number;
   readonly nowMs: () => number;
   /** Called for each message span. `partner` is the span of the other end, if it has arrived. */
   readonly onMessage?: (arrived: IntakeSpan, partner: IntakeSpan | undefined, agoMs: number) => void;
   /** Called with all spans that arrive, but not with those from the journal. */
   readonly onArrived?: (spans: readonly IntakeSpan[]) => void;
-  /** Called for each span that a node made of its own boot. */
+  /** Called for each span in which a node records its own boot. */
   readonly onBoot?: (span: IntakeSpan) => void;
-  /** Called for each span that says how one node sees another. */
+  /** Called for each span in which a node reports a peer as suspected, dead or alive again. */
   readonly onPeerState?: (span: IntakeSpan) => void;
 }
 

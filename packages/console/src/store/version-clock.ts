@@ -1,6 +1,7 @@
 /**
- * One version counter for all data of the live stream. Each row keeps the version of its last change, and a delta holds all rows above the reader's
- * version. A slow reader therefore costs no memory: it gets the current state instead of the messages that it missed.
+ * One version counter for all data of the live stream. Each row stores the version of its last change, and an update
+ * for a client contains all rows above that client's version. A slow client therefore costs no memory: it receives the
+ * current state instead of the messages that it missed.
  */
 export class VersionClock {
   value = 0;
@@ -13,15 +14,21 @@ export class VersionClock {
 
 const MAX_REMOVALS = 1_024;
 
-/** Keys of removed rows, so that deltas can name them. Bounded: a reader older than `horizon` gets a new snapshot instead. */
+/**
+ * Remembers the keys of removed rows, so that updates of the live stream can list them. The list is bounded, so a
+ * client whose version is below `horizon` receives a new snapshot instead.
+ */
 export class Removals {
   readonly #versions: VersionClock;
   readonly #present: ReadonlyMap<string, unknown>;
   #rows: { key: string; version: number }[] = [];
-  /** Deltas are complete for readers at or above this version. */
+  /**
+   * The oldest version from which a stream client can catch up with a delta. Removals before this version are
+   * forgotten.
+   */
   horizon = 0;
 
-  /** `present` are the rows that exist now. A removed row can come back. */
+  /** `present` holds the rows that exist now. It is needed because a removed row can be added again. */
   constructor(versions: VersionClock, present: ReadonlyMap<string, unknown> = new Map()) {
     this.#versions = versions;
     this.#present = present;

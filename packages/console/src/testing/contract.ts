@@ -78,7 +78,7 @@ export class ApiContract {
     return fits.find((operation) => !operation.path.includes("{")) ?? fits[0];
   }
 
-  /** What the document does not allow in the answer. Empty if the answer conforms. */
+  /** Lists the ways in which a response violates the OpenAPI document. The list is empty if the response conforms. */
   complaints(exchange: Exchange): string[] {
     const { method, path, status, body } = exchange;
     const type = exchange.contentType.split(";")[0]!.trim().toLowerCase();

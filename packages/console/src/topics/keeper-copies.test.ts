@@ -25,7 +25,7 @@ async function everythingIn(log: Log): Promise<Position> {
   return events;
 }
 
-/** A node that sees these keepers, and the owner itself. */
+/** Returns a fake node whose directory lists `keepers`, and also `owner`, the node that is about to be deleted. */
 function nodeBeside(keepers: readonly (Log | "silent")[]): Pick<MeshNode, "directory" | "openStream"> {
   const entries = keepers.map((_, index) => entryOf("shop", "office", index + 2));
   const keeping = [owner, ...entries].map((entry) => ({ ...entry, record: { ...entry.record, keeps: ["sales"] } }));
@@ -71,7 +71,7 @@ test("a keeper that has deleted the oldest events does not have them", async () 
   expect(await ask(await everythingIn(stopped), keeper)).toHaveLength(1);
   expect(await keeper.trim(500)).toBeGreaterThan(0);
   expect(await ask(await everythingIn(stopped), keeper)).toEqual([]);
-  // The stopped node may have deleted more than the keeper.
+  // The keeper qualifies once the stopped node has trimmed at least as many old events as the keeper has.
   await stopped.trim(300);
   expect(await ask(await everythingIn(stopped), keeper)).toHaveLength(1);
 });

@@ -26,7 +26,7 @@ export class OpenTables {
     return this.#kept.size;
   }
 
-  /** Throws MESH_E_NO_CANDIDATE if no live node keeps the topic. */
+  /** Opens the topic's table and runs `work` on it. Throws MESH_E_NO_CANDIDATE if no live node keeps the topic. */
   async use<T>({ mesh, topic }: TopicRef, work: (table: Table) => T | Promise<T>): Promise<T> {
     const key = `${mesh}/${topic}`;
     keepersOf(this.#node, mesh, topic);

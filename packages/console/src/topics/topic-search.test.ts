@@ -1,4 +1,4 @@
-/** Events are found wherever they are in a topic, while the console does its other work. */
+/** Tests that a search finds events anywhere in a topic, and does not block the console while it runs. */
 import type { MeshNode, TopicEvent } from "@meshwork/node";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { entryOf } from "../../test/fake-node.js";
@@ -32,7 +32,7 @@ beforeEach(async () => {
 });
 afterEach(() => harness.console.close());
 
-/** Asks until the search is over, as the page does. */
+/** Polls the search until it has finished, as the dashboard does. */
 async function search(query: string): Promise<TopicSearch> {
   for (;;) {
     const state = await harness.get<TopicSearch>(`/api/topics/search?${TOPIC}&${query}`);

@@ -21,7 +21,7 @@ const MAX_SEARCHES = 4;
 /** A search yields to the event loop after this time, so that the console stays responsive. */
 const TURN_MS = 10;
 
-/** What has been found so far. */
+/** Collects the events that a search has found so far. */
 export class FoundEvents {
   /** The newest matching events, in the order of their arrival. */
   readonly events: TopicEvent[] = [];
@@ -93,7 +93,7 @@ export class TopicSearches {
       await Promise.race([search.ended, pause(this.#times.answerMs, undefined, { ref: false })]);
     } finally {
       search.askedAtMs = performance.now();
-      // The next request starts a new search.
+      // Forget a finished search, so that the next request starts a new one.
       if (search.isDone && this.#searches.get(key) === search) this.#searches.delete(key);
     }
     const { newest, others, isDone } = search;
@@ -115,7 +115,7 @@ export class TopicSearches {
     search.ended = this.#run(question, search).finally(() => {
       search.isDone = true;
     });
-    // The next request gets the error.
+    // Avoid an unhandled rejection. The next request that polls this search receives the error.
     search.ended.catch(() => {});
     this.#searches.set(key, search);
     return search;

@@ -42,7 +42,8 @@ export function topicViews(
   const views = [...byKey.values()].map((all): TopicView => {
     const keepers = all.filter(({ said }) => said.keeps);
     const writers = all.filter(({ said }) => said.waiting > 0);
-    // Without a keeper, each writer has its own events. A former keeper may have copies of them, which do not count twice.
+    // If the topic has no keeper, add up the events that wait at each writer. A former keeper may have copies of these
+    // events, so use the larger of the two counts instead of their sum.
     const [counted, alone] = keepers.length > 0 ? [keepers, []] : [all, writers];
     const waitingEvents = alone.reduce((sum, { said }) => sum + said.waiting, 0);
     const events = Math.max(waitingEvents, ...counted.map(({ said }) => said.events));

@@ -1,4 +1,4 @@
-/** The events of a topic, as the page reads them. */
+/** Tests the endpoints through which the dashboard reads a topic's events. */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { entryOf } from "../../test/fake-node.js";
 import { type Harness, startHarness } from "../../test/harness.js";

@@ -1,4 +1,4 @@
-/** The webhook's server is a real one on the loopback address. */
+/** Tests the alert webhook against a real HTTP server on the loopback address. */
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -15,7 +15,7 @@ const alert = { id: 1, code: "M012" } as AlertView;
 
 let server: Server;
 let url: string;
-/** The next answers. Afterwards, the server answers with 200. */
+/** The HTTP statuses of the server's next responses. When the list is empty, the server responds with 200. */
 let statuses: number[];
 let received: { text: string; content: string; alert: AlertView }[];
 let webhook: AlertWebhook;
@@ -139,7 +139,7 @@ test("a console sends each alert when it is raised and when it is resolved, and 
     [`M012 Node died: ${broker.name}: resolved, back to normal`, "resolved"],
   ]);
 
-  // A busy machine may raise other alerts, too.
+  // Refuse many requests instead of one, because a busy machine may raise other alerts too.
   statuses = Array(1_000).fill(404);
   die();
   const causes = async () => (await get<AlertList>("/api/alerts")).alerts.map(({ code, cause }) => `${code} ${cause}`);

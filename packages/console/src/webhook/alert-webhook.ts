@@ -1,8 +1,9 @@
 /**
  * Sends alerts to a webhook, one after the other. The URL is a secret: no error, log or metric contains it.
  *
- * Owner: ConsoleModel, which ends it with `close`. At most `MAX_WAITING` messages wait; above that, the oldest is lost. A message is tried once and
- * after each pause of `PAUSES_MS`, and is lost after that, or at once if the server refuses it.
+ * Owner: ConsoleModel, which ends it with `close`. At most `MAX_WAITING` messages are queued; above that, the oldest is
+ * dropped. A failed message is retried after each pause in `PAUSES_MS`, and then dropped. If the server refuses a
+ * message, it is dropped at once.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AlertView } from "../schemas/api-types.js";
@@ -50,7 +51,7 @@ export class AlertWebhook {
     return { why: this.#failure, undelivered: this.#lostSinceSuccess + this.#waiting.length };
   }
 
-  /** `text` says what happened, for people. */
+  /** Queues a message about an alert. `text` is the human-readable description. */
   send(text: string, alert: AlertView): void {
     if (this.#closing.signal.aborted) return;
     const shown = this.#limit === undefined ? text : this.#limit.pass(text, performance.now());

@@ -28,7 +28,8 @@ const CHATS: readonly Chat[] = [
     }),
   },
   {
-    // https://discord.com/developers/docs/resources/webhook. An address that ends in /slack takes Slack's messages.
+    // Discord (https://discord.com/developers/docs/resources/webhook). `path` excludes URLs that end in /slack, because
+    // they expect Slack's format.
     hosts: /^((ptb|canary)\.)?discord(app)?\.com$/,
     path: /\/\d+\/[^/]+\/?$/,
     message: (text) => ({

@@ -4,7 +4,9 @@ import { lookup } from "node:dns/promises";
 /** Returns the IP addresses of a host, or throws. */
 export type LookUp = (host: string) => Promise<readonly string[]>;
 
-/** Asks the system, which also knows /etc/hosts and the search domains of a container. */
+/**
+ * Resolves a host name with the system's resolver, which also uses /etc/hosts and the search domains of a container.
+ */
 export const lookUpHost: LookUp = async (host) => {
   const found = await lookup(host, { all: true, verbatim: true });
   return found.map(({ address }) => address).filter((address) => !address.includes("%"));

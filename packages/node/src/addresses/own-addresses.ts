@@ -50,7 +50,7 @@ export class OwnAddresses {
     );
   }
 
-  /** Calls `changed` whenever a host name leads to other addresses than before. */
+  /** Starts to resolve the advertised host names regularly, and calls `changed` whenever their addresses change. */
   start(changed: () => void): void {
     const names = this.#advertise.filter((entry) => entry !== BOUND && !isSocketAddress(entry));
     if (names.length === 0) return;

@@ -5,7 +5,7 @@ interface Reachable {
   readonly relayUrl?: string | undefined;
 }
 
-/** The addresses and the relay at which a member can be reached, as `Transport.learnAddresses` takes them. */
+/** Returns a member's addresses and its relay's URL in one list, as `Transport.learnAddresses` expects them. */
 export function reachableAt({ addresses, relayUrl }: Reachable): readonly string[] {
   return relayUrl === undefined ? addresses : [...addresses, relayUrl];
 }

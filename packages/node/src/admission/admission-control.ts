@@ -1,4 +1,4 @@
-/** What a program can see and do about admission: `MeshNode.admission`. */
+/** Implements `MeshNode.admission`, with which a program inspects passes and charters, and invites nodes. */
 import { formatTicket, isNodeId, MeshError, type PassRole, RULES_LEAD } from "@meshwork/protocol";
 import type { AdmissionControl, InviteOptions, PassInfo } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";

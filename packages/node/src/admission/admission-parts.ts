@@ -8,7 +8,7 @@ import type { StoredMesh } from "../identity/stored-membership.js";
 import type { Calls } from "../messages/calls.js";
 import type { MeshAdmissions } from "./mesh-admissions.js";
 
-/** What the parts of admission share. */
+/** The dependencies that the node passes to all its admission components. */
 export interface AdmissionParts {
   readonly name: string;
   readonly options: ResolvedOptions;
@@ -21,10 +21,13 @@ export interface AdmissionParts {
   readonly hello: Hello;
   readonly directories: Directories;
   readonly calls: Calls;
-  /** How others can reach this node. */
+  /** Returns the seeds through which other nodes can reach this node. */
   readonly seeds: () => readonly Seed[];
   readonly broadcast: (mesh: Swarm, document: Uint8Array) => void;
-  /** Tells the roster that this issuer has admitted a member to its own mesh. */
+  /**
+   * Called when this node, as an issuer, has admitted a new member to this node's own mesh, so that the roster can list
+   * the member.
+   */
   readonly onAdmitted: (site: { id: string; type: string; label: string | undefined }) => void;
   /**
    * Tells the membership protocol that the charter has changed, so that it removes members that are no longer admitted.

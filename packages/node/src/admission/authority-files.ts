@@ -1,4 +1,7 @@
-/** What the authority's file and the files beside it have in common. */
+/**
+ * Helper functions that name and write the authority's key file (`mesh1.authority`) and its companion files, such as
+ * `mesh1.links`.
+ */
 import { basename } from "node:path";
 import { MeshError } from "@meshwork/protocol";
 import { writePrivateFile } from "../identity/write-private-file.js";
@@ -10,7 +13,7 @@ export function pathBeside(authorityPath: string, ending: string): string {
   return `${authorityPath.replace(new RegExp(`\\${AUTHORITY_SUFFIX}$`), "")}.${ending}`;
 }
 
-/** Throws MESH_E_AUTHORITY. */
+/** Writes `content` as JSON to a file that only its owner can read. Throws MESH_E_AUTHORITY. */
 export function writeAuthorityFile(path: string, content: object): void {
   try {
     writePrivateFile(path, content);

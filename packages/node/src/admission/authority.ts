@@ -1,6 +1,6 @@
 /**
- * The authority of a mesh: an Ed25519 key that its operator keeps in a file (`mesh1.authority`, mode 0600), with the newest charter that
- * it signed. Commands and a starting node open the file for a moment. No running node holds the key.
+ * The authority of a mesh is an Ed25519 key. The operator keeps it in a file (`mesh1.authority`, mode 0600), together
+ * with the newest signed charter. Commands and a starting node open the file briefly. No running node holds the key.
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
@@ -109,7 +109,7 @@ export class Authority {
     this.adopt(Authority.open(this.path).charter.bytes);
   }
 
-  /** Signs the next charter and saves it. The mesh does not know it yet. */
+  /** Signs the next charter and saves it. The caller must still publish it to the mesh. */
   change(change: Partial<Charter>): SignedCharter {
     const { mesh, serial, admission, issuers, revoked, root } = this.#charter;
     const next = { mesh, serial: serial + 1, admission, issuers, revoked, root, ...change };
@@ -134,14 +134,14 @@ export class Authority {
     return isRevokedBy(this.#charter, id) || this.revocations.has(id);
   }
 
-  /** The number of revoked nodes, in the charter and beyond it. */
+  /** The number of revoked nodes, in the charter and in the revocations file together. */
   get revokedCount(): number {
     return this.revocations.size + this.#charter.revoked.filter((id) => !this.revocations.has(id)).length;
   }
 
   /**
-   * Revokes a node and returns the charter. A full charter has no room for the revocation, so callers must publish all
-   * documents from `removalOf`.
+   * Revokes a node and returns the charter. If the charter is full, the revocation is stored in a separate document, so
+   * callers must publish all documents from `removalOf`.
    */
   revoke(id: string): SignedCharter {
     const { issuers, revoked } = this.#charter;
@@ -162,7 +162,7 @@ export class Authority {
     return others.length < issuers.length ? this.change({ issuers: others }) : this.#charter;
   }
 
-  /** Returns the documents that tell a mesh of the node's removal. */
+  /** Returns the signed documents that must be published so that the mesh learns of the node's revocation. */
   removalOf(id: string): Uint8Array[] {
     const pages = this.revocations.pages.filter((page) => isRevokedBy(page, id));
     return [...pages, this.#charter].map(({ bytes }) => bytes);
