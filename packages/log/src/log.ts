@@ -160,7 +160,7 @@ export class Log implements PositionGate {
   readonly admits = gateOf(this).admits;
   readonly #intake = new Intake(() => this.seen);
   readonly #options: Required<LogOptions>;
-  /** This node's name in positions. */
+  /** The prefix of this node's id that identifies it as a writer in positions. */
   readonly #writer: string;
   readonly #queue: CommitQueue<Item>;
   readonly #files: LogFiles;

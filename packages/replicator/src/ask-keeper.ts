@@ -1,6 +1,6 @@
 /**
- * Asks one keeper directly, without using a lane, which events it has. A node asks this before it deletes events
- * because of their age.
+ * Asks one keeper which events it has, on a stream that `TopicCore` does not manage. A node asks this before it deletes
+ * events because of their age.
  */
 import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { encodeTopicGive, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -12,8 +12,9 @@ import type { KeeperHas } from "./topic-core.js";
 const ANSWER_MS = 5_000;
 
 /**
- * A question about this node's own events needs the right to write, and a question about all events needs the right to
- * read. Resolves with undefined if the keeper refuses or does not answer, or if the replicator stops.
+ * Asks a keeper which events it has. Asking about this node's own events needs the right to write, and asking about all
+ * events needs the right to read. Resolves with undefined if the keeper refuses or does not answer, or if the
+ * replicator stops.
  */
 export async function askKeeper(
   { options, deadlines }: Replicator,

@@ -18,8 +18,8 @@ import { ReturningEvents } from "./returning-events.js";
 import type { Keeper } from "./topic-core.js";
 
 /**
- * A keeper counts as complete once its pulls have brought nothing for this long. By then, the mesh has removed any
- * unreachable keeper.
+ * A keeper considers itself caught up once its pulls have delivered no events for this long. By then, the mesh has
+ * removed any unreachable keeper.
  */
 const STALLED_MS = 20_000;
 /**
@@ -32,13 +32,13 @@ const CHECK_MS = 250;
 
 export interface CatchUpOptions {
   readonly log: Log;
-  /** This node's name in positions. */
+  /** The prefix of this node's id that identifies it as a writer in positions. */
   readonly self: string;
   readonly keeps: boolean;
   readonly clock: Clock;
   readonly mayFindKeepers: () => boolean;
   readonly limits?: (() => TopicLimits | undefined) | undefined;
-  /** Called when further events count as deleted. */
+  /** Called when the log has marked events as deleted because other keepers have deleted them. */
   readonly onAdopted: () => void;
   readonly omit?: Invariant | undefined;
 }
@@ -46,21 +46,24 @@ export interface CatchUpOptions {
 export class CatchUp {
   readonly #options: CatchUpOptions;
   readonly #returning: ReturningEvents;
-  /** Holds each listed keeper, and whether a pull from it has ended without an error. */
+  /** Maps each current keeper to whether a pull from it has ended without an error. */
   #isPulled = new Map<string, boolean>();
   /**
-   * The last answer of each other keeper. An answer is kept after its keeper has left, because its deletions still
-   * count.
+   * The last answer of each other keeper. An answer is kept after its keeper has left, because this keeper may still
+   * have to apply the deletions that it lists.
    */
   readonly #answers = new Map<string, KeeperAnswer>();
-  /** Whether there are answers whose deleted events the log has not adopted yet. */
+  /** Whether other keepers have reported deletions that this log has not applied yet. */
   #mustAdopt = false;
   #isAdopting = false;
   /** A keeper is new if it had no events of other writers when it started. */
   #isNew: boolean;
   /** When a pull last brought events. Undefined until a keeper is listed or a writer asks. */
   #progressAtMs: number | undefined;
-  /** Counts the calls of `beginAgain`. A pull counts only if it has begun after the last call. */
+  /**
+   * Counts the calls of `beginAgain`. A pull that began before the last call does not prove that this keeper has caught
+   * up.
+   */
   #round = 0;
   readonly #listeners = new Set<() => void>();
   #cancelCheck: (() => void) | undefined;
@@ -95,7 +98,10 @@ export class CatchUp {
     this.#check();
   }
 
-  /** Call this when the log has lost events or has got a new limit, and then pull from all keepers. */
+  /**
+   * Restarts the catch-up. Call this when the log has lost events or has a new retention limit, and then pull from all
+   * keepers.
+   */
   beginAgain(): void {
     this.#round++;
     for (const id of this.#isPulled.keys()) this.#isPulled.set(id, false);
@@ -125,7 +131,10 @@ export class CatchUp {
     };
   }
 
-  /** Calls `listener` once, when this keeper is complete. Returns a function that cancels the call. */
+  /**
+   * Calls `listener` once, when this keeper has caught up with the other keepers. Returns a function that cancels the
+   * call.
+   */
   whenComplete(listener: () => void): () => void {
     return this.#when(() => this.isComplete, listener);
   }
@@ -143,8 +152,8 @@ export class CatchUp {
   }
 
   /**
-   * Returns the batches that this keeper wants. The age limit is not applied to pulled batches, because they have not
-   * expired at the other keeper.
+   * Returns the batches that are not too old for this keeper. The age limit is not applied to pulled batches, because
+   * they have not expired at the other keeper.
    */
   wantedOf(
     batches: readonly Batch[],

@@ -36,8 +36,8 @@ export interface Channel {
    */
   read(take: (chunk: Buffer) => Promise<void> | undefined): Promise<void>;
   /**
-   * Lets short chunks arrive a little later, together with chunks of other streams, unless they contain the four bytes
-   * of `mark`. Passing undefined turns the delay off.
+   * Allows the delivery of short chunks to be delayed and batched with chunks of other streams. A chunk that contains
+   * the four bytes of `mark` is delivered at once. Passing undefined turns the delay off.
    */
   wakeOnlyFor?(mark: number | undefined): void;
 }
@@ -53,7 +53,10 @@ export interface Network {
   isFar?(peer: string): boolean;
 }
 
-/** How many of a writer's incarnations are listed on a lane. No keeper should ever be this many incarnations behind. */
+/**
+ * The maximum number of a writer's incarnations that a request to a keeper lists. No keeper should ever be this many
+ * incarnations behind.
+ */
 export const NAMED_INCARNATIONS = 10_000;
 /** An answer lists at most this many incarnations, in about 10 MB. Other nodes refuse an answer of 16 MB. */
 const MAX_LISTED = 1_000_000;
@@ -72,7 +75,7 @@ export function encodeWithLineages(position: Position, receiverHas?: Position): 
  * events, so the message has to be short. The writer's deleted events are therefore rounded up to a single range. That
  * is safe, because a writer queries the exact state before it deletes anything.
  *
- * Omit `receiverHas` if the receiver already knows the lineages.
+ * Omit `receiverHas` if the receiver already knows the writers' earlier incarnations.
  */
 export function encodeHas(log: Log, writer?: string, receiverHas?: Position): TopicSeen {
   const seen = writer === undefined ? log.seen : log.seen.onlyWriter(writer);
@@ -105,7 +108,7 @@ export function encodeSkipped(skipped: Position, seen: Position): Uint8Array {
   return encodeWithLineages(skipped, new Position(seen.incarnations, before));
 }
 
-/** `incarnations` are the incarnations that this node knows. */
+/** Decodes a keeper's report of the events that it has. `incarnations` holds the incarnations that this node knows. */
 export function decodeHas({ position, deleted }: TopicSeen, incarnations: Incarnations): KeeperHas {
   const seen = decodePosition(position, incarnations);
   return { seen, held: deleted === undefined ? seen : seen.without(decodePosition(deleted, incarnations)) };
@@ -200,7 +203,10 @@ export function adoptIncarnations(log: Log, theirs: Position, mayLearn?: () => b
   }
 }
 
-/** Adopts nothing if the lineages would make this log's positions too long for other nodes. */
+/**
+ * Copies the predecessors of a writer's `latest` incarnations from `theirs` into the log. Copies nothing if other nodes
+ * could then no longer decode this log's positions.
+ */
 function adoptLineages(
   { seen }: Log,
   theirs: Position,
@@ -234,17 +240,20 @@ const MAX_BYTES = 64 * 1024;
 interface OutboxOptions {
   readonly write: Channel["write"];
   readonly clock: Clock;
-  /** Returns how long the keeper allows events to be gathered, or 0 if somebody waits for them. */
+  /** Returns how long the keeper allows this writer to buffer events, or 0 if a program waits for them. */
   readonly mayWaitMs: () => number;
-  /** Called just before events are sent. The callback may call `ask`, and the question then travels with the events. */
+  /**
+   * Called just before events are sent. If the callback calls `ask`, the confirmation request is sent together with the
+   * events.
+   */
   readonly onSend: () => void;
 }
 
 /**
- * Buffers the events on their way to one keeper. While nobody waits for the events, the outbox gathers them, because a
- * packet costs both nodes more than the events in it.
+ * Buffers the events on their way to one keeper. While no program waits for the events, they are collected and sent
+ * together, because handling a packet costs both nodes more than handling the events in it.
  *
- * Owner: a push lane. Bound: `MAX_BYTES`, plus what the stream buffers.
+ * Owner: a push stream. Bound: `MAX_BYTES`, plus what the stream buffers.
  */
 export class Outbox {
   readonly #options: OutboxOptions;
@@ -258,7 +267,7 @@ export class Outbox {
     this.#options = options;
   }
 
-  /** Returns a promise if the keeper is slow. */
+  /** Adds batches to the outbox. Returns a promise if the caller has to wait because the keeper is slow. */
   add(batches: readonly Batch[]): Promise<void> | undefined {
     for (const { bytes } of batches) {
       this.#parts.push(bytes);
@@ -266,12 +275,15 @@ export class Outbox {
     }
     const waitMs = this.#options.mayWaitMs();
     if (waitMs === 0 || this.#bytes >= MAX_BYTES) return this.flush();
-    // An error can be ignored here, because it is reported when the lane ends.
+    // An error can be ignored here, because it is reported when the push stream ends.
     this.#cancel ??= this.#options.clock.after(waitMs, () => void this.flush()?.catch(() => {}));
     return undefined;
   }
 
-  /** Asks the keeper to confirm what it has. The question is sent after all events that were added before it. */
+  /**
+   * Asks the keeper to confirm the events that it has stored. The request is sent after all events that were added
+   * before this call.
+   */
   ask(): void {
     this.#isAsking = true;
     if (!this.#isSending) void this.flush()?.catch(() => {});
@@ -327,7 +339,9 @@ export class Chunks {
   readonly #memory: Hold | undefined;
   #takenBytes = 0;
 
-  /** If `share` is set, the batches are charged to its user. The user's largest read may be ended to free memory. */
+  /**
+   * If `share` is set, the batches are charged to its peer or client, whose largest read may be ended to free memory.
+   */
   constructor(clock: Clock, share?: Share) {
     this.#clock = clock;
     this.#share = share;

@@ -7,7 +7,7 @@ import type { Channel, Network } from "./channel.js";
 import { Expansion, type ExpansionOptions } from "./expansion.js";
 import { DICTIONARY_BYTES } from "./frames.js";
 
-/** Returns the field `frames` of a request. */
+/** Returns the value of a request's field `frames`, which offers or asks for compression. */
 export const offerOf = ({ compression = "off" }: Network): number | undefined =>
   ({ on: FRAMES.wanted, auto: FRAMES.offered, off: undefined })[compression];
 

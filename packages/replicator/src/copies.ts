@@ -1,6 +1,6 @@
 /**
- * Tracks events whose programs wait until keepers have confirmed copies. Events that are written together share one
- * wait, because one question to the keepers covers all of them.
+ * Tracks appends that wait until keepers have confirmed copies of their events. Events that are written together share
+ * one wait, because one confirmation request to the keepers covers all of them.
  *
  * Owner: a replicator. Bound: the events that the log queues for the disk, plus the events whose copies are on their
  * way.
@@ -8,20 +8,23 @@
 import type { EventName } from "@meshwork/log";
 import type { EventNames, Wait } from "./topic-core.js";
 
-/** The events of one write that want the same number of copies and have the same timeout. */
+/** The appends of one disk write that wait for the same number of copies, with the same timeout. */
 export interface CopyGroup {
   readonly wait: Extract<Wait, { readonly kind: "copies" }>;
   readonly waiting: ((isMet: boolean) => void)[];
-  /** How many appends of the group have not been written yet, and therefore have no names. */
+  /** How many of these appends have not been written yet, and therefore have no event numbers. */
   unnamed: number;
   names: EventNames | undefined;
-  /** The result of the wait, or undefined while it lasts. Events can still get their names after the wait is over. */
+  /**
+   * Whether enough copies were confirmed, or undefined while the wait lasts. The wait can end before all events have
+   * been written and numbered.
+   */
   isMet: boolean | undefined;
 }
 
 /**
- * Adds an append that is now on this disk to its group. `first` is the number of the append's first event, and `name`
- * is the name of its last event.
+ * Records that an append of this `CopyGroup` is now on the local disk. `first` is the number of the append's first
+ * event, and `name` identifies its last event.
  */
 export function addStored(group: CopyGroup, name: EventName, first: number, done: (isMet: boolean) => void): void {
   group.names = { incarnation: name.incarnation, n: name.n, first: Math.min(first, group.names?.first ?? first) };
@@ -35,7 +38,7 @@ export function endWait(group: CopyGroup, isMet: boolean): void {
 }
 
 export class Copies {
-  /** The groups that still accept events, keyed by the number of copies and the timeout. */
+  /** The `CopyGroup`s that still accept events, keyed by the number of copies and the timeout. */
   readonly #open = new Map<string, CopyGroup>();
 
   /** Closes all open groups, because the log is about to write their events. Later events go into new groups. */

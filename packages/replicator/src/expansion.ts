@@ -1,6 +1,6 @@
 /**
- * Decompresses received frames a portion at a time. A frame can grow a thousandfold, so decompressing a whole chunk at
- * once could fill the memory and block the process.
+ * Decompresses received frames in portions of a few frames. A frame can grow a thousandfold, so decompressing a whole
+ * chunk at once could fill the memory and block the process.
  *
  * Owner: the reader of a stream. Bound: one portion, plus what the `FrameDecoder` holds.
  */
@@ -8,14 +8,17 @@ import type { Clock } from "@meshwork/log";
 import type { Share } from "@meshwork/protocol";
 import { FRAME_BYTES, type FrameCounts, FrameDecoder } from "./frames.js";
 
-/** A portion ends with the frame that reaches one of these limits. */
+/** One step of decompression ends with the frame that reaches one of these limits. */
 const PORTION_BYTES = 4 * FRAME_BYTES;
 const PORTION_FRAMES = 64;
 
 export interface ExpansionOptions {
   readonly counts: FrameCounts;
   readonly clock: Clock;
-  /** The share to which the decompression time is charged. Without a share, the code yields after every portion. */
+  /**
+   * The share to which the decompression time is charged. Without a share, the code yields to the event loop after
+   * every step of decompression.
+   */
   readonly share?: Share | undefined;
   /** Receives the size of the frames that wait in memory. */
   readonly onHeld?: (bytes: number) => void;
@@ -59,7 +62,8 @@ export class Expansion {
       parts.push(plain);
       bytes += plain.length;
     }
-    // Even a single part is copied, because it can be a view of a much larger buffer that no share would count.
+    // Even a single part is copied, because it can be a view of a much larger buffer whose memory is charged to no
+    // share.
     return bytes > 0 ? this.#take(Buffer.concat(parts, bytes)) : undefined;
   }
 }

@@ -79,7 +79,7 @@ export class FrameEncoder {
   }
 }
 
-/** Bound: the dictionary, one chunk, and one incomplete frame. */
+/** Decompresses the frames of one stream. Bound: the dictionary, one chunk, and one incomplete frame. */
 export class FrameDecoder {
   readonly #dictionary = new Dictionary();
   readonly #counts: FrameCounts;

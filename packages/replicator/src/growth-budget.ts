@@ -2,7 +2,7 @@
  * Limits how fast a peer can make a log's positions grow. Each branch of a writer stays in the position of every
  * reader, and each incarnation stays in the keeper's memory. A writer whose events are refused sends them again later.
  *
- * Owner: a TopicServer. Bound: one bucket for each of the last peers that have brought a branch or an incarnation.
+ * Owner: a TopicServer. Bound: one token bucket for each recent peer that has added a branch or an incarnation.
  */
 import type { Clock, MayGrow } from "@meshwork/log";
 import { TokenBuckets } from "@meshwork/protocol";

@@ -16,15 +16,15 @@
  */
 import type { Position } from "@meshwork/log";
 
-/** A writer that has just started or reconnected has the answers of all reachable keepers after this time. */
+/** The time within which all reachable keepers are expected to answer a writer that has just started or reconnected. */
 const ANSWERS_MS = 5_000;
 /**
- * A writer stops holding events back when a program has waited this long. Most keepers catch up sooner, so the writer
- * rarely has to upload its history.
+ * When a program has waited this long for a confirmation, the writer pushes its events even to a keeper that is still
+ * catching up. Most keepers catch up sooner, so the writer rarely has to upload its history.
  */
 const AWAITED_MS = 3_000;
 
-/** What a writer knows of one of the other keepers. */
+/** A writer's view of a keeper other than the one from which it may be holding back events. */
 export interface OtherKeeper {
   /** The writer's events that the keeper has last reported as seen. Undefined if it has not answered yet. */
   readonly confirmed: Position | undefined;
@@ -44,11 +44,14 @@ export interface Need {
 export class HoldBack {
   /** Whether the writer is currently holding back its events from this keeper. */
   isHolding = false;
-  /** The time of the keeper's first answer on the open push lane. Undefined unless the keeper is incomplete. */
+  /**
+   * The time of the keeper's first answer on the open push stream. Undefined unless the keeper is still catching up
+   * with other keepers.
+   */
   #sinceMs: number | undefined;
   /**
-   * True once the writer has stopped holding back for good. It then keeps pushing, even if another keeper gets ahead
-   * again.
+   * True once the writer has decided to push to this keeper. The writer then keeps pushing, even if another keeper
+   * again has more of its events.
    */
   #isReleased = false;
 
@@ -67,18 +70,25 @@ export class HoldBack {
     this.#isReleased = !isCatchingUp || (this.#isReleased && !hasLost);
   }
 
-  /** Call this when the push lane has ended. The keeper's first answer on the next lane triggers a new decision. */
+  /**
+   * Call this when the push stream has ended. The keeper's first answer on the next stream decides anew whether events
+   * are held back.
+   */
   ended(): void {
     this.#sinceMs = undefined;
     this.isHolding = false;
   }
 
-  /** Sets `isHolding`. `seen` holds the keeper's events. Returns the time at which `decide` has to be called again. */
+  /**
+   * Decides whether to hold events back from this keeper, and stores the result in `isHolding`. `seen` lists the
+   * keeper's events. Returns the time at which `decide` has to be called again.
+   */
   decide(seen: Position, others: readonly OtherKeeper[], needs: readonly Need[], nowMs: number): number {
     const ahead = others.filter(({ confirmed }) => confirmed === undefined || !seen.contains(confirmed));
     const overdue = needs.filter((need) => nowMs >= dueAtMs(need));
     const complete = others.filter(({ isComplete }) => isComplete).length;
-    // If the other keepers could still satisfy an overdue wait, the writer pushes only while that wait lasts.
+    // Stop holding back permanently if no other keeper is ahead, or if the caught-up keepers are too few for an overdue
+    // wait. For any other overdue wait, the writer pushes only until that wait ends.
     this.#isReleased ||= (others.length > 0 && ahead.length === 0) || overdue.some(({ keepers }) => keepers > complete);
     const untilMs =
       this.#sinceMs === undefined || this.#isReleased || overdue.length > 0
@@ -104,5 +114,8 @@ export class HoldBack {
   }
 }
 
-/** Returns when a wait forces the writer to push. At least half of the program's timeout is left for the push. */
+/**
+ * Returns the time at which a waiting program forces the writer to push. At least half of the program's timeout is left
+ * for the push.
+ */
 const dueAtMs = ({ sinceMs, untilMs }: Need): number => sinceMs + Math.min(AWAITED_MS, (untilMs - sinceMs) / 2);

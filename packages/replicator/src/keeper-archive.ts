@@ -1,14 +1,14 @@
 /**
- * The part of a keeper's archive that the lanes use. Other keepers send only the events on their disks, so older events
- * have to come from the archive.
+ * The operations of a keeper's archive that replication uses. Other keepers send only the events on their disks, so
+ * older events have to come from the archive.
  */
 import type { Batch } from "@meshwork/log";
 import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
 
 export interface KeeperArchive {
   /**
-   * Returns a promise while a new keeper is learning what its archive has. Lanes wait briefly for it, so that nobody
-   * sends the archived events again.
+   * Returns a promise while a new keeper is finding out which events its archive has. Pushes and pulls wait briefly for
+   * the promise, so that no node sends the archived events again.
    */
   whileBehind(): Promise<void> | undefined;
   /**
@@ -16,7 +16,7 @@ export interface KeeperArchive {
    * only for pulled batches.
    */
   beforeStore(batches: readonly Batch[], way: "pushed" | "pulled"): Promise<void> | undefined;
-  /** Resolves when the log has seen all that the archive has now. */
+  /** Resolves when the log's `seen` includes all events that the archive has now. */
   catchUp(): Promise<void>;
 }
 

@@ -39,8 +39,8 @@ export interface LeafKeepersOptions {
 }
 
 /**
- * Whether the connection has failed, as opposed to the keeper's topic. Such errors are not counted here, because the
- * leaf removes an unreachable keeper from its list anyway.
+ * Whether an error means that the connection has failed, rather than the topic at the keeper. Such errors are not
+ * counted against a keeper here, because the leaf removes an unreachable keeper from its list anyway.
  */
 export const isLostConnection = (error: unknown): boolean =>
   ["MESH_E_PEER_LOST", "MESH_E_UNREACHABLE"].includes((error as MeshError | undefined)?.code ?? "");
@@ -72,7 +72,9 @@ export class LeafKeepers {
     this.#choose();
   }
 
-  /** Counts a failed push. A leaf's push lane stays open unless something is wrong. */
+  /**
+   * Records the end of a push stream as a failure, because a leaf's push stream stays open unless something is wrong.
+   */
   pushEnded(id: string, error: unknown): void {
     const trouble = isLostConnection(error) ? undefined : this.#troubleOf(id);
     if (trouble !== undefined && ++trouble.failedPushes >= PUSH_ATTEMPTS) this.avoid(id);

@@ -8,7 +8,8 @@ import { MeshError } from "@meshwork/protocol";
 import type { Replicator } from "./replicator.js";
 
 /**
- * The timeout of a round. It is long enough to detect a dead keeper, and leaves the leaf time to ask another keeper.
+ * The timeout for pulling from all other keepers. It is long enough to detect a dead keeper, and leaves the leaf time
+ * to ask another keeper.
  */
 const ROUND_MS = 10_000;
 /** A keeper that has just started checks at this interval whether it knows the members. */

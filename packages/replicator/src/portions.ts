@@ -1,10 +1,13 @@
-/** Turns batches into events a portion at a time, because event objects take far more memory than encoded events. */
+/** Decodes batches into events in small portions, because event objects take far more memory than encoded events. */
 import type { Batch, Pacing } from "@meshwork/log";
 
 const PORTION_BYTES = 384 * 1024;
-/** A user's read may decode up to this many events without waiting for memory. */
+/** A read for a peer or client may decode up to this many events without waiting for memory. */
 export const FEW_EVENTS = 64;
-/** A portion of a user's read ends with the batch that reaches this number of events. */
+/**
+ * A read for a peer or client decodes about this many events at a time. It stops after the batch that reaches this
+ * number.
+ */
 const PORTION_EVENTS = 2_000;
 /** The objects of an event take about this much memory. */
 const EVENT_OBJECT_BYTES = 400;
@@ -50,15 +53,16 @@ function* inParts(batches: readonly Batch[], most: () => number): Generator<read
 }
 
 /**
- * Yields the events of a user's read. Each portion waits until the user's share has the memory and the time to decode
- * it.
+ * Yields the events of a read for a peer or client, in small lists. Each list is decoded only when the reader's share
+ * has the memory and the CPU time for it.
  */
 export async function* inPortions<T>(
   whole: readonly Batch[],
   { share, pool, signal }: Pacing,
   eventsOf: (batches: readonly Batch[]) => readonly T[],
 ): AsyncGenerator<readonly T[]> {
-  // A group never waits for memory. Instead, it gets smaller portions when its user is short of memory.
+  // A group's read never waits for memory. Instead, it decodes fewer events at a time when its share is short of
+  // memory.
   let most = PORTION_EVENTS;
   const measure = () => {
     most = pool === "groupJobs" && share?.isTight(pool) ? FEW_EVENTS : PORTION_EVENTS;
@@ -67,7 +71,8 @@ export async function* inPortions<T>(
   for (const portion of inParts(whole, () => most)) {
     const events = countEvents(portion);
     const bytes = EVENT_OBJECT_BYTES * events;
-    // A group's portion is charged to a separate pool, because it stays until its jobs end and would block other reads.
+    // A group's events are charged to a separate pool, because they stay in memory until their jobs end, and would
+    // otherwise block other reads.
     const mayWait = events > FEW_EVENTS && pool !== "groupJobs";
     const hold = mayWait ? await share?.queue("readEvents", bytes, signal) : share?.count(pool ?? "readEvents", bytes);
     try {
@@ -77,7 +82,7 @@ export async function* inPortions<T>(
     } finally {
       hold?.release();
     }
-    // The empty list makes the consuming loops release this portion while the next portion waits for memory.
+    // Yield an empty list, so that the consuming loops drop the previous events while the next events wait for memory.
     if (mayWait) yield [];
     measure();
   }

@@ -5,10 +5,13 @@
 import type { Clock, Position } from "@meshwork/log";
 
 const IDLE_MS = 30_000;
-/** How long a leaf's events may stay unconfirmed. A leaf asks within 80 s, and the rest allows for a slow uplink. */
+/**
+ * How long a leaf's events may stay unconfirmed. A leaf requests a confirmation within 80 s, and the remaining time
+ * allows for a slow uplink.
+ */
 export const UNCONFIRMED_MS = 300_000;
 
-/** Calls `end` when the lane has had no events for `IDLE_MS`. Returns a function that cancels the call. */
+/** Calls `end` when the push stream has carried no events for `IDLE_MS`. Returns a function that cancels the call. */
 export function whenIdle(clock: Clock, usedAtMs: () => number, end: () => void): () => void {
   const check = () => {
     const leftMs = usedAtMs() + IDLE_MS - clock.nowMs();
@@ -27,8 +30,8 @@ interface LeafLane {
 }
 
 /**
- * Like `whenIdle`, but for a leaf, whose lanes stay open while they are idle. It calls `end` when events stay
- * unconfirmed. That means that the keeper has not accepted them, and only a new lane sends them again.
+ * Like `whenIdle`, but for a leaf, whose push streams stay open while they are idle. It calls `end` if events stay
+ * unconfirmed. The keeper has then not accepted these events, and only a new stream sends them again.
  */
 export function whenUnconfirmed(
   clock: Clock,

@@ -2,7 +2,7 @@
  * Records which keepers do not let this node write or read a topic. A refusal is the keeper's own decision, so an early
  * retry would not help.
  *
- * Owner: a replicator. Bound: three lanes for each current keeper.
+ * Owner: a replicator. Bound: three entries (query, push and pull) for each current keeper.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Keeper, LaneKind } from "./topic-core.js";
@@ -10,8 +10,9 @@ import type { Keeper, LaneKind } from "./topic-core.js";
 const CODE = "MESH_E_NOT_ADMITTED";
 
 /**
- * Returns the refusal that an error contains, or undefined for any other error. Only a refusal by a handler counts: a
- * node that is merely unknown for a moment is refused before a handler runs.
+ * Returns the keeper's refusal that an error contains, or undefined for any other error. Only a refusal from the
+ * keeper's handler is returned. A refusal before the handler runs is ignored, because it can just mean that the keeper
+ * does not know this node yet.
  */
 export function refusalIn(error: unknown): MeshError | undefined {
   const { code, handlerCode, detail = "" } = (error ?? {}) as Partial<MeshError>;
@@ -36,7 +37,7 @@ export class Refusals {
     return this.#byLane.size;
   }
 
-  /** Records a keeper's latest answer or error on this lane. Returns whether the keeper refuses. */
+  /** Records the outcome of the latest query, push or pull with a keeper. Returns whether the keeper refused it. */
   record(lane: LaneKind, keeper: string, error?: unknown): boolean {
     const refusal = refusalIn(error);
     if (refusal !== undefined) this.#byLane.set(`${lane} ${keeper}`, refusal);

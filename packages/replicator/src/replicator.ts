@@ -1,13 +1,13 @@
 /**
- * Carries out what a `TopicCore` decides for one topic, using a log, a clock and streams. A node passes in real ones,
+ * Replicates one topic by carrying out the decisions of a `TopicCore`. A node passes in a real log, clock and network,
  * and the simulator passes in simulated ones.
  *
  * Two rules hold in addition to those of the core. First, a keeper confirms only what is on its disk (`TopicServer`
- * sees to that). Second, each answer on a push lane is checked for duplicated event names, which arise when this
- * machine is cloned together with its memory.
+ * enforces that). Second, each answer to a push is checked for duplicated event ids, which arise when this machine is
+ * cloned together with its memory.
  *
- * Owner: whoever uses the topic; the owner ends the replicator with `close` or `stop`. Bound: three lanes for each
- * keeper.
+ * Owner: whoever uses the topic; the owner ends the replicator with `close` or `stop`. Bound: three streams (query,
+ * push and pull) for each keeper.
  */
 
 import { createHash } from "node:crypto";
@@ -73,8 +73,8 @@ import {
 import { Unproven, type UnprovenOptions } from "./unproven.js";
 
 /**
- * A leaf switches from an incomplete keeper to the next keeper after this time, or after `HELD_CHECK_MS` if a program
- * waits.
+ * If a leaf's keeper is still catching up after this time, the leaf switches to the next keeper. If a program is
+ * waiting, it switches after `HELD_CHECK_MS`.
  */
 const HELD_MS = 30_000;
 const HELD_CHECK_MS = 1_000;
@@ -84,7 +84,7 @@ const MAX_REQUEST_BYTES = 256 * 1024;
 /** A node lists this many incarnations of each branch to a keeper that has not answered yet. */
 const FIRST_NAMED = 100;
 /**
- * Both numbers are shares of `maxOwnBytes`. Above `TRIMMED_SHARE`, a writer begins to delete events that a keeper
+ * Both numbers are fractions of `maxOwnBytes`. Above `TRIMMED_SHARE`, a writer begins to delete events that a keeper
  * holds, so that appends need not wait for space. Above `FULL_SHARE`, it also deletes events that the keeper once had
  * but has deleted.
  */
@@ -113,7 +113,7 @@ export interface ReplicatorOptions {
   readonly limits?: (() => TopicLimits | undefined) | undefined;
   /** True if the keepers are in a linked mesh. */
   readonly isRemote: boolean;
-  /** Set if this node is a leaf, which gathers its events for `sendEveryMs`. */
+  /** Set if this node is a leaf. A leaf buffers its events for `sendEveryMs` before it sends them. */
   readonly leaf?: { readonly sendEveryMs: number } | undefined;
   /** How many bytes of the topic this node may store if it is not a keeper. */
   readonly maxOwnBytes: number;
@@ -133,7 +133,10 @@ export interface ReplicatorOptions {
   /** Searches the linked mesh for keepers. It should pass the result to `keepersAre`. */
   readonly search: () => void;
   readonly onFailed: (keeper: string, error: unknown) => void;
-  /** Maps the names of writers in positions to node ids. It leaves out the nodes that are not in the mesh now. */
+  /**
+   * Converts the id prefixes that identify writers in positions to full node ids. Writers that are not in the mesh now
+   * are omitted.
+   */
   readonly idsOf: (writers: readonly string[]) => readonly string[];
   /** Called when this machine turns out to be cloned together with its memory, and the clone writes, too. */
   readonly onCopied: () => void;
@@ -176,10 +179,12 @@ export class Replicator {
   readonly options: ReplicatorOptions;
   readonly #writer: string;
   readonly #core: TopicCore;
-  /** The open lanes, keyed by kind and keeper. */
+  /** The running queries, pushes and pulls, keyed by kind and keeper. */
   readonly #lanes = new Map<string, Lane>();
   readonly #waits = new Map<Wait, (answer: Answer) => void>();
-  /** Holds what the last pull from each current keeper has left out. */
+  /**
+   * For each current keeper, the events that the last pull skipped because the keeper could not prove them authentic.
+   */
   readonly #unproven = new Map<string, Unproven>();
   readonly refusals = new Refusals();
   readonly frameCounts: FrameCounts = { plainBytes: 0, framedBytes: 0 };
@@ -251,7 +256,10 @@ export class Replicator {
     for (const decision of decisions) this.#do(decision);
   }
 
-  /** The keepers that this node uses. Only a leaf uses fewer than it knows. */
+  /**
+   * The keepers that this node uses. A leaf uses only some of the keepers that it knows, and every other node uses all
+   * of them.
+   */
   get keepers(): readonly Keeper[] {
     return this.#keepers;
   }
@@ -274,7 +282,7 @@ export class Replicator {
     return this.#core.toldBy(keeper);
   }
 
-  /** The number of open lanes and waits, for metrics. */
+  /** The number of open streams, pending waits and recorded unproven batches, for metrics. */
   get size(): number {
     return [...this.#unproven.values()].reduce((sum, { size }) => sum + size, this.#lanes.size + this.#waits.size);
   }
@@ -365,8 +373,8 @@ export class Replicator {
   }
 
   /**
-   * Sends the events that a keeper lacks, even while this disk is still syncing them. A lane that pushes only this
-   * node's events stays open for new events, until a timer of `push-watch.ts` ends it.
+   * Sends the events that a keeper lacks, even while the local disk is still syncing them. If only this node's own
+   * events are pushed, the stream stays open for new events until a timer of `push-watch.ts` ends it.
    */
   async #push(
     { keeper, has, wasRefused, needsProbe }: OpenLane,
@@ -386,7 +394,9 @@ export class Replicator {
     let encoder: FrameEncoder | undefined;
     let own: Position | undefined;
     let mayWaitMs = 0;
-    /** A leaf sends these events without delay, because they have waited already. Undefined once they are sent. */
+    /**
+     * The events that a leaf sends without buffering, because they have waited already. Undefined once they are sent.
+     */
     let backlog: Position | undefined;
     let endsBacklog = false;
     let onAnswer = () => {};
@@ -446,9 +456,13 @@ export class Replicator {
       leaf === undefined
         ? whenIdle(clock, () => usedAtMs, stop)
         : whenUnconfirmed(clock, { ...leaf, offered: expected, confirmed: () => own! }, stop);
-    // A probe works only with this node's own events, because the keeper confirms no other events on this lane.
+    // After a failed push, a leaf first sends a single batch as a probe. That works only for this node's own events,
+    // because the keeper confirms no other events on this stream.
     let mustProbe = needsProbe === true && backlog !== undefined && !pushesAll;
-    /** Sends one batch with a question. Resolves when the keeper has confirmed the batch, or when the lane ends. */
+    /**
+     * Sends one batch with a confirmation request. Resolves when the keeper has confirmed the batch, or when the stream
+     * ends.
+     */
     const probe = (batch: Batch) => {
       const cancel = clock.after(UNCONFIRMED_MS, stop);
       return new Promise<void>((resolve, reject) => {
@@ -490,8 +504,8 @@ export class Replicator {
   }
 
   /**
-   * Settles like `ended`. Meanwhile a leaf may switch to another keeper, because its events reach no keeper while they
-   * are held back.
+   * Waits for `ended` while events are held back from a keeper that is catching up. Meanwhile a leaf may switch to
+   * another keeper, because otherwise its events would reach no keeper at all.
    */
   #whileHeld(keeper: string, ended: Promise<void>): Promise<void> {
     const { leafKeepers } = this;
@@ -540,7 +554,7 @@ export class Replicator {
       const seen = log.seen.copy();
       const digest = digestOf(seen);
       const theirs = await network.request(keeper, TOPIC_OPERATIONS.compare, encodeTopicCompare({ topic, digest }));
-      // A digest does not show which events the keeper has deleted, so no event counts as held.
+      // A digest does not show which events the keeper has deleted, so report an empty `held`.
       if (digest.equals(theirs)) {
         onReport({ seen, held: new Position() });
         this.#unproven.delete(keeper);
@@ -593,7 +607,10 @@ export class Replicator {
     return this.#withholding.size > 0;
   }
 
-  /** Throws if pulls have left out events that neither this log nor the reader with this position has. */
+  /**
+   * Throws if pulls have skipped events that could not be proven authentic, and neither this log nor the reader's
+   * position has these events.
+   */
   checkPulls(position: Position): void {
     for (const unproven of this.#unproven.values()) unproven.check(this.options.log.seen, position);
   }
@@ -615,7 +632,10 @@ export class Replicator {
     });
   }
 
-  /** Resolves when the wait is over. If the wait was for a keeper, the answer names that keeper. */
+  /**
+   * Resolves when the condition of `wait` is met, or its deadline has passed. If the wait was for a keeper, the result
+   * includes that keeper's id.
+   */
   wait(wait: Wait, signal?: AbortSignal): Promise<Answer> {
     const none = { isMet: false, keeper: undefined };
     if (this.#isStopped || signal?.aborted) return Promise.resolve(none);
@@ -664,8 +684,8 @@ export class Replicator {
 
   /**
    * Like `append`, but with a callback instead of a promise, because programs append hundreds of thousands of events a
-   * second. `done` receives the name of the last event. If only copies are missing, it receives that name together with
-   * the error. After every other error, the number is 0.
+   * second. `done` receives the incarnation and the number of the last event. If the events are stored but lack copies,
+   * `done` receives these values together with the error. After every other error, the number is 0.
    */
   add(events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     const { log, keeps, maxOwnBytes } = this.options;
@@ -717,8 +737,8 @@ export class Replicator {
     const { log, clock } = this.options;
     // Fast path: most events come this way, and each further allocation per event would be measurable.
     if (copies === 0 && hooks === undefined) return void log.add(events, false, done, series);
-    // The wait begins before the write, so that the request to confirm travels together with the event. The event is
-    // sent to the keepers before the log reports its name.
+    // Begin to wait for copies before the write, so that the confirmation request is sent together with the event.
+    // After the write would be too late, because the event is pushed before the log reports its number.
     const group =
       copies === 0 ? undefined : this.#copies.of(copies, timeoutMs, clock.nowMs(), (begun) => this.#awaitCopies(begun));
     // The callbacks must not refer to the events, which would then stay in memory until they have their copies.
@@ -736,7 +756,8 @@ export class Replicator {
       }
       if (group.unnamed > 0) return;
       if (group.names !== undefined) return this.handle({ kind: "named", wait: group.wait });
-      // The log refuses an event that is too large before any write begins. No later event may join the ended wait.
+      // None of the appends was stored, so give up their wait, and keep later events from joining it. The log may not
+      // have called `onTake`, because it refuses an oversized event before any write begins.
       this.#copies.seal();
       this.#giveUp(group.wait);
     };
@@ -825,7 +846,10 @@ export class Replicator {
     ).length;
   }
 
-  /** Throws MESH_E_TOPIC_FULL if the log stays too large because no keeper takes its events. */
+  /**
+   * Frees space by deleting events that a keeper has. Throws MESH_E_TOPIC_FULL if the log stays too large because no
+   * keeper has stored its events.
+   */
   async #makeSpace(timeoutMs: number): Promise<void> {
     const { log, name, maxOwnBytes, lastSeen, clock } = this.options;
     if (log.bytes <= TRIMMED_SHARE * maxOwnBytes) return;
@@ -850,15 +874,18 @@ export class Replicator {
     this.handle({ kind: "trimmed", isEnough: log.bytes <= FULL_SHARE * maxOwnBytes });
   }
 
-  /** Pulls from all keepers. A keeper with a new limit then adopts what the other keepers have deleted. */
+  /**
+   * Pulls from all keepers again. If this keeper has a new retention limit, it then marks as deleted the events that
+   * the other keepers have deleted.
+   */
   catchUpAgain(): void {
     this.catchUp.beginAgain();
     this.handle({ kind: "lost" });
   }
 
   /**
-   * Handles events that this disk has lost. Other keepers may have them, and so may their writers. The writers believe
-   * that this keeper still has the events, so it sends them its digest.
+   * Recovers events that the local disk has lost. Other keepers may have these events, and so may their writers. The
+   * writers believe that this keeper still has the events, so it sends its digest to make them push again.
    */
   lost(events: Position): void {
     const { topic, log, keeps, network, idsOf } = this.options;
@@ -904,8 +931,8 @@ export class Replicator {
   }
 
   /**
-   * Pushes the events that keepers lack, and waits at most `timeoutMs`. Resolves with whether some keeper has
-   * everything that this node offers.
+   * Pushes the events that keepers lack, and waits at most `timeoutMs`. Resolves with true if some keeper has all
+   * events that this node had to push.
    */
   async close(timeoutMs: number): Promise<boolean> {
     this.handle({ kind: "closing" });
@@ -948,7 +975,7 @@ export function encodeForRequest(position: Position, keeperHas?: Position, named
   return bytes.length <= MAX_REQUEST_BYTES ? bytes : encodePosition(position);
 }
 
-/** Two logs have the same digest if they have seen the same events. */
+/** Returns a short hash of a position. Two logs have the same digest if they have seen the same events. */
 export function digestOf(position: Position): Buffer {
   return createHash("sha256").update(encodePosition(position, 1)).digest().subarray(0, 16);
 }

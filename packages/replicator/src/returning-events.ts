@@ -16,7 +16,10 @@ import { addSpan, type Batch, type Log, Position } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
 import type { KeeperHas } from "./topic-core.js";
 
-/** Other writers may be storing events at the same time, so a log counts as full a little early. */
+/**
+ * A log is treated as full above this fraction of its size limit. The margin allows for events that other writers push
+ * at the same time.
+ */
 const FULL_SHARE = 0.75;
 
 export class ReturningEvents {
@@ -35,7 +38,10 @@ export class ReturningEvents {
     if (held !== seen) this.#deletedElsewhere.merge(seen.without(held));
   }
 
-  /** Returns the batches to store. If some are too old, it resolves when the log counts them as deleted. */
+  /**
+   * Returns the batches to store. If some batches are too old, it returns a promise, which resolves after the log has
+   * marked them as deleted.
+   */
   withoutOld(
     batches: readonly Batch[],
     limits: () => TopicLimits | undefined,

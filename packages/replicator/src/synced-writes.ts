@@ -1,9 +1,9 @@
 /**
  * Syncs a leaf's log before each write to a keeper. Otherwise a power cut could remove an event from the leaf's disk
- * that a keeper already has. The leaf's next events would then begin a new branch, which stays in the topic's position
- * for ever.
+ * although a keeper already has that event. The leaf's next events would then begin a new branch, which stays in the
+ * topic's position for ever.
  *
- * Owner: a push lane. Bound: the lane waits for the write of a full outbox before it reads further events.
+ * Owner: a push stream. Bound: the push waits for the write of a full outbox before it reads further events.
  */
 import type { Log } from "@meshwork/log";
 import type { Channel } from "./channel.js";

@@ -76,12 +76,12 @@ export interface EventNames extends EventName {
 }
 
 /**
- * Something that a program waits for, until `untilMs` at the latest. A `copies` wait lasts until `count` keepers have
- * the events; its `of` returns undefined until the events have their names.
+ * A condition that a program waits for, until `untilMs` at the latest. A `copies` wait lasts until `count` keepers have
+ * the events. Its function `of` returns the events' numbers, or undefined while the events are not written yet.
  */
 export type Wait = { readonly untilMs: number } & (
   | { readonly kind: "copies"; readonly count: number; readonly of: () => EventNames | undefined }
-  /** Waits for a keeper that has everything that this node offers. */
+  /** Waits until some keeper has all events that this node has to push. */
   | { readonly kind: "handed-over" }
   /** Waits for a keeper to read from, which must have the events in `having`. `not` lists keepers that have failed. */
   | { readonly kind: "keeper"; readonly having: Position; readonly not: ReadonlySet<string> }
@@ -105,7 +105,7 @@ export type CoreEvent =
   | { readonly kind: "sent"; readonly keeper: string; readonly endsBacklog?: boolean }
   | { readonly kind: "ended"; readonly keeper: string; readonly lane: LaneKind; readonly error?: string | undefined }
   | { readonly kind: "wait"; readonly wait: Wait }
-  /** The events of a `copies` wait have been written, so their names are known. */
+  /** The events of a `copies` wait have been written, so their numbers are known. */
   | { readonly kind: "named"; readonly wait: Wait }
   | { readonly kind: "gave-up"; readonly wait: Wait }
   /** The log needs space. */
@@ -146,7 +146,7 @@ export interface LogView {
 }
 
 export interface TopicCoreOptions {
-  /** This node's name in positions. */
+  /** The prefix of this node's id that identifies it as a writer in positions. */
   readonly self: string;
   readonly log: LogView;
   readonly keeps: boolean;
@@ -164,10 +164,12 @@ export interface TopicCoreOptions {
 
 interface Lane {
   isOpen: boolean;
-  /** The core numbers all lanes in the order in which it opens them. */
+  /**
+   * The sequence number of this query, push or pull. The core numbers them all in the order in which it starts them.
+   */
   number: number;
   failures: number;
-  /** The lane does not open before this time. */
+  /** The earliest time at which this query, push or pull may start again. */
   notBeforeMs: number;
   lastError: string | undefined;
 }
@@ -203,10 +205,13 @@ interface View {
 /** What `mesh topics NAME` shows of a keeper. */
 export interface KeeperState {
   readonly keeper: string;
-  /** How many of the offered events the keeper has not confirmed. Undefined if the keeper has not answered yet. */
+  /**
+   * The number of events that this node has to push and that the keeper has not confirmed. Undefined if the keeper has
+   * not answered yet.
+   */
   readonly lacks: number | undefined;
   readonly error: string | undefined;
-  /** When the failed lane opens again. */
+  /** The time at which the failed query, push or pull is retried. */
   readonly nextAtMs: number | undefined;
 }
 
@@ -244,8 +249,8 @@ export class TopicCore {
   /** Holds each wait with the time at which it began. */
   readonly #waits = new Map<Wait, number>();
   /**
-   * For each `everything` wait, the keepers from which this node still has to pull. Only a lane with a number higher
-   * than `above` counts, because it opened after the wait began.
+   * For each `everything` wait, the keepers from which this node still has to pull. A pull satisfies the wait only if
+   * its number is higher than `above`, which means that it started after the wait began.
    */
   readonly #pendingPulls = new Map<Wait, { readonly above: number; readonly keepers: Set<string> }>();
   #lanesOpened = 0;
@@ -267,7 +272,10 @@ export class TopicCore {
     if (options.isRemote) this.#searchAtMs = 0;
   }
 
-  /** The caller must send a `tick` at the returned `nextAtMs`, unless another event comes first. */
+  /**
+   * Handles one event, and returns the resulting decisions. The caller must send a `tick` at the returned `nextAtMs`,
+   * unless another event comes first.
+   */
   handle(event: CoreEvent, nowMs: number): { readonly decisions: readonly Decision[]; readonly nextAtMs: number } {
     this.#nextAtMs = NEVER;
     this.#record(event, nowMs);
@@ -289,7 +297,8 @@ export class TopicCore {
   }
 
   /**
-   * Whether the open push lane to this keeper must hold its events back. The core replaces the lane when that changes.
+   * Whether the open push stream must hold its events back, because the keeper is catching up. The core replaces the
+   * stream when that changes.
    */
   holdsBack(keeper: string): boolean {
     return this.#views.get(keeper)?.holdBack.isHolding === true;
@@ -378,11 +387,11 @@ export class TopicCore {
   /** Forgets what a restarted keeper had, because its new process may have a different disk. */
   #restarted(known: View, keeper: Keeper, nowMs: number): void {
     const view = newView(keeper, nowMs);
-    // Open lanes stay open. Streams to the old process end by themselves, and a lane may already be connected to the
-    // new process, whose first answer can arrive before the news of the restart.
+    // Open streams stay open. Streams to the old process end by themselves. A stream may also already lead to the new
+    // process, whose first answer can arrive before the news of the restart.
     for (const lane of LANES) view.lanes[lane].isOpen = known.lanes[lane].isOpen;
     view.isAsked = false;
-    // Cancel a lane that is holding events back, because such a lane never resumes sending.
+    // Cancel a push that is holding events back, because such a push never resumes sending.
     if (known.holdBack.isHolding) this.#cancelPush(view);
     if (this.#omits("trust-only-answers")) Object.assign(view, { has: known.has, knowsAll: known.knowsAll });
     this.#views.set(keeper.id, this.#omits("isolate-failures") ? { ...view, lanes: known.lanes } : view);
@@ -423,7 +432,8 @@ export class TopicCore {
 
   #reported(view: View, lane: LaneKind, has: KeeperHas, nowMs: number): void {
     const { self, keeps } = this.#options;
-    // Keepers hold nothing back from each other, because an incomplete keeper would pull the same events anyway.
+    // Only plain writers hold events back. Between keepers it would save nothing, because a keeper that is catching up
+    // would pull the same events anyway.
     if (lane === "push" && !keeps && !view.pushesAll && !this.#omits("hold-back-confirmed")) {
       const { isCatchingUp = false, seen } = has;
       const before = isCatchingUp ? view.lastReported?.onlyWriter(self) : undefined;
@@ -480,7 +490,7 @@ export class TopicCore {
     if (this.#options.isRemote) this.#searchAtMs = Math.min(this.#searchAtMs, nowMs + SEARCH_MS);
   }
 
-  /** Decides which lanes to this keeper open. No lane is opened anywhere else. */
+  /** Decides whether to start a query, a push or a pull with this keeper. They are started nowhere else. */
   #decide(view: View, nowMs: number): void {
     const { lanes } = view;
     const offersAll = this.#offersAll;
@@ -518,12 +528,12 @@ export class TopicCore {
       : holdBack.decide(view.lastReported!, others, needs, nowMs);
     this.#isDue(untilMs, nowMs);
     if (!wasHolding || holdBack.isHolding) return;
-    // The keeper has pulled events in the meantime. A new lane begins with what the keeper has now.
+    // The keeper has pulled events in the meantime, so restart the push from what the keeper has now.
     this.#cancelPush(view);
     this.#decide(view, nowMs);
   }
 
-  /** The waits for which a keeper has to get this node's events. */
+  /** The pending waits that can end only after a keeper has received this node's events. */
   get #needs(): Need[] {
     return [...this.#waits].flatMap(([wait, sinceMs]) => {
       if (wait.kind === "keeper" || wait.kind === "everything") return [];
@@ -539,7 +549,8 @@ export class TopicCore {
     const { keeper, isMismatchKnown } = view;
     if (kind === "query") view.queriedAtMs = nowMs;
     else if (kind === "pull") Object.assign(view, { isInSync: true, isMismatchKnown: false });
-    // A keeper begins each push lane by reporting what it has, so the new lane counts as asked.
+    // A new push needs no confirmation request yet, because the keeper begins each push stream by reporting what it
+    // has.
     else {
       Object.assign(view, { pushesAll: this.#offersAll, isAsked: true, askedAtMs: nowMs });
     }
@@ -587,7 +598,7 @@ export class TopicCore {
     return hasOthers(log.seen) && hasOthers(log.held);
   }
 
-  /** The events that this node offers, and that keepers should therefore have. */
+  /** The events that this node has to push to every keeper that lacks them. */
   get #offered(): Position {
     const { log, self } = this.#options;
     return this.#offersAll ? log.held : log.heldOf(self);
@@ -654,8 +665,8 @@ function withWriterReplaced(known: KeeperHas, writer: string, has: KeeperHas): K
 }
 
 /**
- * Whether the event can end the wait. With many waits, checking every wait after every event would take most of a
- * writer's time.
+ * Whether the event can end the wait. This filter is needed because, with many waits, checking every wait after every
+ * event would take most of a writer's time.
  */
 function mayEnd(event: CoreEvent, wait: Wait): boolean {
   if (event.kind === "wait" || event.kind === "named") return event.wait === wait;

@@ -57,7 +57,10 @@ const MAX_TRAVEL_MS = 5_000;
 export interface Reading extends Pacing {
   /** The events that the program already has. The position grows with each event that is read. */
   readonly position: Position;
-  /** Where the read begins. `last` applies only until a log has answered. `sinceMs` applies to the whole read. */
+  /**
+   * Where the read begins. `last` applies only until the first keeper or the local log has answered. `sinceMs` applies
+   * to the whole read.
+   */
   readonly beginning: Beginning | undefined;
   readonly live: boolean;
   readonly signal: AbortSignal;
@@ -71,20 +74,21 @@ export interface Reading extends Pacing {
    */
   readonly seenBefore: Position | undefined;
   /**
-   * Returns how many delivered events the program has not taken yet. The reader uses it to report progress to keepers.
+   * Returns how many delivered events the program has not consumed yet. The reader uses this number to report progress
+   * to keepers.
    */
   readonly untaken?: (() => number) | undefined;
   /** If true, the program does not count as a reader of the topic, and keepers do not record its progress. */
   readonly looks?: boolean | undefined;
   /** The read returns only events whose keys match this filter. */
   readonly key?: string | undefined;
-  /** Names the reading program, if it runs beside this node as a client. */
+  /** The name of the client, if the node reads on behalf of a client. */
   readonly client?: string | undefined;
   /** The offset on this disk at which an earlier read of the program ended. */
   readonly offset?: ReadOffset | undefined;
   /** If true, the read also returns events that have expired. */
   readonly includeExpired?: boolean | undefined;
-  /** `read` sets this field for a read that is not live. */
+  /** Collects the events that keepers could not prove authentic. `read` sets this field if the read is not live. */
   readonly unproven?: Unproven;
 }
 
@@ -114,8 +118,8 @@ export class TopicReader<T> {
   /** Holds the open streams, each with the id of its keeper. */
   readonly #streams = new Map<Channel, string>();
   /**
-   * True once a keeper has sent a batch with a wrong hash. Until then, reads let the keeper skip its own hash checks,
-   * which are two fifths of its work for a read.
+   * True once a keeper has sent a batch with a wrong hash. Until then, reads let keepers skip their hash checks, which
+   * make up two fifths of a keeper's work for a read.
    */
   #hasSeenDamage = false;
   /** Each function ends the pause of one read, and removes itself. */
@@ -205,7 +209,8 @@ export class TopicReader<T> {
   async *#readComplete(reading: Reading): AsyncGenerator<readonly T[]> {
     const log = this.#log;
     for (;;) {
-      // A pull asks only for events that do not count as seen, so it must wait until known damage has been scanned.
+      // Wait until known damage has been scanned. Until then, the destroyed events are still in `seen`, and a pull
+      // would not request them.
       const losses = await log.countLosses();
       await this.#pullAll(reading);
       const wanted = log.held.copy();
@@ -288,8 +293,8 @@ export class TopicReader<T> {
       const { keeper } = await this.#replicator.wait(wait, signal);
       if (keeper === undefined) {
         not.clear();
-        // No keeper has confirmed this node's events. A keeper whose disk is full takes no new events, but still has
-        // the events of other nodes. So the reader takes this node's events from this disk, and accepts any keeper.
+        // No keeper has confirmed this node's events, perhaps because the keepers' disks are full. Such keepers still
+        // have the events of other nodes. So read this node's events from the local log, and then accept any keeper.
         if (!reading.beginning?.last && clock.nowMs() - startedAtMs > NO_KEEPER_MS && having.writerCount > 0) {
           having = new Position();
           yield* this.readDisk({ ...rest, live: false });
@@ -529,7 +534,7 @@ export class TopicReader<T> {
       // Events that this node had before the call are not new, however recently they reached the keeper.
       if (last === 0 && live && reading.seenBefore !== undefined)
         position.merge(reading.seenBefore.rebasedOn(new Incarnations()));
-      // `skipped` counts only if the reader asked to skip events. Otherwise a malicious keeper could hide everything.
+      // Apply `skipped` only if the reader asked to skip events. Otherwise a malicious keeper could hide everything.
       if (skipped !== undefined && reading.beginning !== undefined) position.merge(skipped);
       onAnswer(seen);
       let delivered = 0;
@@ -567,8 +572,8 @@ export class TopicReader<T> {
   }
 
   /**
-   * Reports to the keeper how many events of this stream the program has taken. It checks every `everyMs`, and reports
-   * only a changed number. Returns a function that sends a final report and ends the stream.
+   * Reports to the keeper how many events of this stream the program has consumed. It checks every `everyMs`, and
+   * reports only a changed number. Returns a function that sends a final report and ends the stream.
    */
   #reportTaken(channel: Channel, everyMs: number, taken: () => number): () => void {
     const { after } = this.#replicator.options.clock;
@@ -608,8 +613,9 @@ export class TopicReader<T> {
   }
 
   /**
-   * Returns the beginning for a request that is made now. A live read also gets the events that arrived between the
-   * call and now. A read that is not live gets the last events that exist now.
+   * Returns the options that define where a read begins, for a request that is sent now. A live read also gets the
+   * events that arrived between the program's call and now. A read that is not live gets the last events that exist
+   * now.
    */
   #beginningNow({ beginning, askedAtMs, live, key }: Reading, travelMs = 0): Beginning | undefined {
     const askedMsAgo = Math.ceil(this.#replicator.options.clock.nowMs() - askedAtMs + travelMs);
@@ -655,7 +661,10 @@ class IdleTimeout {
     return this.#nowMs - this.#sinceMs;
   }
 
-  /** `progress` is any number that changes whenever the read makes progress. */
+  /**
+   * Whether the read has made no progress for the whole timeout. `progress` is any number that changes whenever the
+   * read advances.
+   */
   isOver(progress: number): boolean {
     if (progress !== this.#progress) this.#sinceMs = this.#nowMs;
     this.#progress = progress;

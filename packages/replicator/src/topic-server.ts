@@ -1,6 +1,6 @@
 /**
- * The keeper's side of each lane. A keeper accepts events from writers, and sends events to readers and other keepers.
- * It confirms only what is on its disk.
+ * The keeper's side of replication. A keeper accepts events from writers, and sends events to readers and other
+ * keepers. It confirms only what is on its disk.
  *
  * Owner: a node that keeps the topic. Bound: the streams that the node accepts.
  */
@@ -64,7 +64,7 @@ const SLICE_BATCHES = 200;
 const LEFT_OUT_BYTES_OF_WRITER = 16 * 1024;
 /** The keeper reports left-out events after this many bytes at the latest, so that the reader sees progress. */
 const LEFT_OUT_BYTES = 4 * 1024 * 1024;
-/** A live reader reports at this interval how many events its program has taken, if that number has changed. */
+/** A live reader reports at this interval how many events its program has consumed, if that number has changed. */
 const TAKEN_EVERY_MS = 2_000;
 const LEAF_TAKEN_EVERY_MS = 60_000;
 /**
@@ -85,7 +85,9 @@ export interface ReaderHooks {
   readonly onStart?: (position: Position) => void;
   readonly onFile?: (name: string) => void;
   readonly onSent?: (batches: readonly Batch[]) => void;
-  /** Receives how many of the sent events the reader's program has taken. Earlier versions do not report this. */
+  /**
+   * Called with the number of sent events that the reader's program has consumed. Earlier versions do not report this.
+   */
   readonly onTaken?: (events: number) => void;
 }
 
@@ -171,7 +173,10 @@ export class TopicServer {
     for (const channel of this.#channels) channel.reset(reason);
   }
 
-  /** `theirs` is the position with which the writer has opened the stream, as `Log.admit` has decoded it. */
+  /**
+   * Serves a stream on which a writer pushes events. `theirs` is the position that the writer sent when it opened the
+   * stream, as decoded by `Log.admit`.
+   */
   async acceptPush(
     channel: Channel,
     theirs: Position,
@@ -181,7 +186,7 @@ export class TopicServer {
   ): Promise<void> {
     const { log, omit } = this.#replicator.options;
     const { catchUp, archive } = this.#replicator;
-    // A node that offers no events only asks what this keeper has.
+    // A node that has no events to push need not wait, because it only asks what this keeper has.
     const waiting = theirs.writerCount > 0 ? (archive?.whileBehind() ?? catchUp.beforePush()) : undefined;
     if (waiting !== undefined) await waiting;
     if (this.#endedBy !== undefined) throw this.#endedBy;
@@ -211,8 +216,8 @@ export class TopicServer {
     const stopWaiting = isCatchingUp ? catchUp.whenComplete(onComplete) : undefined;
     const splitter = new BatchSplitter({ isFromKeeper: false });
     /**
-     * Chunks are numbered as they arrive. All chunks up to the number `wanted` are urgent, including those that have
-     * not reached the log yet.
+     * Chunks are numbered as they arrive. All chunks up to the number `wanted` must be written without delay, including
+     * those that have not reached the log yet.
      */
     let received = 0;
     let wanted = 0;
@@ -400,7 +405,8 @@ export class TopicServer {
       }
     }
     if (leftOut.bytes > 0) await send([leftOut.take()]);
-    // Fail a leaf's read if pulls have left out unproven events. The leaf asks no other keeper, so it would not notice.
+    // Fail a leaf's read if pulls have skipped events that could not be proven authentic. The leaf asks no other
+    // keeper, so it would not notice that events are missing.
     if (request.isLeaf && !live && last !== 0) this.#replicator.checkPulls(position);
   }
 

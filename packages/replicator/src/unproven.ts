@@ -40,7 +40,7 @@ export class Unproven {
     return this.#entries.size;
   }
 
-  /** The ids of the writers whose passes were lacking. */
+  /** The ids of the writers for which a keeper could show no pass. */
   get withoutPass(): string[] {
     return [...this.#entries.values()].flatMap(({ id, lacks }) => (lacks === "pass" ? id : []));
   }

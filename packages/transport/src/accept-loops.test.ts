@@ -1,4 +1,7 @@
-/** Tests that the accept loops do not spin on a closed link, which answers every call with null at once. */
+/**
+ * Tests that the accept loops do not spin on a closed connection or endpoint, which answers every call with null at
+ * once.
+ */
 
 import { encodeFrame, encodeHello } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";

@@ -32,16 +32,22 @@ export type ProbeFrame =
   | { readonly kind: "obituary"; readonly obituary: Obituary };
 
 export type IndirectReply =
-  /** The helper received data from the target this long ago. */
+  /** The asked member last received data from the target `heardAgoMs` ago. */
   | { readonly outcome: "reached"; readonly heardAgoMs: number }
-  /** The helper did not reach the target in time. It signs as witness for this version of the target, or for a newer one that it knows. */
+  /**
+   * The asked member did not reach the target in time. It supplies the second signature for an obituary, either for the
+   * requested version of the target's record or for a newer version that it knows.
+   */
   | {
       readonly outcome: "unreached";
       readonly generation: number;
       readonly sequence: number;
       readonly signature: Uint8Array;
     }
-  /** The helper cannot answer, because it has stalled, does not know the target, or gets too many requests. */
+  /**
+   * The asked member declines to probe, because it has stalled, does not know the target, or receives too many
+   * requests.
+   */
   | { readonly outcome: "declined" };
 
 const KIND = { request: 2, reply: 3, obituary: 4 } as const;

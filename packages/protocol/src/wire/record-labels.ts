@@ -1,8 +1,8 @@
 /**
- * The labels of a node record: its tags, the topics that the node subscribes to, and those that it keeps. Selectors, publishers and writers read them
- * in the directory.
+ * Validates and compares the parts of a node record that programs choose: the node's tags, the topics that it
+ * subscribes to, and the topics that it keeps. Selectors, publishers and writers read these parts in the directory.
  *
- * All members store them, so together they are limited to 1,024 bytes.
+ * Every member stores every record, so these parts are limited to 1,024 bytes together.
  */
 import { DecodeError } from "../errors.js";
 import { isOperationName } from "../names.js";
@@ -27,7 +27,7 @@ const KEY = /^[a-z0-9][a-z0-9._-]{0,31}$/;
 const CONTROL = /\p{C}/u;
 const encoder = new TextEncoder();
 
-/** Topics are named like operations. */
+/** Whether a string is a valid topic name. Topic names have the same syntax as operation names. */
 export const isTopicName = isOperationName;
 
 export function isTagKey(key: string): boolean {
@@ -38,7 +38,7 @@ export function isTagValue(value: string): boolean {
   return !CONTROL.test(value) && encoder.encode(value).length <= LABEL_LIMITS.valueBytes;
 }
 
-/** Says which limit the labels exceed. Undefined if they can be published. */
+/** Returns a description of the limit that the tags and topics exceed, or undefined if they fit into a record. */
 export function excessOf({ tags = {}, topics = [], keeps = [] }: Labels): string | undefined {
   const pairs = Object.entries(tags);
   if (pairs.length > LABEL_LIMITS.tags) return `${pairs.length} tags, at most ${LABEL_LIMITS.tags}`;
@@ -61,7 +61,7 @@ export const tagField = (number: number): Field<readonly [string, string]> =>
     ([key, value]) => ({ key, value }),
   );
 
-/** Whether two records have the same labels, in any order. */
+/** Whether two records have the same tags and topics, in any order. */
 export function sameLabels(a: Labels, b: Labels): boolean {
   if (a.servesGroups !== b.servesGroups) return false;
   return sameTags(a.tags, b.tags) && sameNames(a.topics, b.topics) && sameNames(a.keeps, b.keeps);

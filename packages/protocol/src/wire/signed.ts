@@ -6,7 +6,7 @@ import { DecodeError } from "../errors.js";
 import { bytes, exactBytes, Message } from "./fields.js";
 
 export type Sign = (message: Uint8Array) => Uint8Array;
-/** `id` is the public key of the signer. */
+/** Checks a signature. `id` is the public key of the signer. */
 export type Verify = (id: string, message: Uint8Array, signature: Uint8Array) => boolean;
 
 export interface SignedPayload {

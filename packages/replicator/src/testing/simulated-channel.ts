@@ -1,6 +1,6 @@
 /**
- * Streams between simulated machines. A stream keeps its chunks in order and has a flow-control window. It is lost when
- * its link or one of its two processes is lost.
+ * Simulates streams between machines. A stream keeps its chunks in order and has a flow-control window. It fails if the
+ * network between the machines fails, or if one of the two processes dies.
  */
 
 import { forever, type Life, type VirtualClock } from "@meshwork/log/testing";
@@ -99,7 +99,7 @@ export class ChannelEnd implements Channel {
     });
   }
 
-  /** Tells the other end that this end has read everything. The message is lost if the link is cut. */
+  /** Tells the other end that this end has read everything. The message is lost if the network is cut. */
   #acknowledgeEnd(): void {
     const other = this.#other;
     if (other.#onFinished === undefined) return;
@@ -117,7 +117,7 @@ export class ChannelEnd implements Channel {
 
   #deliver(afterMs: number): void {
     this.#clock.after(afterMs, () => {
-      // While the link is cut, a live sender retries. The messages of a dead sender are lost.
+      // While the network is cut, a live sender retries. The messages of a dead sender are lost.
       if (this.#link.isCut) return this.life.isAlive ? this.#deliver(RETRY_MS) : undefined;
       this.#other.#take(this.#outbox.shift()!.message);
       const [next] = this.#outbox;

@@ -1,6 +1,7 @@
 /**
- * Decides which peers may connect and in which topics they may take part. The node implements it with the charters of its
- * meshes. The transport asks it before it sends its own hello, so a refused peer learns nothing.
+ * Decides which peers may connect, and in which gossip topics they may take part. The node implements this interface
+ * with the charters of its meshes. The transport consults the gatekeeper before it answers a hello, so a refused peer
+ * learns nothing.
  */
 import type { Hello, HelloCredential, Refusal } from "@meshwork/protocol";
 
@@ -31,7 +32,7 @@ export interface LinkedPeer {
 }
 
 export interface Gatekeeper {
-  /** `hello` is undefined for peers on `/iroh-gossip/1`, which send none. */
+  /** Decides whether a peer may connect. `hello` is undefined for peers on `/iroh-gossip/1`, which send no hello. */
   judge(peerId: string, hello: Hello | undefined): Judgement;
   /** Whether this node should never dial the peer. */
   isRevoked(peerId: string): boolean;

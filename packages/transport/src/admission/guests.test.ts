@@ -1,4 +1,7 @@
-/** Tests guests on an in-process network with a manual clock. */
+/**
+ * Tests how the transport serves nodes that connect without a pass to redeem a ticket. The tests use an in-process
+ * network and a manual clock.
+ */
 import { encodeFrame } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";

@@ -80,8 +80,8 @@ export class Channels {
     });
     const ended = this.#track(connection, 1, this.#defaults);
     const send = this.#writer(connection, stream, tag, Uint8Array.of(tag), this.#defaults, ended);
-    // Finish the stream when its connection is retired, so that its owner opens a new stream on the new connection. If
-    // the connection is already retired, let the owner write its first frame before that.
+    // Finish the stream when another connection replaces this one, so that the stream's owner opens a new stream there.
+    // If the connection is already replaced, let the owner write its first frame before the stream finishes.
     const finish = () => void send.finish().catch(() => {});
     if (connection.retired) setImmediate(finish);
     else ended.whenEnded(connection.onRetired(finish));
@@ -130,7 +130,8 @@ export class Channels {
   ): StreamWriter {
     const kind = kindOfTag(tag);
     return new StreamWriter(stream, {
-      // Only the streams that this node opens have a prefix. They allow a burst of 1,024 requests of 16 KiB.
+      // A stream that this node has opened, which is recognized by its prefix, may queue a burst of 1,024 requests of
+      // 16 KiB.
       maxQueuedBytes: this.#limits.streamQueueBytes,
       maxBurstBytes: (prefix === undefined ? 1 : 16) * this.#limits.streamQueueBytes,
       prefix,

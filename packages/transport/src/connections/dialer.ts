@@ -114,7 +114,10 @@ export class Dialer {
     return this.#times.recentMs(this.#options.clock.now());
   }
 
-  /** Joins the dial in progress if it covers all known addresses. Rejects with a MeshError. */
+  /**
+   * Dials a peer. If a running dial already covers all known addresses, returns the result of that dial instead.
+   * Rejects with a MeshError.
+   */
   dial(peerId: string, forCalls = false): Promise<PeerConnection> {
     const addresses = this.#options.addressesOf(peerId);
     const running = this.#dials.get(peerId);
@@ -303,7 +306,10 @@ export class DialTimeout {
     return this.#isOutdated(nowMs) ? this.#minMs : this.#timeoutMs;
   }
 
-  /** The timeout is three times the dial's duration, but shrinks by at most half per dial. */
+  /**
+   * Records a successful dial. The timeout becomes three times that dial's duration, but shrinks by at most half per
+   * dial.
+   */
   succeeded(tookMs: number, nowMs: number): void {
     this.#set(Math.max(DURATION_FACTOR * tookMs, this.timeoutMs(nowMs) / 2));
     this.#last = { tookMs, atMs: nowMs };

@@ -376,7 +376,7 @@ test("an unused connection is closed after 30 s, but not while it is held or use
     await settle();
   }
   expect(a.sizes().connections).toBe(1);
-  // Probes do not count as use.
+  // Probes do not keep a connection from being closed as idle.
   await settled(a.probe(b.id, 1_000));
   await clock.advance(36_000);
   expect([a.sizes().connections, b.sizes().connections]).toEqual([0, 0]);
@@ -455,7 +455,7 @@ test("close leaves no timer behind, whatever was in progress", async () => {
   const closing = Promise.all([a.close(), b.close()]);
   await clock.advance(2_100);
   await closing;
-  // The dial to an unused address belongs to the link and has its own timeout.
+  // The dial to an unused address continues in the endpoint until its own timeout.
   await clock.advance(3_000);
   await Promise.all(failures);
   expect(clock.pendingTimers).toBe(0);
