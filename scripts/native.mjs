@@ -29,7 +29,9 @@ Builds the native library for this machine. The first build for a system takes t
 
 Names: ${Object.keys(TARGETS).join(", ")}
 `;
-/** The release workflow builds these on their own systems. The list of licences covers them, too. */
+/**
+ * The targets that the release workflow builds on their own operating systems. The list of licences covers them too.
+ */
 const OTHER_TRIPLES = ["aarch64-apple-darwin", "aarch64-pc-windows-msvc"];
 
 const [mode, platform = PLATFORM, ...rest] = process.argv.slice(2).flatMap((word) => word.split("="));

@@ -1,6 +1,7 @@
 /**
- * `npm run pack`: writes `out/meshwork-<version>.tgz`, the package as people install it. It holds the files that an installation from git
- * has, too, and the native libraries for other platforms. Its `package.json` leaves out what only a checkout needs.
+ * `npm run pack`: writes `out/meshwork-<version>.tgz`, the package that users install. It contains the same files as an
+ * installation from git, plus the native libraries for other platforms. Its `package.json` leaves out the fields that
+ * only a checkout needs.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync } from "node:fs";

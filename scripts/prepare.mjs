@@ -12,7 +12,8 @@ const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const source = join(root, "packages/meshwork");
 const types = join(source, "dist/types");
 
-// The first `npx mesh` in a clone runs this, too, and would wait for the whole build. `npm start` has built what the command needs.
+// Skip the build under `npx`. The first `npx mesh` in a clone also runs this script, although `npm start` has already
+// built what the command needs.
 const { npm_command: command, npm_lifecycle_event: event } = process.env;
 if (!(command === "exec" && event === "prepare")) await prepare();
 
@@ -29,7 +30,10 @@ async function prepare() {
   writeFileSync(join(source, "dist/licenses.md"), `${licenseTexts()}\n${readFileSync(NATIVE_LICENSES, "utf8")}`);
 }
 
-/** Declarations of the workspace's packages and of dependencies are copied in: the installed package has neither. */
+/**
+ * Bundles the type declarations. Those of workspace packages and dependencies are inlined, because these packages are
+ * not installed with meshwork.
+ */
 async function bundleTypes() {
   const [{ rollup }, { dts }] = await Promise.all([import("rollup"), import("rollup-plugin-dts")]);
   rmSync(types, { recursive: true, force: true });
@@ -42,15 +46,16 @@ async function bundleTypes() {
     external: /^node:/,
     plugins: [dts({ respectExternal: true, tsconfig: join(source, "tsconfig.json") }), valuesThatExist()],
   });
-  // Nodes can be used with `await using`, whose types are in no default library before ES2026. Byte streams are those of Node.js.
+  // The declarations need two references: `await using` has no types in the default libraries before ES2026, and byte
+  // streams use the types of Node.js.
   const banner = `/// <reference lib="esnext.disposable" />\n/// <reference types="node" />`;
   await bundle.write({ dir: types, chunkFileNames: "shared-[hash].d.ts", banner });
   await bundle.close();
 }
 
 /**
- * rollup-plugin-dts declares classes and constants as values, even where a module exports only their types. A program could then import what does not
- * exist.
+ * Returns a plugin that keeps the declared exports in line with the bundle. rollup-plugin-dts declares classes and
+ * constants as values even if a module exports only their types, so a program could import a value that does not exist.
  */
 function valuesThatExist() {
   const { outputs } = JSON.parse(readFileSync(join(root, "out/build/bundle.meta.json"), "utf8"));
@@ -71,7 +76,10 @@ function valuesThatExist() {
   };
 }
 
-/** Vite writes those of the page into its own `licenses.md`. */
+/**
+ * Returns the licence texts of the bundled packages. Vite writes the licences for the console's page into a separate
+ * `licenses.md`.
+ */
 function licenseTexts() {
   const { inputs } = JSON.parse(readFileSync(join(root, "out/build/bundle.meta.json"), "utf8"));
   const found = Object.keys(inputs).map((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/.exec(path)?.[0]);

@@ -1,7 +1,7 @@
 /**
- * The `chaos-blind` suite of `npm run test:full`: a self-test of the chaos tests. It injects every fault (or the given ones)
- * while the nodes cannot detect anything. Each fault must then fail because no witness reported it. If one passes, or if a blind
- * witness reported it, its verdict does not depend on detection.
+ * The `chaos-blind` suite of `npm run test:full` is a self-test of the chaos tests. It injects every fault (or the
+ * given ones) while the nodes' detection is disabled. Each test must then fail, because no node has reported the fault.
+ * If a test passes, or if a node still reports the fault, the verdict does not really depend on detection.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";

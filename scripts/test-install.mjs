@@ -171,7 +171,7 @@ async function checkAll(name, directory) {
   await attempt(`${name}: mesh manual finds its pages`, () =>
     run("npx", ["--no-install", "mesh", "manual", "configuration"], { cwd: directory }),
   );
-  // The check loads the sink's code with `pg`, and connects to nothing.
+  // `--check` loads the sink's code, including `pg`, without connecting to the database.
   await attempt(`${name}: the sink loads`, () =>
     run("npx", ["--no-install", "mesh", "node", "--check", "--mesh", "m", "--type", "sink"], {
       cwd: directory,

@@ -1,4 +1,7 @@
-/** The suites `shares` and `shares-full`: greedy users at every entrance of a node (docs/how-to/testing.md). */
+/**
+ * Runs the suites `shares` and `shares-full`, which test that no peer or client can exhaust a node's resources through
+ * any of its interfaces (docs/how-to/testing.md).
+ */
 import { join } from "node:path";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { runVitest } from "./lib/vitest-run.mjs";

@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path";
 import { CACHE_DIR } from "./cache-dir.mjs";
 
-/** This machine lacks something that the installation needs. */
+/** Thrown if this machine lacks a tool that the installation needs. */
 export class CannotInstall extends Error {}
 
 /**

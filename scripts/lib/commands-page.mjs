@@ -58,7 +58,7 @@ function entryOf({ name, usage, text, parameters, epilogue }) {
     "```",
     "",
     ...table(["Argument or flag", "Meaning"], rows),
-    // The help indents a list of terms, and aligns their explanations.
+    // Convert the help's indented lists of terms into Markdown lists.
     ...(remarks ? [prose(remarks.replaceAll(/^ {2}(\S+) {2,}/gm, "- `$1`: ")), ""] : []),
   ];
 }

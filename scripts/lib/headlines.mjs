@@ -1,4 +1,4 @@
-/** The section "Measured" of the README, from the reports of the benchmarks and of the soaks. */
+/** Generates the README's section "Measured" from the reports of the benchmarks and the soaks. */
 
 /**
  * Returns the lines of the README with a new section.

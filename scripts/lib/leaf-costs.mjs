@@ -1,4 +1,4 @@
-/** The table of costs on the page about leaves, from the benchmark `wire`. */
+/** Generates the table of traffic costs in the manual's page about leaves, from the results of the benchmark `wire`. */
 import { filledIn } from "./measurements.mjs";
 
 const HEAD = "| IP packets in both directions | idle | a reading of 200 B every 10 s | a backlog of 100,000 readings |";

@@ -32,7 +32,7 @@ export const TARGETS = {
   "linux-arm64-musl": { triple: "aarch64-unknown-linux-musl", flags: DYNAMIC },
   "win32-x64": { triple: "x86_64-pc-windows-gnullvm" },
 };
-/** Their speed does not matter, so they are compiled for size. */
+/** These crates are optimised for size, because they rarely run. */
 const RARELY_RUN = [
   "netdev",
   "netlink-packet-core",
@@ -69,7 +69,7 @@ export function buildForThisMachine(cargo) {
   return { library: join(BUILT_CRATES, libraryFileOf(process.platform)) };
 }
 
-/** The same bytes on every machine. */
+/** Builds the library for a platform so that the result is byte-identical on every machine. */
 export function buildReproducibly(cargo, platform) {
   const workspace = join(CACHE_DIR, "iroh-native");
   const { triple, glibc, flags } = TARGETS[platform];
@@ -87,8 +87,8 @@ export function buildReproducibly(cargo, platform) {
   const { stdout } = spawnSync("rustc", ["--version"], { env, encoding: "utf8" });
   if (!stdout?.startsWith(`rustc ${RUST} `)) return { failure: `needs Rust ${RUST}: rustup toolchain install ${RUST}` };
 
-  // The compiler mixes the places of crates into its output, relative to the workspace. So all sources are in one. The copies are new, so that cargo,
-  // which compares only times, compiles them even if it has built other sources since.
+  // Copy all sources into one workspace, because the compiler's output depends on each crate's path relative to the
+  // workspace. Fresh copies also force a rebuild, because cargo compares only modification times.
   for (const name of ["Cargo.toml", "Cargo.lock", "build.rs", "src"]) {
     rmSync(join(workspace, name), { recursive: true, force: true });
     cpSync(join(CRATE, name), join(workspace, name), { recursive: true });
@@ -98,7 +98,8 @@ export function buildReproducibly(cargo, platform) {
   env.RUSTFLAGS = `--remap-path-prefix=${workspace}=/meshwork --remap-path-prefix=${crates}=/crates`;
   if (flags !== undefined) env.RUSTFLAGS += ` ${flags}`;
   if (os === "win32") env.LIBNODE_PATH = emptyLibnode(join(workspace, "libnode"));
-  // Not every distribution of Rust has a compiled standard library for other systems, but each has its source.
+  // Build the standard library from source for other systems, because not every distribution of Rust includes a
+  // compiled one.
   const buildsStd = platform !== "linux-x64-gnu";
   if (buildsStd) {
     const sysroot = spawnSync("rustc", ["--print", "sysroot"], { env, encoding: "utf8" }).stdout.trim();
@@ -134,7 +135,10 @@ export function buildReproducibly(cargo, platform) {
   };
 }
 
-/** napi-build demands these files, although the library finds the functions of Node.js when it is loaded. */
+/**
+ * Creates empty `libnode` files. napi-build requires them, although the library looks up the functions of Node.js only
+ * when it is loaded.
+ */
 function emptyLibnode(directory) {
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, "libnode.dll"), "");

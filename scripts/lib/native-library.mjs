@@ -1,6 +1,7 @@
 /**
- * The native library of `packages/iroh-native`. Finished builds are in the repository (`prebuilt/`), and `npm run native` makes one from source.
- * Nodes use the file in `dist/`. Each build removes it there if the sources have changed since.
+ * Manages the files of the native library in `packages/iroh-native`. Finished builds are checked in under `prebuilt/`,
+ * and `npm run native` builds the library from source. Nodes load the copy in `dist/`. Each build of the project
+ * removes that copy if the library's sources have changed.
  */
 import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +15,7 @@ export const PREBUILT = join(CRATE, "prebuilt");
 export const NATIVE_LICENSES = join(PREBUILT, "licenses.md");
 const MANIFEST = join(PREBUILT, "manifest.json");
 
-/** As in `packages/transport/src/native/load.ts`. */
+/** The name of this platform, formed in the same way as in `packages/transport/src/native/load.ts`. */
 export const PLATFORM = [process.platform, process.arch, libc()].filter((part) => part !== undefined).join("-");
 
 const DIST = join(CRATE, "dist");
@@ -31,7 +32,10 @@ function libc() {
   return process.report.getReport().header.glibcVersionRuntime === undefined ? "musl" : "gnu";
 }
 
-/** Returns the patches in the order in which they are applied. A change of a header needs no new library. */
+/**
+ * Returns the patches in the order in which they are applied. Each patch's descriptive header is separated from its
+ * diff, so that editing a header does not require a new build.
+ */
 export function readPatches() {
   const paths = filesIn([join(CRATE, "patches")]).filter((path) => path.endsWith(".patch"));
   return paths.map((path) => {
@@ -57,7 +61,10 @@ export function sourcesDigest() {
   return hash.digest("hex");
 }
 
-/** For each platform of a library in the repository: target, digest of the sources, hash and size. */
+/**
+ * Reads the manifest of the prebuilt libraries. For each platform, it has the target, the digest of the sources, and
+ * the file's hash and size.
+ */
 export const readManifest = () => (existsSync(MANIFEST) ? JSON.parse(readFileSync(MANIFEST, "utf8")) : {});
 
 export function writeManifest(rows) {
@@ -76,7 +83,7 @@ export function placeLibrary(file, sources, platform = PLATFORM) {
   const library = libraryOf(platform);
   mkdirSync(DIST, { recursive: true });
   copyFileSync(file, `${library}.new`);
-  // Running nodes have the old file mapped, so it must not be changed.
+  // Replace the file by renaming, because running nodes have the old file mapped into memory.
   renameSync(`${library}.new`, library);
   writeFileSync(stampOf(library), sources);
 }
@@ -88,7 +95,10 @@ function removeOutdatedLibraries(sources) {
   }
 }
 
-/** Part of each build. Returns a sentence for the user if the sources have changed since the library for this platform was built. */
+/**
+ * Copies the prebuilt library for this platform into `dist/`, as part of each build. Returns a message for the user if
+ * the sources have changed since that library was built.
+ */
 export function placePrebuiltLibrary() {
   const sources = sourcesDigest();
   const isExpected = existsSync(NATIVE_LIBRARY) || readManifest()[PLATFORM] !== undefined;

@@ -1,4 +1,7 @@
-/** The part of docs/measurements.md about meshes between networks, from the report of `npm run bench -- networks`. */
+/**
+ * Generates the section of docs/measurements.md about meshes between networks, from the report of `npm run bench --
+ * networks`.
+ */
 import { filledIn, twoDigits } from "./measurements.mjs";
 
 /** Each row has a template, a limit, and the paths of the figures that fill the template. */
@@ -35,7 +38,7 @@ const FAULTS = [
   "memberDiesBesidePrivateRelay",
 ];
 
-/** `figures`: as `npm run bench -- networks` reports them. */
+/** Returns the lines of the section. `figures` comes from the report of `npm run bench -- networks`. */
 export function networksSection({ figures }) {
   const sum = (figure) => FAULTS.reduce((total, name) => total + figures[name][figure], 0);
   const pairs = Object.entries(figures.nats);

@@ -32,7 +32,10 @@ export function nodeOptionsSource(options = OPTIONS) {
   ];
 }
 
-/** An option without a variable names its default in its own text. */
+/**
+ * Returns the sentence about an option's default. It is empty for an option without a variable, whose description
+ * already states the default.
+ */
 function defaultOf({ variable, type, default: preset = "none" }) {
   if (variable === undefined) return "";
   if (preset === "required")
@@ -41,7 +44,7 @@ function defaultOf({ variable, type, default: preset = "none" }) {
   return ` Default: ${variable}, then ${shown}.`;
 }
 
-/** On one line if it fits. */
+/** Formats a doc comment, on a single line if it fits. */
 function comment(text) {
   if (text.length + 9 <= WIDTH) return [`  /** ${text} */`];
   const lines = [""];

@@ -13,7 +13,10 @@ export const npm = (...args) =>
 /** @param {string} platform such as `linux-x64-gnu` */
 export const libraryPackageName = (platform) => `meshwork-iroh-${platform}`;
 
-/** The files that an installation from git has, too. `accept` can leave out some, and `fields` are added to the manifest. */
+/**
+ * Copies the files that `npm pack` would include into `stage`. `accept` filters the files, and `fields` are added to
+ * the manifest.
+ */
 export function stagePackage(stage, accept = () => true, fields = {}) {
   const [{ files }] = Object.values(npm("pack", "--dry-run"));
   rmSync(stage, { recursive: true, force: true });
@@ -25,7 +28,10 @@ export function stagePackage(stage, accept = () => true, fields = {}) {
   writeManifest(stage, { ...manifest, ...fields });
 }
 
-/** The package with the native library for one platform. npm installs it only on systems that its manifest names. */
+/**
+ * Writes the package with one platform's native library into `stage`. npm installs it only on the systems that its
+ * manifest lists.
+ */
 export function stageLibrary(stage, platform, file) {
   const { version, license, engines, repository } = JSON.parse(readFileSync("package.json", "utf8"));
   const [os, cpu, libc] = platform.split("-");

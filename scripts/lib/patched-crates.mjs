@@ -5,10 +5,13 @@ import { dirname, join, relative } from "node:path";
 import { filesIn } from "./digest.mjs";
 import { readPatches } from "./native-library.mjs";
 
-/** This crate uses the same versions without the patches. */
+/**
+ * The manifest from which cargo fetches the original sources. The interop crate depends on the same versions as the
+ * native library, but without the patches.
+ */
 const REFERENCE = join(import.meta.dirname, "..", "..", "interop", "Cargo.toml");
 
-/** Each path in a patch begins with the name of its crate. */
+/** Returns the names of the patched crates. Each path in a patch begins with the name of its crate. */
 const patchedCrates = () => [
   ...new Set(readPatches().flatMap(({ diff }) => diff.match(/(?<=^diff --git a\/)[^/]+/gm))),
 ];
@@ -62,7 +65,7 @@ export function patchCrates(cargo, target) {
 }
 
 function applyPatches(directory) {
-  // If git finds a repository around the directory, it skips the patches without an error.
+  // Hide any enclosing repository, because `git apply` would otherwise skip the patches without an error.
   const env = { ...process.env, GIT_DIR: join(directory, "no-repository") };
   for (const { name, diff } of readPatches()) {
     const args = ["-c", "core.autocrlf=false", "apply", "--whitespace=nowarn"];
@@ -72,7 +75,10 @@ function applyPatches(directory) {
   return undefined;
 }
 
-/** An unchanged crate keeps the times of its files, so that cargo does not compile it again. */
+/**
+ * Replaces a crate's directory only if its content has changed. An unchanged crate keeps its modification times, so
+ * cargo does not compile it again.
+ */
 function replaceIfChanged(current, next) {
   const isUnchanged = (file) => {
     const twin = join(current, relative(next, file));

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 
 /**
- * Returns the processor time of all ended child processes, and of those that they waited for. Only Linux tells it;
- * elsewhere the result is 0.
+ * Returns the CPU time of all child processes that have exited, including the descendants that they waited for. The
+ * result is 0 on systems other than Linux.
  * @returns {number}
  */
 export function endedChildrenSeconds() {

@@ -1,4 +1,7 @@
-/** The licence texts of the Rust packages that the delivered native libraries contain. Packages with the same text share one section. */
+/**
+ * Collects the licence texts of the Rust packages in the released native libraries. Packages with the same text share
+ * one section.
+ */
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -12,8 +12,9 @@ const SIZES = [
 const TARGETS = {
   connectedMs: 30_000,
   /**
-   * `everywhere` is the limit after any mass crash. If only some nodes are members (`among`), they are hardly watched by nodes
-   * that could accuse them. Only audits then find the dead, which takes longer.
+   * The time limits for recovering from a mass crash. `everywhere` applies if all nodes have a directory, and `among`
+   * if only some do. In the second case, few crashed members have a neighbour that can declare them dead, so only the
+   * slower periodic checks find them.
    */
   wholeMs: { everywhere: 60_000, among: 120_000 },
   maxRssBytes: LIMITS.scale.peakBytes,

@@ -1,4 +1,7 @@
-/** `npm run sim -- swarm`: random faults with one seed after another. When they end, each swarm must become one mesh again. */
+/**
+ * `npm run sim -- swarm`: simulates a mesh under random faults, once for each seed. When the faults end, the nodes must
+ * form one connected mesh again.
+ */
 
 /** With `isSafetyOnly`, the plan checks only the invariants, and not the recovery. */
 export function swarmPlan({ first = 1, seeds = 100, observers = 0, isSafetyOnly = false } = {}) {

@@ -1,10 +1,10 @@
 /**
- * `npm run sim -- topics [--seeds N]` runs machines that keep topics for each other under random faults, one schedule
- * for each seed. `npm run sim -- events` does the same with the programs on top of them, and `archive` with a bucket.
- * They print only failures and a summary.
+ * `npm run sim -- topics [--seeds N]` simulates machines that replicate topics under random faults, with one schedule
+ * for each seed. `npm run sim -- events` adds programs that use the topics, and `archive` adds a bucket. These commands
+ * print only failures and a summary.
  *
- * `--omit RULE` takes one rule away. `--trace` prints the faults of one seed. For `topics`, `--trace MACHINE` also
- * prints what that machine decides.
+ * `--omit RULE` disables one rule of the algorithm. `--trace` prints the faults of one seed. For `topics`, `--trace
+ * MACHINE` also prints that machine's decisions.
  */
 import { runParallel } from "../../packages/simulator/dist/index.js";
 

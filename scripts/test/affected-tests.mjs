@@ -14,7 +14,10 @@
  */
 import { posix } from "node:path";
 
-/** The budget of test costs that fits into about a minute on two cores, with several files running at a time. */
+/**
+ * The total CPU time and duration of the test files that fit into about a minute on two cores, with several files
+ * running at a time.
+ */
 export const MINUTE = { processorSeconds: 80, seconds: 280 };
 /** A change of these files, or of a file that they use, can affect every test. */
 const SETTINGS = /^(package(-lock)?\.json|tsconfig[^/]*\.json|vitest[^/]*\.ts|scripts\/build\.mjs)$/;

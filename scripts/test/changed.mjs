@@ -10,7 +10,10 @@ import { usersOfFiles } from "./import-graph.mjs";
 
 const SOURCE = /\.(ts|tsx|mjs)$/;
 const QUICK_TEST = /^(packages\/[^/]+\/src|tests\/(scripts|simulator|integration))\/.*(?<!\.full)\.test\.ts$/;
-/** Some tests find their input without naming it. Each row has a pattern for the input, and one for these tests. */
+/**
+ * Some tests read files whose names do not appear in their source. Each row has a pattern for such files, and a pattern
+ * for the tests that read them.
+ */
 const READ_UNNAMED = [
   [/\.md$/, /^tests\/scripts\/(manual|.*-page)\.test\.ts$/],
   [/^tests\/stored\//, /^tests\/integration\/stored-data\.test\.ts$/],

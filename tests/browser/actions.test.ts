@@ -137,7 +137,7 @@ test("chaos: a fault is injected into a chosen node and reverted on the page, wh
   expect(said).toMatchObject({ fault: "kill-node", targets: [target], reverted: true });
   expect(await verdict.getAttribute("data-outcome")).toBe(said!.outcome);
   await verdict.locator("summary").click();
-  // The witnesses are the other brokers and the gateway of the mesh.
+  // The nodes that must detect the fault are the other brokers and the gateway of the mesh.
   expect(said!.witnesses).toHaveLength(3);
   const waited = said!.witnesses.map(({ waitedMs }) => String(waitedMs ?? ""));
   expect((await valuesOf(page, "chaos-wait", "data-waited-ms")).sort()).toEqual(waited.sort());

@@ -1,4 +1,4 @@
-/** Closed meshes on the page: who has a pass, inviting a node and removing one. */
+/** Tests the console's page with closed meshes: it shows which nodes have a pass, and can invite and remove a node. */
 import { spawn } from "node:child_process";
 import type { NodeList } from "@meshwork/console/api-types";
 import { afterAll, beforeAll, expect, test } from "vitest";

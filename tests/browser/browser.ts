@@ -1,4 +1,6 @@
-/** Chromium for the tests. Each page records its errors. Screenshots go to out/browser/. */
+/**
+ * Opens pages in Chromium for the browser tests. Each page records its errors. Screenshots are saved in out/browser/.
+ */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";

@@ -206,7 +206,7 @@ test("nodes by CPU: the order follows the mean of a minute, not the last second"
 });
 
 test("the number of a node's links is the same in the table, on its card and on the map", async () => {
-  // A member that is linked to the console, which only observes this mesh.
+  // Choose a member that is a neighbour of the console, which only observes this mesh.
   const members = (await nodesOf()).filter(({ mesh }) => mesh === "mesh2");
   const isMember = (id: string) => members.some((member) => member.id === id);
   const linksNow = async () => (await shared.api<LinkList>("/api/links")).links.filter(({ mesh }) => mesh === "mesh2");

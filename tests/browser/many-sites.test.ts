@@ -1,4 +1,4 @@
-/** The page Sites with a large roster, which a fake console serves. */
+/** Tests the page Sites with a large roster, which a fake console serves. */
 import type { SiteList } from "@meshwork/console/api-types";
 import { expect, onTestFinished, test } from "vitest";
 import { openLive } from "./browser.js";

@@ -1,4 +1,4 @@
-/** Interactions with the page that work the same with invented nodes as with real ones. */
+/** Tests the interactions with the console's page that need no real nodes, using a fake console. */
 import type { ServiceEdge, TestRun } from "@meshwork/console/api-types";
 import { afterEach, describe, expect, test } from "vitest";
 import { expectAccessible } from "./axe.js";

@@ -1,4 +1,4 @@
-/** The pages Topics, Work, Tables and Devices and their repairs, in a closed mesh of real nodes. */
+/** Tests the pages Topics, Work, Tables and Devices, including their repair actions, in a closed mesh of real nodes. */
 import type { MeshNode } from "meshwork";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -13,7 +13,7 @@ const TEA = '{"supplier":12345678901234567890,"price":3.20}';
 const shop = new Shop();
 let office: ShopConsole;
 let till: MeshNode;
-/** The group `fraud` fails each sale once, and notes here which sales it has run again. */
+/** The sales that the group `fraud` has retried. Its handler fails the first attempt of each sale. */
 const retried: string[] = [];
 
 beforeAll(async () => {

@@ -1,4 +1,7 @@
-/** Interactions with each view on a running cluster. cluster.test.ts checks the shown values. */
+/**
+ * Tests the interactions with each view of the console on a running cluster. cluster.test.ts checks the displayed
+ * values.
+ */
 import type { MessageList, NodeList, TestRunList, TraceList } from "@meshwork/console/api-types";
 import { expect, inject, test } from "vitest";
 import { expectAccessible } from "./axe.js";
@@ -114,7 +117,7 @@ test("traces: the list can be limited to traces across meshes, and changes only 
   const more = page.getByRole("button", { name: "Show newer traces" });
   await more.waitFor();
   expect(await newest()).toBe(before);
-  // The first request may come before the other mesh's spans, without which the console can't know that the trace is across meshes.
+  // Refresh until the other mesh's spans have arrived. Only then can the console know that the trace crosses meshes.
   const refresh = page.getByRole("button", { name: /^(Show newer traces|Refresh)$/ }).first();
   await expect
     .poll(async () => {
@@ -163,7 +166,7 @@ test("timeline: the slider moves the map back and forth in time, and events can 
   await expect.poll(() => textOf(page, "moment")).toContain("The mesh as it was at");
   await expect.poll(cards).toBeLessThan(LIVE);
   expect(await textOf(page, "links-from")).toContain("No page was open then");
-  // No actions are possible in the past.
+  // The page offers no actions while it shows a past moment.
   expect(await page.getByTestId("action-spawn").count()).toBe(0);
   await screenshot(page, "timeline-past");
   const search = () => page.evaluate<string>("location.search");
@@ -171,7 +174,7 @@ test("timeline: the slider moves the map back and forth in time, and events can 
   await page.getByTestId("moment-now").click();
   expect(await search()).not.toContain("at=");
   await expect.poll(cards).toBe(LIVE);
-  // A click chooses a node in the past, and the address leads to the same view.
+  // Clicking a row selects its node at that past moment, and the page's URL then reproduces this view.
   await page.getByTestId("mark-table").getByRole("button").first().click();
   // The address changes at once, so that a reload right after a click keeps the moment.
   expect(await search()).toMatch(/at=\d+/);

@@ -1,4 +1,4 @@
-/** A new operator finds the reason of a slow call in at most four clicks from the first page. */
+/** Tests that an operator can find the cause of a slow call in at most four clicks from the first page. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type MeshNode, startNode } from "meshwork";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** Screenshots of every view in both themes, on three screen sizes and a phone. Also the map with 200 real nodes. */
+/**
+ * Takes screenshots of every view in both themes, on three screen sizes and a phone. It also tests the map with 200
+ * real nodes.
+ */
 import type { NodeList } from "@meshwork/console/api-types";
 import { expect, test } from "vitest";
 import { startCluster } from "../kit/cluster.mjs";

@@ -24,7 +24,10 @@ export async function compareBrokers(script: Script, mosquitto: Broker, candidat
     recording.push(new Map(due.map(([client, inbox]) => [client, takeBatch(inbox, step, mosquitto)])));
   });
 
-  /** The batches of a slow client add up here until it resumes. */
+  /**
+   * The packets that each client should receive. For a slow client, they accumulate over several steps until it
+   * resumes.
+   */
   const expected = new Map<string, Batch[]>();
   await play(script, candidate, "the candidate", async (player, step) => {
     for (const [client, batch] of recording.shift()!) expected.set(client, [...(expected.get(client) ?? []), batch]);
@@ -69,7 +72,8 @@ function isDue(player: Player, client: string, step: Step): boolean {
 /** Empties the inbox. */
 function takeBatch(inbox: Inbox, step: Step, { isMosquitto }: Broker): Batch {
   const messages = inbox.messages.splice(0);
-  // Each filter of a SUBSCRIBE brings its own retained messages, so these copies stay.
+  // Do not merge duplicates after a SUBSCRIBE, because each of its filters correctly receives its own copy of a
+  // retained message.
   const merged = isMosquitto && step.do !== "subscribe" ? mergeCopies(messages) : messages;
   return { messages: merged.map(printMessage), answers: inbox.answers.splice(0), hasOpenOrder: hasOpenOrder(step) };
 }

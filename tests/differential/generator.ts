@@ -10,7 +10,9 @@ import {
 import { ALL_QOS, FILTERS, RandomMessages } from "./random-messages.js";
 import { type Action, GROUP_IDENTIFIER, type Message, type Script, type Subscription, WITNESS } from "./script.js";
 
-/** The script waits for a will with the short delay. It ends before the long delay has passed. */
+/**
+ * The two delays for wills. A script waits for a will with the short delay, but ends before the long delay has passed.
+ */
 const SHORT_DELAY_SECONDS = 1;
 const LONG_DELAY_SECONDS = 3_000;
 const GROUP_CHANCE = 0.25;
@@ -101,7 +103,7 @@ class Generator {
     }
   }
 
-  /** Ends the time in which a client is slow or ignores messages. */
+  /** Adds a step that ends a client's slow or unresponsive state. */
   #recover(actor: Actor): void {
     if (actor.state !== "ignore messages") {
       this.#add(actor, { do: "resume" });
@@ -210,7 +212,10 @@ class Generator {
     for (const member of absent) this.#connectMember(member);
   }
 
-  /** All clients come back. A last message follows any surplus ones, and the witness asks for the retained state. */
+  /**
+   * Ends the script. All clients reconnect, and the client `WITNESS` fetches the retained messages. A final message
+   * then reveals any unexpected messages, because they arrive before it.
+   */
   #finish(): void {
     for (const actor of this.#ordinary) {
       if (actor.state !== "away" && actor.state !== "connected") this.#recover(actor);

@@ -1,4 +1,7 @@
-/** What a client has received, in a form that does not depend on the broker's packet ids or on the clock. */
+/**
+ * Normalises the packets that a client has received, so that comparisons do not depend on the broker's packet ids or on
+ * the clock.
+ */
 import { createHash } from "node:crypto";
 import type { IPublishPacket, Packet } from "mqtt-packet";
 import { EXPIRY_UNIT_SECONDS } from "./random-messages.js";

@@ -41,7 +41,7 @@ export class LinkedHubs {
     return { path: join(this.#directory, `hub${hub}`) };
   }
 
-  /** Cuts both links of this hub, and heals the third link. */
+  /** Cuts this hub off from the other two, and removes any earlier cut. */
   cutOff(hub: number): void {
     const rules = ["sport", "dport"].map((end) => `add rule inet cut input udp ${end} ${meshPortOf(hub)} drop`);
     this.#firewall(["flush chain inet cut input", ...rules].join("; "));

@@ -1,4 +1,4 @@
-/** Each client of a random script receives the same from a hub as from Mosquitto. */
+/** Tests that each client of a random script receives the same packets from a hub as from Mosquitto. */
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { freePort } from "../kit/free-port.mjs";
 import { startMosquitto } from "../kit/mosquitto.mjs";

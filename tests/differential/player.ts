@@ -72,7 +72,10 @@ export class Player {
     }
   }
 
-  /** Pings all prompt clients until a round brings nothing new. Mosquitto has one thread, so it has then sent everything. */
+  /**
+   * Pings all clients that are not slow, until a round of pings brings no new packets. Mosquitto has only one thread,
+   * so it has then sent everything.
+   */
   async settle(): Promise<void> {
     const connections = [...this.#connections.values()].filter(({ isSlow }) => !isSlow);
     const count = () => connections.reduce((sum, { packetCount }) => sum + packetCount, 0);

@@ -45,7 +45,7 @@ export type Action =
   | { do: "close"; how: "disconnect" | "disconnect with will" | "drop"; messages: Message[]; awaitedWill?: string }
   /** The client is slow until its step `resume`. */
   | { do: "hold acknowledgements" | "stop reading" | "resume" }
-  /** The client neither counts nor acknowledges messages until its connection ends, as on a dead link. */
+  /** The client neither records nor acknowledges messages until its connection ends, as if the network had failed. */
   | { do: "ignore messages" }
   /** What the members of the shared subscription have received is compared only at this step. */
   | { do: "compare group" };

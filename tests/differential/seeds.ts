@@ -1,7 +1,10 @@
 /** The seeds of a run. scripts/test-differential.mjs sets the variables from its options. */
 const { MESH_TEST_FULL, MESH_DIFFERENTIAL_SEED, MESH_DIFFERENTIAL_SCRIPTS } = process.env;
 
-/** CI always takes the same seeds, so that it fails only because of a change. The full suite takes new ones. */
+/**
+ * Returns the seeds to run. CI always uses the same seeds, so that only a code change can make it fail. The full suite
+ * uses new seeds.
+ */
 export function seedsOf(counts: { quick: number; full: number }): number[] {
   const isFull = MESH_TEST_FULL === "1";
   const first = Number(MESH_DIFFERENTIAL_SEED ?? (isFull ? Date.now() % 1_000_000_000 : 1));

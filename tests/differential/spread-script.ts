@@ -40,12 +40,15 @@ export class SpreadScript {
     for (const hub of HUBS) this.#watchers.push(await this.#subscriber(`watcher${part}`, hub));
     const { steps } = this.#script;
     const [from, to] = [part, part + 1].map((border) => Math.floor((steps.length * border) / count));
-    // The witness cannot await a will from a hub that is cut off.
+    // Do not wait for delayed wills, because they may come from a hub that is cut off.
     for (const step of steps.slice(from, to))
       await this.#player.take(step.do === "close" ? { ...step, awaitedWill: undefined } : step);
   }
 
-  /** Checks that all hubs and watchers agree on the retained messages. Call it after the links are healed. */
+  /**
+   * Checks that all hubs and their subscribers agree on the retained messages. Call it after all network cuts have
+   * ended.
+   */
   async judge(): Promise<void> {
     const markers = await Promise.all(HUBS.map((hub) => this.#mark(`watcher0@${hub}`)));
     const hasAllMarkers = (watcher: string) => markers.every((marker) => this.#has(watcher, marker));

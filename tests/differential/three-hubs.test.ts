@@ -1,4 +1,4 @@
-/** Three hubs and their subscribers agree on the retained messages after links were cut and healed. */
+/** Tests that three hubs and their subscribers agree on the retained messages after network partitions. */
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { generateScript } from "./generator.js";
 import { cuttingProblem, LinkedHubs } from "./linked-hubs.js";
@@ -7,7 +7,9 @@ import { SpreadScript } from "./spread-script.js";
 
 /** The scripts of a batch share their hubs and their cuts. */
 const SCRIPTS_PER_BATCH = 25;
-/** The hub that is cut off during each of a script's four parts. All links work during the first and the last part. */
+/**
+ * The hub that is cut off during each of a script's four parts. No hub is cut off during the first and the last part.
+ */
 const CUT_OFF = [undefined, 2, 0, undefined];
 const problem = cuttingProblem();
 

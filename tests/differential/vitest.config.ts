@@ -2,7 +2,10 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BUILT_PACKAGES } from "../kit/built-packages.mjs";
 
-/** Random MQTT scripts at hubs and at Mosquitto. scripts/test-differential.mjs runs them. */
+/**
+ * Configures the tests that run random MQTT scripts against hubs and Mosquitto. scripts/test-differential.mjs runs
+ * them.
+ */
 export default defineConfig({
   root: join(import.meta.dirname, "..", ".."),
   test: {

@@ -1,5 +1,5 @@
 /**
- * A home with two sites and 300 devices. Home Assistant is connected to hub one, and Node-RED to hub two.
+ * Tests a smart home with two sites and 300 devices. Home Assistant is connected to hub one, and Node-RED to hub two.
  *
  * The tests share the home and run in order. After a failure, `out/homes` has the log of each program.
  */
@@ -121,7 +121,8 @@ test("all values are current after the link between the hubs was cut", async ({ 
   homeAssistant.becameUnavailable.clear();
   const beforeCut = statesOf(atTwo);
   const cut = sites.cutLink();
-  // The first change is sent while the hubs still trust the link. The later ones come after they have given it up.
+  // The first change is sent before the hubs have noticed the cut. The later changes are sent after they have declared
+  // each other dead.
   changeAll();
   await cut;
   changeAll();

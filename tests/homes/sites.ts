@@ -1,4 +1,4 @@
-/** The brokers of a home with two sites: two linked hubs, or one Mosquitto that stands in for both hubs. */
+/** Starts the brokers of a home with two sites: two hubs of one mesh, or one Mosquitto that replaces both. */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { freePort } from "../kit/free-port.mjs";
@@ -14,7 +14,10 @@ export interface Sites {
   readonly ports: readonly [number, number];
   stopOne(signal: NodeJS.Signals): Promise<void>;
   startOne(): Promise<void>;
-  /** Resolves when each hub has declared the other hub dead. Mosquitto has no link to cut. */
+  /**
+   * Cuts the network between the hubs, and resolves when each has declared the other dead. Undefined if a single
+   * Mosquitto replaces the hubs.
+   */
   cutLink?(): Promise<void>;
   restoreLink?(): void;
   close?(): void;

@@ -1,4 +1,4 @@
-/** A real nginx with gzip in front of a node. */
+/** Starts a real nginx with gzip as a reverse proxy for a node. */
 import { spawn, spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

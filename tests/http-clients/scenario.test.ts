@@ -26,7 +26,10 @@ const TEXT = "a\u2028b\u2029c\u0085d Å… 🍵";
 /** The programs pause in the job with this number. */
 const PAUSED_JOB = 10;
 const DRAIN_MS = 4_000;
-/** The export goes on this long after the drain time, while the node may still be sending the end of its answer. */
+/**
+ * The paused export resumes this long after the node's drain time, while the node may still be sending the end of its
+ * answer.
+ */
 const AFTER_DRAIN_MS = 300;
 /** The job goes on for this long after the SIGTERM. */
 const REST_OF_JOB_MS = 500;
@@ -36,7 +39,10 @@ const REST_OF_JOB_MS = 500;
  */
 const EXPORT_PAUSE_MS = 3_000;
 const ORDERS_AFTER_RESTART = 10;
-/** The archive has 24 MB of random characters. The buffers of the sockets cannot hold that, even with gzip, so a paused export stays open. */
+/**
+ * The events of the topic `archive`: 24 MB of random characters. The socket buffers cannot hold that much, even with
+ * gzip, so a paused export stays open.
+ */
 const ARCHIVE = Array.from({ length: 600 }, (_, n) => `${n} ${TEXT} ${randomBytes(30_000).toString("base64")}`);
 const ARCHIVE_EVENTS_PER_REQUEST = 100;
 const RIGHTS = ["--append", "*", "--read", "*", "--work", "orders", "--origin", "*"];

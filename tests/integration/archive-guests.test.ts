@@ -1,4 +1,4 @@
-/** A linked mesh verifies archived events with passes that remain only in the bucket. */
+/** Tests that a linked mesh can verify archived events when the writers' passes exist only in the bucket. */
 import { join } from "node:path";
 import { Authority, LinksFile, type MeshNode, type NodeOptions, startNode } from "@meshwork/node";
 import { parseSeedList } from "@meshwork/protocol";

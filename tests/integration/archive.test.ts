@@ -1,4 +1,4 @@
-/** The archive in a directory, with real nodes of a closed mesh and the commands of docs/how-to/archive.md. */
+/** Tests an archive in a directory, with real nodes of a closed mesh and the commands of docs/how-to/archive.md. */
 import { randomBytes } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** A closed mesh whose nodes have archived a topic in a directory. The nodes and their disks no longer exist. */
+/**
+ * Prepares an archive for tests. Nodes of a closed mesh archive a topic in a directory, and the tests then use the
+ * archive without those nodes and their disks.
+ */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { Authority } from "@meshwork/node";

@@ -1,4 +1,4 @@
-/** Two closed meshes whose operators join a backbone with commands, as docs/how-to/connect-meshes.md tells them to. */
+/** Tests that two closed meshes can join a backbone with the commands of docs/how-to/connect-meshes.md. */
 import type { MeshNode } from "meshwork";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../kit/wait.mjs";

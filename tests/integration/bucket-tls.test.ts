@@ -1,4 +1,7 @@
-/** The S3 client over TLS. It runs in a child process, because Node.js reads NODE_EXTRA_CA_CERTS only at its start. */
+/**
+ * Tests the S3 client over TLS. The client runs in a child process, because Node.js reads NODE_EXTRA_CA_CERTS only at
+ * startup.
+ */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** The buckets for a directory and for S3, on real files and against a scripted server on loopback. */
+/** Tests both kinds of bucket: a directory with real files, and S3 with a scripted server on loopback. */
 import { existsSync, mkdirSync, renameSync, utimesSync, writeFileSync } from "node:fs";
 import type { ServerResponse } from "node:http";
 import { join } from "node:path";

@@ -45,7 +45,7 @@ test("kill-node: every survivor drops the node, it returns under its name, and e
   expect(failuresExceptTiming(verdict!)).toEqual([]);
   expect(verdict).toMatchObject({ reverted: true, targets: [target.name], withinMs: 5_000 });
   expect(verdict!.witnesses.map(({ name }) => name).sort()).toEqual(survivors);
-  // No node can know at once, because a suspicion needs 1.5 s of silence.
+  // No node can detect the kill at once, because a member is suspected only after 1.5 s of silence.
   for (const { waitedMs } of verdict!.witnesses) expect(waitedMs ?? 5_000).toBeGreaterThan(1_000);
   expect(verdict!.notes!.acknowledged).toBeGreaterThan(0);
   expect(verdict!.notes).toMatchObject({ lost: 0, doubled: 0 });

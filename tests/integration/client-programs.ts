@@ -1,4 +1,7 @@
-/** The same program in several languages, from examples/clients, each with the ordinary client of its language. */
+/**
+ * Runs the delivery program of examples/clients, which exists in several languages and uses each language's usual HTTP
+ * client.
+ */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";

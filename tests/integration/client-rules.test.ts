@@ -1,4 +1,4 @@
-/** HTTP clients and MQTT devices stay connected to their node while the rules for topics change. */
+/** Tests HTTP clients and MQTT devices that stay connected to their node while the rules for topics change. */
 import { join } from "node:path";
 import { addClient, serveClients } from "@meshwork/clients";
 import { serveMqtt } from "@meshwork/mqtt";

@@ -1,4 +1,4 @@
-/** `mesh up --closed` with real processes: who gets in, and how a removed node stays out. */
+/** Tests `mesh up --closed` with real processes: which nodes can join, and that a revoked node cannot return. */
 import { spawn } from "node:child_process";
 import type {
   AdmissionView,

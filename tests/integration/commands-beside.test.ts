@@ -1,7 +1,4 @@
-/**
- * Commands can use a node that runs on the same machine. They then need no console, seed or ticket, even in a closed
- * mesh.
- */
+/** Tests that commands can use a node on the same machine without a console, seed or ticket, even in a closed mesh. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** Open meshes call each other through contacts. Neither takes part in the other's gossip, even if both have the same name. */
+/**
+ * Tests that two open meshes can call each other through contacts. Neither may take part in the other's gossip, even if
+ * both have the same name.
+ */
 import { join } from "node:path";
 import { Authority } from "@meshwork/node";
 import { afterEach, beforeEach, expect, test } from "vitest";

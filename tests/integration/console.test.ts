@@ -1,4 +1,7 @@
-/** `mesh console` joins nodes that run on their own, shows them, and comes back as the same console. */
+/**
+ * Tests that `mesh console` joins and shows independently started nodes, and that it keeps its identity after a
+ * restart.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";

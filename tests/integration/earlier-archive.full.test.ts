@@ -1,4 +1,4 @@
-/** The last version without archives opens what `mesh archive restore` writes. */
+/** Tests that version 0.4, which has no archives, can open the files that `mesh archive restore` writes. */
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { hasCommit, hostOfCommit } from "../kit/earlier-version.mjs";

@@ -1,4 +1,6 @@
-/** Nodes of an earlier version are members of closed meshes whose other nodes use a backbone, and of the backbone itself. */
+/**
+ * Tests that a backbone works when nodes of version 0.2 are members of the connected meshes and of the backbone itself.
+ */
 import { join } from "node:path";
 import { Authority } from "@meshwork/node";
 import { afterEach, expect, test } from "vitest";

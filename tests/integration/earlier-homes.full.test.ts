@@ -1,4 +1,4 @@
-/** A leaf in a mesh whose only keeper has the last version without leaves and without compression. */
+/** Tests a leaf in a mesh whose only keeper runs version 0.4, which supports neither leaves nor compression. */
 import { join } from "node:path";
 import { Authority } from "@meshwork/node";
 import { afterEach, expect, test } from "vitest";

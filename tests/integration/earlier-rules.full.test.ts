@@ -1,4 +1,7 @@
-/** A node of the last version without rules is a member of a mesh that has rules, and more revocations than its charter holds. */
+/**
+ * Tests a node of version 0.4, which knows no rules, in a mesh that has rules and more revocations than fit into its
+ * charter.
+ */
 import { randomBytes } from "node:crypto";
 import { dirname, join } from "node:path";
 import { Authority, RulesFile } from "@meshwork/node";

@@ -1,4 +1,4 @@
-/** Nodes of an earlier version and new ones keep topics together. */
+/** Tests that keepers of an earlier version and of the current version replicate a topic to each other. */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** A node always leaves itself enough room to start, apply a limit and go on. The disks are real, and really full. */
+/**
+ * Tests that a node on a full disk can still start, apply a retention limit and continue. The tests fill real file
+ * systems.
+ */
 import { randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -20,7 +20,10 @@ export async function startMesh(hosts: Hosts, count: number): Promise<HostedNode
   return nodes;
 }
 
-/** Waits until links connect all these nodes. A node that has lost all its links needs time to join again. */
+/**
+ * Waits until the gossip neighbours of these nodes form one connected graph. A node that has lost all its neighbours
+ * needs time to join again.
+ */
 export const untilConnected = (nodes: readonly HostedNode[]): Promise<true> =>
   eventually("links connect all", async () => {
     const components = await countComponents(nodes);

@@ -1,6 +1,6 @@
 /**
- * `mesh init --service` on two empty machines, which are network namespaces. The units go below a temporary root, and the test runs their
- * commands in place of systemd.
+ * Tests `mesh init --service` on two empty machines, which are network namespaces. The units are written below a
+ * temporary root, and the test runs their commands in place of systemd.
  */
 import { execFile, spawnSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";

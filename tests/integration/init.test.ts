@@ -1,4 +1,4 @@
-/** `mesh init` on loopback, without services (docs/how-to/close-a-mesh.md). */
+/** Tests `mesh init` on loopback, without systemd services (docs/how-to/close-a-mesh.md). */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";

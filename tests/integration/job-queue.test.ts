@@ -1,4 +1,4 @@
-/** Groups of real processes: `examples/job-queue.mjs`, and workers and keepers that are killed and frozen. */
+/** Tests groups with real processes. It runs `examples/job-queue.mjs`, and kills and freezes workers and keepers. */
 import { createHash } from "node:crypto";
 import { startNode } from "meshwork";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** Writers and keepers in processes of their own, which are killed again and again. */
+/** Tests that confirmed events survive when the processes of writers and keepers are killed repeatedly. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Two closed meshes whose operators link them with commands, as docs/how-to/connect-meshes.md tells them to. */
+/** Tests linking two closed meshes with the commands of docs/how-to/connect-meshes.md. */
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";

@@ -1,4 +1,4 @@
-/** Works through the manual page by page, and types each command as it stands there. `manual-notes.ts` lists the exceptions. */
+/** Runs the commands of each page of the manual exactly as they are written. `manual-notes.ts` lists the exceptions. */
 import { transformSync } from "esbuild";
 import { test } from "vitest";
 import { type Command, commandIn, commandsOf, PAGES, PROGRAM } from "../kit/manual.js";

@@ -1,6 +1,6 @@
 /**
- * Membership on real processes. The other nodes' own directories must show which nodes have died, stayed or returned.
- * `npm run bench -- lifecycle` and `npm run bench -- membership` measure how fast they do.
+ * Tests membership with real processes. The other nodes' directories must show which nodes have died, stayed or
+ * returned. `npm run bench -- lifecycle` and `npm run bench -- membership` measure how fast the directories change.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { listEachOther } from "../kit/listing.mjs";

@@ -1,4 +1,4 @@
-/** What a subscriber and the reader of a byte stream get if they are too slow. */
+/** Tests what happens when a subscriber or the reader of a byte stream is too slow. */
 import { afterEach, expect, test } from "vitest";
 import { type HostedNode, Hosts } from "../kit/node-hosts.mjs";
 import { eventually, sleep } from "../kit/wait.mjs";
@@ -9,7 +9,7 @@ afterEach(() => hosts.stop());
 
 test("a listener that is too slow loses the oldest messages and hears how many, and the others get all", async () => {
   const [publisher, slow, quick] = (await startAll(hosts, ["a", "b", "c"])) as [HostedNode, HostedNode, HostedNode];
-  // Messages are lost until the publisher knows a subscriber and the subscribers are linked.
+  // Messages are lost until the publisher knows a subscriber and the subscribers are connected to each other.
   await subscribeAll([slow, quick]);
   await reaches(publisher, [slow, quick], "probe");
   await publisher.call("publishTo", { topic: TOPIC, body: "ready" });

@@ -1,4 +1,4 @@
-/** What programs see of topics, byte streams and repeated requests when the network splits. */
+/** Tests published messages, byte streams and retried requests during a network partition. */
 import { expect, onTestFinished, test } from "vitest";
 import { listEachOther } from "../kit/listing.mjs";
 import { cable, namespaceProblem } from "../kit/namespaces.mjs";

@@ -1,4 +1,4 @@
-/** What programs see of topics, byte streams and repeated requests when another node crashes or freezes. */
+/** Tests published messages, byte streams and retried requests when another node crashes or freezes. */
 import { afterEach, describe, expect, test } from "vitest";
 import { type HostedNode, Hosts } from "../kit/node-hosts.mjs";
 import { eventually } from "../kit/wait.mjs";

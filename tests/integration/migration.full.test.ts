@@ -1,4 +1,4 @@
-/** An open mesh with nodes of an earlier version gets an authority, and is closed while it runs. */
+/** Tests that a running open mesh with nodes of an earlier version can be given an authority and then be closed. */
 import { join } from "node:path";
 import { Authority } from "@meshwork/node";
 import { afterAll, expect, test } from "vitest";

@@ -1,7 +1,7 @@
 /**
- * Ordinary MQTT clients as programs of their own: `paho-mqtt` for Python, Mosquitto's commands, and `mqtt` in a browser.
+ * Runs common MQTT clients as separate programs: `paho-mqtt` for Python, Mosquitto's commands, and `mqtt` in a browser.
  *
- * Each can open a client whose session lasts, and which subscribes with QoS 2.
+ * Each program can open a client with a persistent session and a subscription with QoS 2.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -131,7 +131,7 @@ export const mosquitto = ({ port }: Place): Program => ({
 const BUNDLE = fileURLToPath(new URL("../../node_modules/mqtt/dist/mqtt.min.js", import.meta.url));
 const PAGE = `<!doctype html><title>lamp</title><link rel="icon" href="data:,"><script src="/mqtt.js"></script>`;
 
-/** The page comes from another origin than the node's, and logs in as a client. */
+/** Runs an MQTT client in a browser page. The page has a different origin than the node, and logs in as a client. */
 export async function browser({ node }: Place): Promise<Program> {
   const executablePath = findChromium({ isHeadless: true });
   const name = "mqtt in Chromium";

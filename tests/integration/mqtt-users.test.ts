@@ -1,4 +1,4 @@
-/** Devices that keep their own passwords, on a hub that demands a login from everybody. */
+/** Tests devices that use their existing passwords at a hub that requires every client to log in. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import mqtt from "mqtt";

@@ -132,7 +132,7 @@ test("a shared subscription gives each message to one client of all sites", asyn
   for (const worker of workers) await worker.subscribeAsync("$share/checks/work/#", { qos: 1 });
   const sender = await device(one, "sender");
   const sent = Array.from({ length: 60 }, (_, number) => `work/x ${number}`);
-  // A group receives only the messages that are published after its first member has joined.
+  // A shared subscription receives only the messages that are published after its first client has subscribed.
   await eventually("the group gives out work", async () => {
     await sender.publishAsync("work/begin", "", { qos: 1 });
     return got.flat().length > 0;

@@ -1,4 +1,7 @@
-/** `mesh node` with a file, and with the flags that it remembers (docs/how-to/node-file.md). */
+/**
+ * Tests `mesh node` with a settings file, and with the flags that it remembers from its last start
+ * (docs/how-to/node-file.md).
+ */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { startNode } from "meshwork";

@@ -16,7 +16,7 @@ const shell = (script: string, cwd = temporaryDirectory()) =>
 
 test("a command says why its output is incomplete, and exits with 1", () => {
   const directory = temporaryDirectory();
-  // The limit of one KiB acts like a full disk: it takes the first part of the output.
+  // A file size limit of 1 KiB acts like a full disk: only the first part of the output is written.
   const limited = shell('ulimit -f 1; "$0" "$1" chaos list > out', directory);
   expect(limited.stderr).toContain("error MESH_E_OUTPUT: ");
   expect(limited.stderr).toContain("hint: ");

@@ -1,4 +1,7 @@
-/** The closed mesh `shop` of rights-table.test.ts: its rules, its nodes and clients, two linked meshes, and its secrets. */
+/**
+ * Sets up the closed mesh `shop` for rights-table.test.ts, with its rules, nodes and clients, two linked meshes, and
+ * secret events.
+ */
 import { join } from "node:path";
 import { addClient, type Permissions, serveClients } from "@meshwork/clients";
 import { serveMqtt } from "@meshwork/mqtt";
@@ -126,7 +129,7 @@ export async function startShop(nodes: MeshNode[]) {
   await office.append("devices", SECRET, { key: `home/${SECRET}` });
   for (const topic of ["devices.retained", "devices.sessions"]) await untilStored(office, topic, SECRET);
 
-  // Both links work, so a guest that is refused later lacks only the offer.
+  // Check that both links work. If a guest is refused later, the only possible cause is then a missing offer.
   await office.append("notes", "welcome");
   for (const { node } of [lima, oslo])
     await eventually("the link works", async () =>
