@@ -51,7 +51,8 @@ export class CharterKeeper {
     this.#documents = new DocumentExchange(parts);
     this.rules = new RulesKeeper(parts, (mesh) => {
       admissions.links.documentsChanged();
-      // Update the membership before closing connections, so that it does not suspect the removed members.
+      // Update the membership protocol before closing connections. It would otherwise mark the removed members as
+      // suspected.
       parts.onCharter(mesh);
       parts.transport.judgeAgain();
     });
@@ -77,8 +78,8 @@ export class CharterKeeper {
     if (this.#parts.followed.size === 0) return;
     this.#save.run();
     this.rules.start();
-    // A leaf does not save regularly. It lists no members, so it would only wear its SD card with the same file every
-    // minute.
+    // Save the known members as seeds every minute, except on a leaf. A leaf lists no members, so it would only wear
+    // out its SD card by rewriting the same file.
     if (!this.#parts.options.isLeaf) this.#saveTimer = setInterval(() => this.#save.run(), SAVE_SEEDS_MS).unref();
   }
 
@@ -94,7 +95,7 @@ export class CharterKeeper {
     this.rules.stop();
   }
 
-  /** Returns false if the broadcast is not a document of an authority. */
+  /** Handles a broadcast that carries a document signed by an authority. Returns false for any other broadcast. */
   received(mesh: Swarm, content: Uint8Array): boolean {
     if (content[0] === RULES_LEAD) {
       this.rules.take(mesh, [content]);
@@ -143,8 +144,8 @@ export class CharterKeeper {
   }
 
   /**
-   * `ofCharter` is the mesh whose charter has changed. It is undefined if links or documents of other meshes have
-   * changed.
+   * Saves the changed documents, and checks all connected peers against them. `ofCharter` is the mesh whose charter has
+   * changed. It is undefined if links or documents of other meshes have changed.
    */
   #changed(ofCharter?: Swarm): void {
     const { transport, admissions, hello } = this.#parts;
@@ -153,7 +154,8 @@ export class CharterKeeper {
     transport.setHello({ ...hello, credentials: admissions.credentials() });
     if (ofCharter !== undefined) {
       transport.setAlpns(admissions.alpns());
-      // Update the membership before closing connections, so that it does not suspect the removed members.
+      // Update the membership protocol before closing connections. It would otherwise mark the removed members as
+      // suspected.
       this.#onCharter(ofCharter);
     }
     transport.judgeAgain();

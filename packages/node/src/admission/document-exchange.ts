@@ -1,8 +1,10 @@
 /**
- * `mesh.documents`: a member asks another one for the mesh's links, and for the charters of other meshes. With a backbone there can be many, so they
- * are not broadcast to everybody when a node joins.
+ * Implements the operation `mesh.documents`, with which a member pulls the mesh's links and the charters of other
+ * meshes from another member. With a backbone there can be many such documents, so they are not broadcast when a node
+ * joins.
  *
- * Owner: CharterKeeper. Bounds: one exchange at a time for each mesh, and none for 10 s after one without news.
+ * Owner: CharterKeeper. Bounds: one pull at a time for each mesh, and a pause of 10 s after a pull that found nothing
+ * new.
  */
 import { DecodeError } from "@meshwork/protocol";
 import type { Handler } from "../api/types.js";
@@ -39,7 +41,7 @@ export function documentsHandler(admissions: MeshAdmissions, mesh: string): Hand
 
 export class DocumentExchange {
   readonly #parts: AdmissionParts;
-  /** The time until which no member is asked, by mesh. */
+  /** For each mesh, the time until which pulls of documents are paused. */
   readonly #pausedUntilMs = new Map<string, number>();
 
   constructor(parts: AdmissionParts) {

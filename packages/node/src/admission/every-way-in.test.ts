@@ -1,6 +1,7 @@
 /**
- * Every entry point of a closed mesh must check admission. A stranger and a revoked node try each entry point, over
- * connections that they have through a shared open mesh. A member tries each too, to prove that the entry point works.
+ * Tests that every entry point of a closed mesh checks admission. A node without a pass and a revoked node try each
+ * entry point, over connections that they have through a shared open mesh. A member tries each too, to prove that the
+ * entry point works.
  */
 import {
   decodeReply,
@@ -30,7 +31,7 @@ afterEach(() => mesh.close());
 
 type Way = (peer: Transport, node: MeshNode) => Promise<unknown>;
 const JOIN = encodeTopicMessage({ kind: "join", data: undefined });
-/** Ends waits that would otherwise hang. */
+/** A generous timeout, which only keeps a failing test from hanging. */
 const timeoutMs = 60_000;
 
 const request =
@@ -38,7 +39,8 @@ const request =
   async (peer, { id }) => {
     const call = { peerId: id, operation, body: Buffer.from(body), traceparent: undefined, tracestate: undefined };
     const reply = await new RequestClient(peer).exchange({ ...call, timeoutMs, signal: undefined });
-    // `overloaded` counts as admitted, because a process takes only one profile at a time.
+    // Any outcome but `refused` means that the peer was admitted. That includes `overloaded`, which occurs because a
+    // process records only one CPU profile at a time.
     return reply.outcome !== "refused";
   };
 
@@ -84,14 +86,17 @@ async function sendSilently(peer: Transport, node: MeshNode): Promise<void> {
   await new MessageClient(peer).send(node.id, frame, deadline).catch(() => {});
 }
 
-/** What the node lets the peer do. */
+/** Tries all entry points, and returns the names of those at which the node serves the peer. */
 async function openTo(peer: Transport, node: MeshNode): Promise<string[]> {
   const open: string[] = [];
   for (const [name, way] of Object.entries(WAYS)) if (await way(peer, node).catch(() => false)) open.push(name);
   return open;
 }
 
-/** Starts a node of the closed mesh that also observes an open one, and keeps the one-way messages that it gets. */
+/**
+ * Starts a node of the closed mesh that also observes an open mesh, and records the one-way messages that the node
+ * receives.
+ */
 async function nodeOfTwoMeshes(admission: "ask" | "closed" = "closed") {
   mesh = new ClosedMesh(admission);
   const node = await mesh.issuer({ observe: ["open"], profiling: "mesh" });
@@ -193,7 +198,7 @@ test("connections that were open before the mesh was closed lose every way into 
   await figures.next();
   mesh.change(node, { admission: "closed", revoked: [peers.revoked.id.slice(0, 32)] });
   await expect.poll(() => node.neighbors()).toEqual([peers.member.id]);
-  // The subscription ends with the connection.
+  // Wait until the stats subscription ends, which happens when the connection is closed.
   for await (const _ of figures);
   for (const peer of [peers.stranger, peers.revoked]) {
     await connect(peer, node);

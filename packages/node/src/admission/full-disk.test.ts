@@ -1,4 +1,7 @@
-/** The disk is full while a charter is saved, or while an invitation is used. The nodes run on an in-process network. */
+/**
+ * Tests nodes whose disk is full while they save a charter or record the use of an invitation. The nodes run on an
+ * in-process network.
+ */
 import { openSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test, vi } from "vitest";

@@ -1,6 +1,7 @@
 /**
- * Nodes of a linked mesh as guests: who gets in, what handlers learn of them, and how a link ends. The guests are bare peers, because another
- * authority can let its nodes say anything.
+ * Tests guests from a linked mesh: which guests are admitted, what handlers learn about them, and what happens when a
+ * link is removed. The guests are plain transports instead of real nodes, so that they can send anything, as a foreign
+ * mesh could.
  */
 import { join } from "node:path";
 import { MeshError, REFUSAL_CODE } from "@meshwork/protocol";

@@ -1,4 +1,7 @@
-/** Redeeming a ticket is interrupted. The same node asks again and gets in, and no use is counted twice. */
+/**
+ * Tests that a node can retry if the redemption of its ticket is interrupted, and that the retry does not count as a
+ * second use of the ticket.
+ */
 import { channel } from "node:diagnostics_channel";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -35,7 +38,7 @@ function usedBy(): string[] {
   return usedBy.map(({ id }) => id);
 }
 
-/** Sends the request of a node that has not started yet. */
+/** Sends only the request that redeems the ticket, with the new node's identity, but does not start that node. */
 async function redeemOnly(ticket: string): Promise<{ id: string; link: LinkConnection }> {
   const { id, release } = loadIdentity(guestDir);
   release();
@@ -76,7 +79,7 @@ test("the issuer is killed after it has recorded the use and before it answers",
   expect(usedBy()).toEqual([id]);
   await issuer.close();
   issuer = await mesh.issuer({ dataDir: issuerDir });
-  // In this network, a node that starts again has another address.
+  // Put the issuer's new address into the ticket, because a restarted node gets a new address in the test network.
   const seeds = [{ id: issuer.id, address: issuer.addresses[0] as string }];
   const node = await mesh.join(formatTicket({ ...parseTicket(ticket), seeds }), { dataDir: guestDir });
   await listEachOther([issuer, node]);

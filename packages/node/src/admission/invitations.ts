@@ -1,8 +1,10 @@
 /**
- * The invitations of an issuer: one file each in `invitations/` of its data directory, named by the hash of the secret. `mesh invite` and
- * the console create them, and the running node counts their uses. Only the issuer's clock decides when one expires.
+ * Stores an issuer's invitations, one file each in `invitations/` of its data directory, named by the hash of the
+ * ticket's secret. `mesh invite` and the console create them, and the running node counts their uses. Only the issuer's
+ * clock decides when an invitation expires.
  *
- * A node's id is written down before it gets its pass. If the answer is lost, the same node can therefore ask again, and no use is counted twice.
+ * The issuer records a new node's id before it sends the pass. If the answer is lost, the same node can therefore ask
+ * again, and no use is counted twice.
  */
 import { createHash, randomBytes } from "node:crypto";
 import { chownSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
@@ -151,7 +153,7 @@ function pathOf(dataDir: string, secret: Uint8Array): string {
   return join(dataDir, DIRECTORY, `${hashOfSecret(secret)}.json`);
 }
 
-/** Names an invitation without revealing its secret. */
+/** Returns an id for an invitation that does not reveal its secret. */
 export function hashOfSecret(secret: Uint8Array): string {
   return createHash("sha256").update(secret).digest("hex").slice(0, 32);
 }

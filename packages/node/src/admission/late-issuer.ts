@@ -18,10 +18,10 @@ export class LateIssuer {
   readonly #files: readonly string[];
   /** The files whose last use failed. Each failure is reported only once. */
   readonly #failed = new Set<string>();
-  /** The last charter of each mesh in which the node has had a neighbour. */
+  /** The newest charter of each mesh. A mesh has an entry only after this node has had a neighbour there. */
   readonly #newest = new Map<string, SignedCharter>();
 
-  /** `publish` applies pages of revocations and passes them on. */
+  /** `publish` applies a signed page of the revocation list, and broadcasts it. */
   constructor(parts: AdmissionParts, publish: (page: Uint8Array) => void) {
     this.#publish = publish;
     this.#parts = parts;
@@ -29,8 +29,8 @@ export class LateIssuer {
   }
 
   /**
-   * Called when the node has a neighbour in this mesh, or with `isAlone` if no member has answered in time. It is then
-   * called again when a member answers.
+   * Registers this node as an issuer of the mesh. Called when the node has found a neighbour there. If no member
+   * answers in time, it is called with `isAlone`, and again when a member answers.
    */
   joined(mesh: string, isAlone = false): void {
     const { admissions } = this.#parts;

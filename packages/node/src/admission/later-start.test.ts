@@ -1,4 +1,4 @@
-/** What a node of a closed mesh still knows at its next start, without tickets and seeds. */
+/** Tests that a node of a closed mesh can restart from its data directory alone, without a ticket or seeds. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseSeed } from "@meshwork/protocol";

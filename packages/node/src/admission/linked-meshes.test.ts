@@ -1,4 +1,4 @@
-/** Two closed meshes with real nodes, m and lima, that call each other over their links. */
+/** Tests calls between the real nodes of two linked closed meshes, `m` and `lima`. */
 import { formatSeed, type Link, parseSeed } from "@meshwork/protocol";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import type { MeshNode } from "../api/types.js";
@@ -72,7 +72,7 @@ test("a node that was called may only answer", async () => {
   const stop = broker.handle("call-back", async ({ from }) => outcome(broker.request(from.id, "who", "", call)));
   const answer = await desk.request({ mesh: "m", type: "broker" }, "call-back", "", call);
   expect(answer.text()).not.toContain(desk.name);
-  // With an offer, the same connection serves both directions.
+  // Once lima offers its type `desk`, calls in the opposite direction work over the same connection.
   await link(theirs, ["desk"]);
   await expect
     .poll(() => outcome(broker.request(desk.id, "who", "", call).then((reply) => reply.text())))
@@ -118,7 +118,8 @@ test("a node that starts admits no guest before it has what another member knows
   const { links } = admissionsAtStart();
   const guest = { mesh: "lima", type: "desk" };
   expect(links.typesFor(guest)).toEqual([]);
-  // Another member has a newer charter of lima, which may have removed the guest. A third one has an older charter.
+  // One member reports a newer charter of lima, which may have revoked the guest, and another member reports an older
+  // charter. Neither report may make this node admit the guest.
   const [serial = 0, ofLima = 0] = links.of("m")!.serials();
   for (const other of [ofLima + 1, ofLima - 1]) links.memberHas([serial, other]);
   expect(links.typesFor(guest)).toEqual([]);

@@ -1,9 +1,10 @@
 /**
- * The links of this node's meshes, and the rights that they grant to guests. A guest may call this node if the link
- * offers the node's type or the handler. It may also ask for members of the offered types. Everything else is refused.
+ * Holds the links of this node's meshes, and decides which rights they grant to guests. A guest may call this node if
+ * the link offers the node's type or the handler. It may also look up members of the offered types. Everything else is
+ * refused.
  *
- * A guest may have been revoked while this node was off. The node therefore admits guests only once it has caught up
- * with another member, or after no member has answered for a while (`open`).
+ * A guest may have been revoked while this node was off. The node therefore admits guests only once it has the same
+ * documents as another member, or after no member has answered for a while (`open`).
  *
  * Owner: MeshAdmissions. Bounds: one `MeshLinks` for each mesh with an authority.
  */
@@ -86,7 +87,7 @@ export class LinkedMeshes {
     return this.#byMesh.get(mesh);
   }
 
-  /** Members of linked meshes, by the name that this node's own mesh uses for them. */
+  /** Returns the seeds of each linked mesh, by the name that this node's own mesh uses for it. */
   contacts(): ReadonlyMap<string, readonly Seed[]> {
     return new Map(this.of(this.#ownMesh)?.links.map(({ name, seeds }) => [name, seeds]));
   }

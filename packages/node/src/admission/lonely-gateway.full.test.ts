@@ -1,4 +1,7 @@
-/** A second gateway with a copy of the authority's file that knows no other member for a while, and signs a charter of its own. */
+/**
+ * Tests a second issuer that starts with a copy of the authority's file, reaches no member for a while, and therefore
+ * signs a conflicting charter.
+ */
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** Meshes that have revoked more nodes than their charter holds. */
+/** Tests meshes that have revoked more nodes than fit into their charter. */
 import { copyFileSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { MAX_REVOCATIONS, MAX_REVOKED } from "@meshwork/protocol";
@@ -103,6 +103,7 @@ test("a mesh with 10,000 revocations admits a new node as fast as one without", 
     }
   }
   const [without, withMany] = sides.map(({ timesMs }) => timesMs.sort((a, b) => a - b)[10]!) as [number, number];
-  // The medians were 13 and 16 ms. The new node fetches the list meanwhile, on the same thread as the issuer.
+  // The measured medians were 13 ms without revocations and 16 ms with them. The limit is generous, because the new
+  // node downloads the revocations on the thread that also runs the issuer.
   expect(withMany).toBeLessThan(2 * without + 50);
 });

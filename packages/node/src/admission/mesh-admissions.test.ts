@@ -1,4 +1,4 @@
-/** Which peers a node with several meshes lets in, and into which topics. */
+/** Tests which peers a node that takes part in several meshes admits, and to which of these meshes. */
 import type { Hello } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
 import { ALPN_ADMISSION, ALPN_GOSSIP, ALPN_LEAF, ALPN_MESHWORK } from "@meshwork/transport";
@@ -13,7 +13,7 @@ const mesh = new ClosedMesh();
 afterAll(() => mesh.close());
 const [M, OPEN] = swarmsOfMeshes("m", ["open"], await createHash()) as [Swarm, Swarm];
 
-/** A node of the closed mesh `m`. */
+/** Creates the `MeshAdmissions` of a node in the closed mesh `m`. */
 function admissionsOf(topics: readonly Swarm[], charter = mesh.authority.charter) {
   const verifier = new Verifier();
   const followed = new Map([["m", { root: charter.root, charter: charter.bytes, pass: mesh.pass(SELF), seeds: [] }]]);

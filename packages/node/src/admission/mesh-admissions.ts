@@ -1,11 +1,11 @@
 /**
- * Decides which peers may take part in this node's meshes. It holds one `Admission` per topic, and this node's own passes. The transport asks
- * it about every peer, and the directories ask it about every record.
+ * Decides which peers may take part in this node's meshes. It holds one `Admission` per mesh, and this node's own
+ * passes. The transport consults it for every peer, and the directories consult it for every record.
  *
- * A peer may connect if it may take part in at least one topic that both share, or if a link offers it something. If no mesh of the node has an
- * authority, every peer may connect.
+ * A peer may connect if it is admitted to at least one mesh that it shares with this node, or if a link offers it
+ * something. If no mesh of the node has an authority, every peer may connect.
  *
- * Owner: the node. Bounds: those of `Admission`, one per topic.
+ * Owner: the node. Bounds: those of `Admission`, one per mesh.
  */
 
 import {
@@ -50,7 +50,7 @@ export interface MeshAdmissionsOptions {
   readonly self: string;
   /** The type of this node. */
   readonly type: string;
-  /** A leaf accepts no connections. */
+  /** Whether this node is a leaf, which accepts no incoming connections. */
   readonly isLeaf?: boolean;
   readonly topics: readonly Swarm[];
   /** The stored authority and pass of each mesh. A mesh without an entry has no authority. */
@@ -96,7 +96,8 @@ export class MeshAdmissions implements Gatekeeper {
    */
   #restore(mesh: string, document: Uint8Array): void {
     if (this.offerRules(mesh, document) === "applied" || isRevocationPage(document) || !this.of(mesh)) return;
-    // A node with the authority's file gets the rules twice: from that file, and from its data directory.
+    // The document may just be a duplicate. A node with the authority's file loads the rules both from that file and
+    // from its data directory.
     if (this.of(mesh)?.rules !== undefined) return;
     const why = `rules.json is damaged, so this node enforces no rules of ${mesh} until it meets a member that has them`;
     warn(new MeshError("MESH_E_DATA_DIR", why));
@@ -151,9 +152,9 @@ export class MeshAdmissions implements Gatekeeper {
     }));
     const { backbone } = this.#ownLinks() ?? {};
     if (backbone === undefined) return shown;
-    // The backbone's voucher is sent like a charter. It goes first, because a peer accepts this mesh's charter only
-    // after the voucher. The maximal serial makes peers that know the backbone treat the documents as new and read
-    // them.
+    // Add a credential for the backbone's voucher (the pass with which the backbone vouches for this mesh), which is
+    // sent like a charter. It comes first, because a peer accepts this mesh's charter only after the voucher. The
+    // maximal serial makes peers that know the backbone treat the documents as new and read them.
     const pass = this.passOf(backbone.mesh);
     return [{ mesh: backbone.mesh, charterSerial: Number.MAX_SAFE_INTEGER, ...(pass && { pass }) }, ...shown];
   }
@@ -186,7 +187,10 @@ export class MeshAdmissions implements Gatekeeper {
     ];
   }
 
-  /** Tries to apply a document: the mesh's charter, its links, a voucher, or the charter of another mesh. */
+  /**
+   * Tries to apply a signed document: the mesh's charter, its links, a backbone's voucher for a mesh, or the charter of
+   * another mesh.
+   */
   offer(mesh: string, content: Uint8Array): CharterOutcome {
     // Rules must go through `RulesKeeper`, which also saves them.
     if (content[0] === RULES_LEAD) return "foreign";
@@ -260,7 +264,8 @@ export class MeshAdmissions implements Gatekeeper {
       const standing = standingOf(admission, peerId, hello);
       if (!standing.admitted) {
         deniedTopics.add(mesh.topic);
-        // Report a revocation even if the hello does not name this mesh's topic, because a leaf names no topics.
+        // Report a revocation even if the peer's hello does not list this mesh's gossip topic, because a leaf's hello
+        // lists no gossip topics.
         if (hello?.topics.includes(mesh.topic) === true || standing.why === "revoked") refused = standing.why;
       } else if (mesh.role === "member" && standing.pass !== undefined && standing.pass.types.length > 0) {
         provenType = typeOf(hello);

@@ -1,4 +1,7 @@
-/** Nodes that must stay outside a closed mesh. The nodes are real and run on an in-process network. */
+/**
+ * Tests that a closed mesh refuses nodes without a valid pass or ticket. The nodes are real and run on an in-process
+ * network.
+ */
 import { randomBytes } from "node:crypto";
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -194,7 +197,7 @@ function withPass(passOf: (id: string) => Uint8Array): { id: string; pass: Uint8
   return { id, pass: passOf(id) };
 }
 
-/** Another authority, for a mesh of this name. */
+/** Creates an unrelated authority for a mesh called `name`. */
 function otherAuthority(name: string): Authority {
   return Authority.create(join(mesh.nodes.directory, `${randomId()}.authority`), name, "closed");
 }

@@ -1,6 +1,6 @@
 /**
- * Everything that a running node does about admission: applies charters, answers guests, guards its own handlers, and reports if its mesh
- * refuses it. Owner: the node; ends with `stop`.
+ * Enforces admission in a running node. It applies charters, answers guests, guards the node's handlers, and reports if
+ * the mesh refuses the node. Owner: the node; ends with `stop`.
  */
 import {
   formatSeed,
@@ -75,7 +75,8 @@ export class NodeAdmission {
     if (event.kind === "refused") this.#refused(event.peerId, event.why);
     if (event.kind !== "peer-connected") return;
     void this.charters.rules.tellLinked(event.peer.id, event.peer.hello);
-    // Newer rules are pulled at once. Revocations can be many, so they wait for the sync with which a node joins.
+    // If the peer's hello shows newer rules, pull them at once. If only the revocations differ, wait for the directory
+    // sync, because the revocations can be large.
     for (const { mesh, rules } of event.peer.hello?.credentials ?? []) {
       if (rules !== undefined && rules.serial > (this.#parts.admissions.of(mesh)?.rules?.serial ?? 0))
         void this.charters.rules.peerHas(mesh, rules, event.peer.id);
@@ -123,7 +124,8 @@ export class NodeAdmission {
   }
 
   /**
-   * Serves a stream only if the peer belongs to the mesh. With `isCall`, it also serves a guest, and `accept` has to ask `refusalOf` for each operation.
+   * Wraps `accept` so that it receives only streams from peers of this mesh. If `isCall` is true, it also receives
+   * streams from guests, and must then check each operation with `refusalOf`.
    */
   guard(accept: (stream: InboundStream) => unknown, isCall = false): (stream: InboundStream) => void {
     return (stream) => {

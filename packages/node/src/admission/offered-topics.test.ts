@@ -1,4 +1,4 @@
-/** A link can let another mesh store its topics without letting it call any handler. */
+/** Tests that a link can let another mesh store its topics without letting it call any handler. */
 import { join } from "node:path";
 import { parseSeed } from "@meshwork/protocol";
 import { afterAll, expect, test, vi } from "vitest";

@@ -28,8 +28,8 @@ const ATTEMPT_MS = 5_000;
 const PAUSE_MS = 1_000;
 
 /**
- * Returns what the node stores of the mesh. Throws MESH_E_TICKET if the issuer refuses, and MESH_E_UNREACHABLE if it does not answer. The
- * ticket then stays valid.
+ * Redeems the ticket, and returns the pass and the seeds for the node to store. Throws MESH_E_TICKET if the issuer
+ * refuses. Throws MESH_E_UNREACHABLE if the issuer does not answer, in which case the ticket stays valid.
  */
 export async function redeemTicket(ticket: Ticket, type: string, ask: AskIssuer): Promise<StoredMesh> {
   const { mesh, root, grant } = ticket;

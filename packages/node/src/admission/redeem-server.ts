@@ -1,4 +1,7 @@
-/** Answers guests: tells them their public address, and at an issuer redeems invitations with a pass that the node's own key signs. */
+/**
+ * Answers peers that have no pass yet. Any node tells such a peer its public address. An issuer also redeems the peer's
+ * ticket, and returns a pass signed with the issuer's own key.
+ */
 
 import { textOf } from "@meshwork/events/values";
 import {

@@ -34,7 +34,7 @@ async function redeemAs(secretKey: Uint8Array, options: ResolvedOptions, ticket:
     ...(bind !== undefined && { bind }),
   });
   try {
-    // A guest whose network blocks UDP reaches its issuer only through the relay in the ticket.
+    // Enable the ticket's relays, because a node whose network blocks UDP can reach the issuer only through them.
     const relays = ticket.seeds.flatMap(({ relay }) => relay ?? []);
     if (relays.length > 0) await endpoint.network?.setRelays([...new Set(relays)]);
     return await redeemTicket(ticket, type, (id, addresses, request, timeoutMs) =>

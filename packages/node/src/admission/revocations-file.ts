@@ -1,6 +1,6 @@
 /**
- * The revocations that do not fit into the charter, as the operator keeps them: `mesh1.revoked`, beside
- * `mesh1.authority` and with the same mode. The file exists only once the charter is full.
+ * The operator's file with the revocations that do not fit into the charter: `mesh1.revoked`, beside `mesh1.authority`
+ * and with the same permissions. The file is created only when the charter is full.
  *
  * Owner: Authority. Bounds: those of `Revocations`.
  */
@@ -63,7 +63,7 @@ export class RevocationsFile {
     });
   }
 
-  /** Appends the nodes to the list and saves it. The mesh does not know the change yet. */
+  /** Appends the nodes to the revocation list and saves it. The caller must still publish the changed pages. */
   add(ids: readonly string[]): void {
     const { mesh, root } = this.#authority;
     const rest = [...new Set(ids.map((id) => id.slice(0, REVOKED_DIGITS)))].filter((id) => !this.has(id));

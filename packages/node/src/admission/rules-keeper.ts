@@ -44,7 +44,7 @@ export class RulesKeeper {
   readonly #save: RetriedWrite;
   /** The mesh and the peer of each running pull. */
   readonly #pulls = new Set<string>();
-  /** The names of the links to which a push runs. */
+  /** The names of the linked meshes to which this node is currently pushing revocations. */
   readonly #pushes = new Set<string>();
   /** When a pull or push last ended, by peer and version. */
   readonly #askedAtMs = new Map<string, number>();
@@ -61,7 +61,9 @@ export class RulesKeeper {
     );
   }
 
-  /** Saves what came with the ticket or from the authority's files. */
+  /**
+   * Saves the rules and revocations that the node received at startup, from its issuer or from the authority's files.
+   */
   start(): void {
     const { topics, admissions } = this.#parts;
     if (topics.some(({ mesh }) => admissions.rulesDocuments(mesh).length > 0)) this.#save.run();
@@ -85,7 +87,8 @@ export class RulesKeeper {
     const before = admissions.of(swarm.mesh)?.rules;
     const news: Uint8Array[] = [];
     for (const document of documents) {
-      // A document may be a view of a network buffer, and `slice` of a Buffer does not copy.
+      // Copy the document, because it may be a view of a network buffer. `slice` would not do, because on a Buffer it
+      // does not copy.
       const copy = Uint8Array.from(document);
       const outcome = admissions.offerRules(swarm.mesh, copy);
       if (outcome === "invalid") break;

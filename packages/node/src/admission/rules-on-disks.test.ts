@@ -1,4 +1,4 @@
-/** Retention periods and deletions in signed rules take effect on the disks of real nodes. */
+/** Tests that retention periods and deletions in signed rules take effect on the disks of real nodes. */
 import { existsSync, mkdtempSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Rule } from "@meshwork/protocol";

@@ -1,9 +1,12 @@
-/** A node of the open mesh `open` observes the closed mesh `m`. It answers each peer only about the meshes that this peer may use. */
+/**
+ * Tests that a node tells each peer only about the meshes that this peer may use. The node belongs to the open mesh
+ * `open`, and observes the closed mesh `m`.
+ */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import type { MeshNode, NodeStats } from "../api/types.js";
 import { ClosedMesh, listEachOther } from "./testing/closed-mesh.js";
 
-/** Ends waits that would otherwise hang. */
+/** A generous timeout, which only keeps a failing test from hanging. */
 const LIMIT = { timeout: 60_000 };
 const mesh = new ClosedMesh();
 let issuer: MeshNode;
@@ -21,7 +24,7 @@ beforeAll(async () => {
   await listEachOther([display, guest, colleague]);
   await vi.waitUntil(() => display.directory.entries({ mesh: "m" }).length === 1, LIMIT);
 
-  // The display now has a topic and a byte stream in the closed mesh.
+  // Give the node `display` a subscription and a byte stream in the closed mesh, which it must hide from outsiders.
   display.subscribe("prices", () => {}, { mesh: "m" });
   issuer.handleStream("echo", (stream) => void stream.resume());
   await display.openStream(issuer.id, "echo");

@@ -1,5 +1,5 @@
 /**
- * A directory as a bucket, which several keepers may share.
+ * Implements an archive's bucket on a directory, which several keepers may share.
  *
  * An upload is written under a temporary name, synced and renamed, so a crash leaves the whole object or none. The
  * directory itself is never created, because a missing directory usually means that its disk is not mounted.
@@ -154,8 +154,9 @@ export class DirectoryBucket implements OpenedBucket {
 }
 
 /**
- * Lists a directory repeatedly until a scan finds no new name. A single scan has no defined order, so it can miss a new
- * file and still show a later one. The archive could then build on the later of two objects with the same number.
+ * Lists a directory repeatedly until a scan finds no new name. A single scan can miss a new file and still show a file
+ * that was created after it. If two keepers have uploaded objects with the same number, the archive could then wrongly
+ * choose the later one.
  */
 async function stableNames(path: string, after: string): Promise<string[]> {
   let known = new Set<string>();

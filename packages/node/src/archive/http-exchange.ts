@@ -75,7 +75,7 @@ export async function exchange(origin: string, { body, maxBytes, stallMs, ...opt
   } finally {
     isOver = true;
     clearTimeout(timer);
-    // The store has answered before it had the whole upload.
+    // Abort the request if the server has responded before the upload was complete.
     if (!outgoing.writableEnded) outgoing.destroy();
   }
 }

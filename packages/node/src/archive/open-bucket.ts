@@ -1,4 +1,4 @@
-/** Chooses the kind of bucket by its address. */
+/** Opens an archive's bucket. Its address decides whether it is a directory or an S3 bucket. */
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { MeshError } from "@meshwork/protocol";

@@ -1,4 +1,4 @@
-/** What the buckets for a directory and for S3 have in common. */
+/** The interface, limits and helper functions that `DirectoryBucket` and `S3Bucket` share. */
 import type { Bucket } from "@meshwork/events";
 import { MeshError } from "@meshwork/protocol";
 

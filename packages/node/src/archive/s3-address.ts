@@ -1,11 +1,16 @@
-/** Reads the address of an S3 bucket. No message repeats the address, because people put keys there by mistake. */
+/**
+ * Parses the address of an S3 bucket. Error messages never quote the address, because users sometimes put access keys
+ * into it by mistake.
+ */
 import { MeshError } from "@meshwork/protocol";
 
 export interface S3Address {
-  /** The address for messages. */
+  /** The address as it is shown in messages. */
   readonly url: string;
   readonly origin: string;
-  /** `/events` if the path names the bucket, and empty if the host names it. */
+  /**
+   * The bucket's part of the URL path, such as `/events`. It is empty if the bucket's name is part of the host name.
+   */
   readonly bucketPath: string;
   /** The folders between the bucket and the archive. */
   readonly prefix: readonly string[];

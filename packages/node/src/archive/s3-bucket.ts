@@ -1,4 +1,7 @@
-/** The four requests of an archive, for S3. The client, with `aws4` and TLS, is loaded at the first request. */
+/**
+ * Implements an archive's bucket on S3, with put, get, list and delete. The HTTP client, including `aws4` and TLS, is
+ * loaded lazily at the first request.
+ */
 import type { ListedObject, Listing } from "@meshwork/events";
 import { DecodeError } from "@meshwork/protocol";
 import type { Answer } from "./http-exchange.js";

@@ -1,4 +1,4 @@
-/** Says what a failed request to S3 means: whether to repeat it, and what the user can do. */
+/** Classifies a failed request to S3: whether it should be retried, and what the user can do about it. */
 import { DecodeError } from "@meshwork/protocol";
 
 export interface Failure {

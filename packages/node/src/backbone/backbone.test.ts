@@ -1,4 +1,4 @@
-/** Three closed meshes without links between them, which call each other through a backbone. */
+/** Tests that three closed meshes without links between them can call each other through a backbone. */
 import { join } from "node:path";
 import { encodeVoucher, type Link, parseSeed } from "@meshwork/protocol";
 import { createMemoryTransport, OPEN_GATE, type Transport } from "@meshwork/transport";
@@ -151,7 +151,7 @@ test("a node that starts later knows whom the other meshes have removed", async 
   expect(await enter(removed, late)).toBe("MESH_E_NOT_ADMITTED");
 });
 
-/** A node of the mesh that hears nothing of later charters. */
+/** Creates a peer of the mesh that keeps presenting the current charter, and never learns of later charters. */
 function guestOf(mesh: string): Transport {
   const authority = authorityOf(mesh);
   const { root, charter } = authority;

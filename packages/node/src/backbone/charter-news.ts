@@ -22,7 +22,7 @@ const PAUSE_MS = 10_000;
 export class CharterNews {
   readonly #home: MeshNode;
   readonly #second: MeshNode;
-  /** Serials of the charters that were passed on. */
+  /** The serials of the last charters that this speaker forwarded, for the backbone and for its own mesh. */
   #backboneSerial = 0;
   #homeSerial: number;
   /** Meshes that have not seen the newest charter. */

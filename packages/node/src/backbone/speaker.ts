@@ -1,6 +1,7 @@
 /**
- * A speaker represents its mesh in a backbone. It starts a second, ordinary node beside the home node, as a member of
- * the backbone. The second node's type is the name of the home mesh, and its tags say how to reach the home node.
+ * A speaker represents its mesh in a backbone. Beside the user's node (here called the home node), it starts a second,
+ * ordinary node as a member of the backbone. The second node's type is the name of the home node's mesh, and its tags
+ * contain the home node's seed.
  *
  * Owner: NodeRuntime, which closes the speaker when it closes. Bounds: one second node, one timer, and the bounds of
  * `CharterNews`.

@@ -13,7 +13,7 @@ export function archiveOptions({ archive }: NodeOptions, env: Environment): Buck
     typeof given !== "object" || isUrl(given) ? { url: given } : given;
   warnOfUnknown("archive", Object.keys(fields), ["url", "keyFile"]);
   const url = isUrl(fields.url) ? fields.url.href : fields.url;
-  // The message does not show the value, because people put keys there by mistake.
+  // The error does not quote the value, because users sometimes put access keys into this option by mistake.
   if (typeof url !== "string")
     throw new MeshError("MESH_E_BAD_OPTION", "archive has no address; pass { url, keyFile }, or a directory's path");
   const keyFile = fields.keyFile ?? readVariable(env, "MESH_ARCHIVE_KEY_FILE");

@@ -1,4 +1,4 @@
-/** Variables, options and files accept the forms in which people really type and save them. */
+/** Tests that variables, options and files are accepted in the spellings and encodings that users really produce. */
 import { X509Certificate } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";

@@ -1,4 +1,7 @@
-/** The option `contacts` and its variable accept what people type, and say what is wrong with the rest. */
+/**
+ * Tests that the option `contacts` and its variable accept all common notations, and that invalid values cause a clear
+ * error.
+ */
 import { formatSeed } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { contactsOf } from "./contacts.js";

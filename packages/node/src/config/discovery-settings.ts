@@ -1,4 +1,7 @@
-/** The entries of the option `discovery`, and whether what they publish stays on this machine. */
+/**
+ * Parses the entries of the option `discovery`, and determines whether an entry publishes addresses beyond this
+ * machine.
+ */
 import { isHostName, parseHostAddress, parseSocketAddressParts } from "@meshwork/protocol";
 import { isLoopback } from "../addresses/advertised-addresses.js";
 

@@ -1,4 +1,4 @@
-/** A new option needs one entry in one table. */
+/** Tests that a single entry in the option table is enough to define a new option. */
 import { expect, test } from "vitest";
 import { numberOptions } from "./known-options.js";
 import { inheritedVariables, OPTIONS, type OptionEntry, variablesOf } from "./option-table.js";

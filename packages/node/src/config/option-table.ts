@@ -1,27 +1,34 @@
 /**
- * All options of `startNode`, and the variables that a node reads. From an entry follow its type (api/node-options.ts, which `node scripts/generate-docs.mjs`
- * writes), its check, its variable, what the documentation says, and whether the nodes of `mesh up` inherit it. A number needs nothing else: the node's options
- * then have its value.
+ * The table of all options of `startNode`, and of the environment variables that a node reads. Each entry defines an
+ * option's type, its validation, its variable, its documentation, and whether the nodes of `mesh up` inherit it. `node
+ * scripts/generate-docs.mjs` generates api/node-options.ts from this table. A numeric option needs no further code to
+ * appear in the node's resolved options.
  */
-/** Texts, lists and numbers are checked by `known-options.ts`, and all others where they are read. */
+/**
+ * `known-options.ts` validates strings, lists and numbers. An option of kind `other` is validated by the code that
+ * reads it.
+ */
 export type OptionKind = "text" | "name" | "path" | "list" | "names" | "paths" | "number" | "other";
 
 export interface OptionEntry {
   readonly kind: OptionKind;
-  /** In TypeScript, if it does not follow from the kind. */
+  /** The option's TypeScript type, if it does not follow from `kind`. */
   readonly type?: string;
-  /** It applies if the option is absent. */
+  /** The environment variable that applies if the option is absent. */
   readonly variable?: string;
   readonly unit?: string;
-  /** A text describes it. */
+  /** A number is the default value itself. A string only describes the default, for the manual. */
   readonly default?: number | string;
   readonly min?: number;
   readonly max?: number;
-  /** Nodes get the variable of the process that starts them. */
+  /** If set, a process that starts nodes passes its own value of the variable on to them. */
   readonly isInherited?: true;
   /** Explains the setting. The manual adds the range and the default. */
   readonly text?: string;
-  /** Explains the option, if it has no variable or another form than its variable. Otherwise `text` explains both. */
+  /**
+   * A separate explanation for an option that has no variable, or whose format differs from its variable's. If it is
+   * absent, `text` explains both.
+   */
   readonly about?: string;
 }
 
@@ -548,7 +555,7 @@ type Entries = typeof OPTIONS;
 type VariableOf<Entry> = Entry extends { readonly variable: infer Name extends string } ? Name : never;
 export type NodeVariable = VariableOf<Entries[keyof Entries]> | keyof typeof OTHER_VARIABLES;
 
-/** What the documentation says of the variables that replace options. */
+/** Returns the manual's entry for each option's environment variable. */
 export function variablesOf(options: Readonly<Record<string, OptionEntry>>): Record<string, VariableEntry> {
   const entries = Object.values(options).flatMap((option) => {
     const { variable, unit = "", text = "" } = option;
@@ -558,15 +565,16 @@ export function variablesOf(options: Readonly<Record<string, OptionEntry>>): Rec
   return Object.fromEntries(entries);
 }
 
-/** ` The range is 200 to 60,000.` */
+/** Returns the manual's sentence about an option's range, such as ` The range is 200 to 60,000.` */
 export function rangeOf({ kind, min, max, unit }: OptionEntry): string {
-  // `toLocaleString` would load its tables at each start, which takes 20 ms.
+  // Insert the thousands separators by hand, because `toLocaleString` would load locale data at each start, which takes
+  // 20 ms.
   const shown = (value: number) => String(value).replace(/\B(?=(\d{3})+$)/g, ",");
-  // Nobody comes near the others.
+  // Omit the range for cores and bytes, because no realistic value comes near their limits.
   if (kind !== "number" || min === undefined || unit === "cores" || unit === "bytes") return "";
   return max === undefined ? ` The minimum is ${shown(min)}.` : ` The range is ${shown(min)} to ${shown(max)}.`;
 }
 
-/** Variables that reach the nodes which a process starts. */
+/** Returns the names of the variables that a process passes on to the nodes that it starts. */
 export const inheritedVariables = (options: Readonly<Record<string, OptionEntry>> = OPTIONS): string[] =>
   Object.values(options).flatMap(({ variable, isInherited }) => (isInherited && variable ? [variable] : []));

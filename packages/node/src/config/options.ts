@@ -97,7 +97,7 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     observe,
     /** Seeds of meshes that this node only calls, by the name that it uses for the mesh. */
     contacts: contactsOf(options.contacts ?? readVariable(env, "MESH_CONTACTS") ?? "", mesh),
-    /** A ticket for the backbone in which this node speaks for its mesh. */
+    /** A ticket for the backbone in which this node represents its mesh. */
     backbone: checkedBackbone(options.backbone ?? readVariable(env, "MESH_BACKBONE"), mesh),
     tickets,
     /** Public keys of 64 hex digits, and paths of authority files. */
@@ -108,7 +108,7 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     maxMembers: Math.floor(numbers.maxMembers),
     cpuBudgetCores: numbers.cpuBudgetCores ?? available.cpuCores,
     ramBudgetBytes: numbers.ramBudgetBytes ?? available.memoryBytes,
-    /** The system ends the process above this size. */
+    /** The memory limit of the machine or container, above which the operating system kills the process. */
     memoryLimitBytes: available.memoryBytes,
     tags: tagsOf(options, env),
     /** Topics whose events this node keeps. */
@@ -132,7 +132,10 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
         : (oneOf("MESH_TELEMETRY_MESH", readVariable(env, "MESH_TELEMETRY_MESH"), TELEMETRY_MESH) ?? "auto"),
     ...otel,
     sharedProcess: options.sharedProcess ?? false,
-    /** If undefined, the bound addresses decide (profile-operation.ts). */
+    /**
+     * Whether peers may profile this node. If undefined, that depends on whether the node listens only on loopback
+     * (profile-operation.ts).
+     */
     profiling: oneOf(
       "MESH_PROFILING (or its option)",
       options.profiling ?? readVariable(env, "MESH_PROFILING"),

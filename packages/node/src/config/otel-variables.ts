@@ -10,7 +10,9 @@ import { warnOnce } from "../logging/warn.js";
 import { quantityOf } from "./known-options.js";
 import { type Environment, NODE_VARIABLES, type NodeVariable, readVariable } from "./variables.js";
 
-/** `ratio` is undefined if OTEL_TRACES_SAMPLER_ARG sets it. */
+/**
+ * The supported values of OTEL_TRACES_SAMPLER. A sampler without `ratio` reads its ratio from OTEL_TRACES_SAMPLER_ARG.
+ */
 const SAMPLERS: Readonly<Record<string, { readonly ratio?: number; readonly byParent: boolean }>> = {
   always_on: { ratio: 1, byParent: false },
   always_off: { ratio: 0, byParent: false },

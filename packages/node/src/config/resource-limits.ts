@@ -23,7 +23,7 @@ export interface GroupLimits {
 /** A memory limit above this value means no limit. Cgroup v1 then reports a number close to 2 ** 63. */
 const UNLIMITED_BYTES = 2 ** 62;
 
-/** What the process may use: the limits of its groups, or less if the machine has less. */
+/** Returns the cores and the memory that the process may use: its cgroup limits, capped at what the machine has. */
 export function availableResources(root = "/"): { readonly cpuCores: number; readonly memoryBytes: number } {
   const { cpuCores = Number.POSITIVE_INFINITY, memoryBytes = Number.POSITIVE_INFINITY } = readGroupLimits(root);
   return { cpuCores: Math.min(cpuCores, allowedCpus(root)), memoryBytes: Math.min(memoryBytes, totalmem()) };

@@ -1,4 +1,7 @@
-/** Merges the directories of several meshes. The test uses real `Directory` machines and passes their changes on, as membership does. */
+/**
+ * Tests that `Directories` merges the directories of several meshes. The test uses real `Directory` state machines and
+ * forwards their changes, as the membership protocol does.
+ */
 import type { Directory } from "@meshwork/protocol";
 import { expect, test, vi } from "vitest";
 import { declareDead, directoryOf, idOf, signedRecord } from "../testing/directory.js";

@@ -1,4 +1,4 @@
-/** Waits until enough members are there. */
+/** Implements `node.joined()`, which waits until the directory lists enough matching members. */
 
 import { checkedSignal, describe } from "@meshwork/events/values";
 import { type DirectoryEntry, MeshError } from "@meshwork/protocol";

@@ -26,7 +26,7 @@ export class PeerViews {
     const [topics, transport, directories] = [this.#topics, this.#transport, this.#directories];
     const visible = topics.filter(({ topic }) => transport.mayUse(peerId, topic));
     return {
-      /** The peer may use all meshes of this node, so nothing is hidden from it. */
+      /** True if the peer may use all meshes of this node, so that nothing must be hidden from it. */
       isWhole: visible.length === topics.length,
       hasMesh: (name: string) => visible.some(({ mesh }) => mesh === name),
       /** Whether this node knows the node `id` from a mesh that the peer may use. */
@@ -41,7 +41,10 @@ export class PeerViews {
     };
   }
 
-  /** The part of this node's figures that the peer may read. Totals over all meshes stay, because they name nobody. */
+  /**
+   * Returns this node's stats without the meshes and nodes that the peer may not see. Totals over all meshes are kept,
+   * because they identify no node.
+   */
   visible(peerId: string, stats: NodeStats): NodeStats {
     const { isWhole, hasMesh, hasNode } = this.of(peerId);
     if (isWhole) return stats;

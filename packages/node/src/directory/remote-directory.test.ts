@@ -1,4 +1,4 @@
-/** The reply to `mesh.directory`: its states, ages and accusers, its size limit, and how the reader treats any possible reply. */
+/** Tests the encoding of the reply to `mesh.directory`, its size limit, and that the decoder copes with any reply. */
 import { MAX_BODY_BYTES } from "@meshwork/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -50,7 +50,8 @@ test("a full reply leaves out departed members, but never live ones", () => {
   const departedCount = decodeRemoteDirectory(text).length - entries.length;
   expect(departedCount).toBeGreaterThan(10);
   expect(departedCount).toBeLessThan(256);
-  // A reply never leaves out a live member, even if it then fails as too large. The reader would take a shortened list for the whole.
+  // A reply never omits a live member, even if it then fails as too large. The caller would otherwise mistake a
+  // truncated list for the complete directory.
   expect(decodeRemoteDirectory(encodeRemoteDirectory(many(10_000), 0)).length).toBe(10_000);
 });
 

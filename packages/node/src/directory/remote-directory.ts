@@ -1,9 +1,11 @@
 /**
- * The question and the reply of `mesh.directory`, with which a node shows its own directory to others. The question may have a filter, and the node then
- * names only a few members. The reply is a JSON list of `RemoteDirectoryEntry`. It holds the live members first, then the departed ones, newest first.
- * Times are sent as ages, because nodes do not share a clock.
+ * Encodes the request and the reply of `mesh.directory`, with which a node queries another node's directory. If the
+ * request has a filter, the reply lists only a few matching members. The reply is a JSON list of
+ * `RemoteDirectoryEntry`. It holds the live members first, then the departed ones, newest first. Times are sent as
+ * ages, because nodes do not share a clock.
  *
- * The list contains all live members, or the request fails with MESH_E_BODY_TOO_LARGE. Departed members are added as long as there is room.
+ * Without a filter, the list contains all live members. If they do not fit, the request fails with
+ * MESH_E_BODY_TOO_LARGE. Departed members are added as long as there is room.
  */
 
 import { describe } from "@meshwork/events/values";
@@ -20,7 +22,10 @@ import type { RemoteAccuser, RemoteDirectoryEntry } from "../api/types.js";
 
 /** The most addresses that are accepted per entry. A record holds 8, but later versions may allow more. */
 const MAX_ADDRESSES = 64;
-/** The most accusers that are accepted per entry. An obituary has two, but later versions may allow more. */
+/**
+ * The most accusers (nodes that declared a member dead) that are accepted per entry. An obituary has two, but later
+ * versions may allow more.
+ */
 const MAX_ACCUSERS = 8;
 /** The most tags that are accepted per entry. A record holds 16, but later versions may allow more. */
 const MAX_TAGS = 64;
@@ -139,7 +144,7 @@ function departedLine(
   return { ...line(entry, nowMs), state, stateAgeMs: ageAt(nowMs, sinceMs), ...(by.length > 0 && { by: accusers }) };
 }
 
-/** Maps ids to names. Departed members are included, because they can appear as accusers. */
+/** Maps ids to names. Departed members are included, because they may have signed another member's obituary. */
 function namesOf(entries: readonly DirectoryEntry[], departed: readonly Departure[]): ReadonlyMap<string, string> {
   const names = new Map(departed.map(({ entry }) => [entry.id, entry.name]));
   for (const { id, name } of entries) names.set(id, name);

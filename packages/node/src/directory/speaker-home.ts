@@ -1,6 +1,6 @@
 /**
- * The tags in which a backbone's speaker publishes the seed of its home node. A tag has at most 64 bytes, so the seed
- * is split across several tags.
+ * Encodes the tags in which a speaker tells the backbone how to reach its own mesh. They hold the seed of the node that
+ * started the speaker. A tag has at most 64 bytes, so the seed is split across several tags.
  */
 import { isNodeId, isTagValue, parseSeed, type Seed } from "@meshwork/protocol";
 

@@ -24,7 +24,7 @@ declare module "bittorrent-dht" {
     readonly nodes: { toArray(): readonly unknown[] };
     listen(port: number, address: string | undefined, onListening: () => void): void;
     address(): { readonly address: string; readonly port: number };
-    /** `stored` is the number of nodes that took the value. */
+    /** `stored` is the number of DHT nodes that stored the value. */
     put(value: Required<DhtValue>, done: (error: Error | null, key: Buffer, stored: number) => void): void;
     get(
       key: Buffer,

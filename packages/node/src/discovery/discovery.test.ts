@@ -24,7 +24,8 @@ runDiscoveryAcceptance("memory", true, async () => {
   return { open: async ({ id }, options) => new MemoryDiscovery({ id, place, ...options }) };
 });
 
-// Only the loopback interface carries these packets, and a port of their own keeps them from the machine's mDNS service.
+// The tests send mDNS only on loopback, and use a separate port so that the machine's mDNS service does not receive
+// their packets.
 let port = 20_000 + (process.pid % 20_000);
 const mdns = { interfaces: [LOOPBACK], onFailed: (message: string) => expect.unreachable(message) };
 for (const [name, bind] of [["", {}] as const, [", bound as on macOS and Windows", { bind: "0.0.0.0" }] as const])
@@ -45,7 +46,7 @@ runDiscoveryAcceptance("pkarr over DNS", false, async () => {
   const server = await startPkarrServer();
   return {
     open: async (identity) => {
-      // DNS is only read. Nodes publish over HTTP.
+      // DNS discovery cannot publish, so publish through the pkarr server's HTTP API.
       const publisher = new PkarrDiscovery({ url: server.url, certificates: [], ...keysOf(identity) });
       const publish = (reach: Reach) => publisher.publish(reach);
       return Object.assign(new DnsDiscovery(DOMAIN, server.dns), { publish });

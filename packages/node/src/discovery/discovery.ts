@@ -1,14 +1,16 @@
 /**
- * A way for nodes to find each other without seeds. `testing/discovery-acceptance.ts` tests what every implementation must do.
+ * The interface of a discovery method, with which nodes find each other without seeds.
+ * `testing/discovery-acceptance.ts` tests what every implementation must do.
  *
- * A discovery only finds addresses. The peer proves its id with its key when it is dialled, so a wrong address costs one failed attempt.
+ * Discovery only finds addresses. A peer proves its id with its key when it is dialled, so a wrong address costs only
+ * one failed connection attempt.
  */
 import { isSocketAddress, relayUrl } from "@meshwork/protocol";
 import { MAX_ADDRESSES } from "../addresses/advertised-addresses.js";
 
 /** How a node can be reached. */
 export interface Reach {
-  /** `ip:port`, at most MAX_ADDRESSES. */
+  /** The node's addresses as `ip:port`, at most `MAX_ADDRESSES`. */
   readonly addresses: readonly string[];
   readonly relayUrl: string | undefined;
 }
@@ -27,7 +29,7 @@ export interface Discovery {
   lookUp(id: string, signal: AbortSignal): Promise<Reach | undefined>;
   /** The size of every collection, by name. */
   sizes(): Readonly<Record<string, number>>;
-  /** Ends everything within a second. Idempotent. */
+  /** Stops all lookups and closes all sockets within a second. Idempotent. */
   close(): Promise<void>;
 }
 

@@ -120,7 +120,7 @@ export class MdnsDiscovery implements Discovery {
     await this.#socket?.close();
   }
 
-  /** Asks now, or a second after the last question. */
+  /** Sends an mDNS query now, or as soon as a second has passed since the last query. */
   #startAsking(): void {
     this.#askMs = FIRST_ASK_MS;
     clearTimeout(this.#askTimer);

@@ -1,6 +1,6 @@
 /**
- * The interfaces on which a node uses mDNS, by their IPv4 addresses: those on which it listens. A node that listens only on loopback or on
- * one network is not announced on others.
+ * Selects the network interfaces for mDNS, identified by their IPv4 addresses. A node uses only the interfaces on which
+ * it listens, so that it is not announced on other networks.
  */
 import type { NetworkInterfaceInfo } from "node:os";
 import { splitAddress } from "../addresses/host-lookup.js";
@@ -21,7 +21,10 @@ export function mdnsInterfaces(bind: string | undefined): readonly string[] | un
   return addressesOf((entries) => entries.some(({ address }) => bound.includes(address)));
 }
 
-/** One address of each interface. Loopback is among them, for nodes on this machine that listen only there. */
+/**
+ * Returns one address of each network interface. Loopback is included, so that local nodes that listen only on loopback
+ * are found too.
+ */
 export function allInterfaces(): readonly string[] {
   return addressesOf(() => true);
 }

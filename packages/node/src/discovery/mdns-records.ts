@@ -22,7 +22,7 @@ export const TTL_S = 120;
 /** The most nodes that are read from one packet. Normally each node sends its own packet. */
 const MAX_NODES = 16;
 
-/** What a node says about itself. */
+/** The content of a node's mDNS announcement. */
 export interface Announcement {
   readonly id: string;
   readonly reach: Reach;

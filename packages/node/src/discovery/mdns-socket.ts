@@ -28,7 +28,7 @@ export interface MdnsSocketOptions {
   /** The IPv4 addresses of the interfaces to use, or undefined for all interfaces. */
   readonly interfaces: readonly string[] | undefined;
   readonly port?: number;
-  /** Address to bind to. Default: the one that fits the system. */
+  /** The address to bind to. Default: the multicast group on Linux, and 0.0.0.0 on other systems. */
   readonly bind?: string;
   /** Called when an interface starts to fail at sending, and the first time that an interface cannot receive. */
   readonly onFailed: (message: string) => void;

@@ -1,4 +1,7 @@
-/** Nodes that find each other without seeds. Their connections run in this process, and discovery uses only the loopback interface. */
+/**
+ * Tests that nodes find each other without seeds. Their connections run inside this process, and discovery uses only
+ * the loopback interface.
+ */
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";

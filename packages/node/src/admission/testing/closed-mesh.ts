@@ -1,6 +1,6 @@
 /**
- * A mesh `m` with an authority, on a network inside this process. It has real nodes, and bare peers that say whatever a test wants.
- * Call `close` at the end of the test.
+ * A test fixture: the closed mesh `m` on an in-process network. It starts real nodes, and also plain transports with
+ * which a test can send arbitrary frames. Call `close` at the end of the test.
  */
 import { randomBytes, sign } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -30,7 +30,7 @@ export interface PeerOptions {
   readonly pass?: Uint8Array | undefined;
   /** The mesh that the pass is for. */
   readonly passMesh?: string;
-  /** The charter that the peer shows. */
+  /** The charter that the peer presents when it connects. */
   readonly charter?: Uint8Array | undefined;
 }
 
@@ -80,7 +80,7 @@ export class ClosedMesh {
     return signPass(decodePass(this.pass(id)), { mesh, id }, (message) => sign(null, message, key)).bytes;
   }
 
-  /** A transport without a node. It admits everybody. */
+  /** Creates a plain transport that has no node behind it and admits every peer. */
   peer({ id = randomId(), type = "peer", mesh = "m", topics = [TOPIC], ...shown }: PeerOptions = {}): Transport {
     const { pass, passMesh = "m", charter, name = `${mesh}.${type}.${id.slice(0, 6)}` } = shown;
     const charterSerial = charter === undefined ? 0 : decodeCharter(charter).serial;

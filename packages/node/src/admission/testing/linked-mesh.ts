@@ -1,4 +1,7 @@
-/** The mesh `lima` with an authority of its own, which the mesh `m` of a test is linked with. Its nodes are bare peers. */
+/**
+ * A test fixture: a second closed mesh, `lima`, to which a test can link its mesh `m`. Its members are plain transports
+ * instead of real nodes.
+ */
 import { join } from "node:path";
 import type { Link } from "@meshwork/protocol";
 import type { Transport } from "@meshwork/transport";
@@ -26,7 +29,7 @@ export class LinkedMesh {
     through.admission.publish(file.change(offers === undefined ? [] : [link]).bytes);
   }
 
-  /** Creates a peer of this mesh that acts as a guest, so its hello names no topics. */
+  /** Creates a peer of this mesh that acts as a guest, so its hello lists no gossip topics. */
   guest({ id = randomId(), type = "desk", ...options }: PeerOptions = {}): Transport {
     const { mesh, charter } = this.authority;
     const pass = this.authority.issuePass(id, "member", [type]);
