@@ -151,7 +151,7 @@ export const CONSOLE_ERRORS = {
   MESH_E_NO_RIGHT: {
     status: 409,
     what: "the console's node may not do this",
-    hint: "run the console in a keeper of the topic (`mesh console --node NAME`). A console with its own node needs the type `console` in the topic's rule. To change groups, it also needs `MESH_AUTHORITY` or a pass from `mesh admit`",
+    hint: "run the console in a keeper of the topic (`mesh console --node DIR`). A console with its own node needs the type `console` in the topic's rule. To change groups, it also needs `MESH_AUTHORITY` or a pass from `mesh admit`",
   },
   MESH_E_GROUP_RUNS: {
     status: 409,
@@ -161,7 +161,7 @@ export const CONSOLE_ERRORS = {
   MESH_E_NO_CLIENT_PORT: {
     status: 409,
     what: "the console's node serves neither HTTP nor MQTT, and only a node itself can change its clients",
-    hint: "run `mesh client` or `mesh console --node NAME` on the machine of the node that serves the client",
+    hint: "run `mesh client` or `mesh console --node DIR` on the machine of the node that serves the client",
   },
   MESH_E_NO_DEMO: {
     status: 409,

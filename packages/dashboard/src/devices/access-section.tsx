@@ -53,7 +53,7 @@ export function AccessSection({ version }: { readonly version: number }) {
             "This console cannot add or remove clients, because its node serves neither HTTP nor MQTT."
           )}{" "}
           Each node keeps its own list. For another node, run <code>mesh client</code> or{" "}
-          <code>mesh console --node NAME</code> on its machine.
+          <code>mesh console --node DIR</code> on its machine.
         </p>
       )}
       {note}

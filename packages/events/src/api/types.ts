@@ -147,7 +147,7 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   /** The Unix time in ms at which the event was appended, by the writer's clock. */
   readonly time: number;
   /**
-   * A cursor that covers this event and all events that the read has returned before it. Store it together with your
+   * A string that covers this event and all events that the read has returned before it. Store it together with your
    * result, and pass it as `after` to resume.
    */
   readonly position: string;

@@ -364,7 +364,7 @@ export interface AdmissionControl {
   isRevoked(id: string, mesh?: string): boolean;
   /** Returns how many nodes the mesh's authority has removed. */
   revokedCount(mesh?: string): number;
-  /** Returns whether this node may invite other nodes, which requires the authority's file. */
+  /** Returns whether this node is an issuer, and may therefore invite other nodes. */
   canInvite(mesh?: string): boolean;
   /** Returns a ticket for `startNode`. Throws MESH_E_AUTHORITY if this node may not invite others. */
   invite(options?: InviteOptions): string;

@@ -39,7 +39,7 @@ export function addInvite(program: Command, context: CommandContext): void {
     .addHelpText(
       "after",
       `
-A node that was started with the authority's file must run on this machine. That node must also be running when the new node joins.
+An issuer must run on this machine: the first node of a new mesh, or a node with the authority's file. It must also run when the new node joins.
 The ticket is the only text on standard output. Anyone who has it can use it, so send it over a private channel. If you redirect it to a file
 (mesh invite > FILE), the command makes the file readable only by you.
 ${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --mesh mesh1 --uses 20 --for 7d", "mesh invite --type broker | mesh node --ticket -"])}`,
