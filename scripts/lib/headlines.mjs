@@ -51,12 +51,12 @@ function meshTable({ idle, membership, request, transport, wire }, { plain, with
   return [
     "| | |",
     "|---|---|",
-    `| 18 nodes start, until all know each other | ${seconds(convergedMs)} |`,
+    `| time from the start of 18 nodes until all know each other | ${seconds(convergedMs)} |`,
     `| a killed node disappears from all other directories | ${seconds(kill.p50Ms)} p50, ${seconds(kill.p99Ms)} p99 |`,
     `| request and response of 200 bytes, p50 | ${short(request.figures.traced.p50Ms)} ms |`,
     `| bulk data on one stream | ${short(transport.figures.bulk.native)} MB/s |`,
     `| idle node | ${short(idleCoresMean)} core; in a mesh of 6, ${short(bytesPerSecond)} B/s on the wire, or ${GBPerMonth} GB a month |`,
-    `| memory of a node | ${short(pssMBMean)} MB beside others that share its pages; plan ${Math.ceil(rssMBMax / 10) * 10} MB for a container |`,
+    `| memory of a node | ${short(pssMBMean)} MB if many nodes on one machine share memory pages; plan ${Math.ceil(rssMBMax / 10) * 10} MB for a container |`,
     `| an hour of injected faults and churn, 18 nodes | ${soakResult(plain, plain.state.messages, "verified messages")} |`,
     `| an hour that adds stored events, splits, backups and clones | ${soakResult(withEvents, withEvents.state.events, "confirmed events")} |`,
   ];

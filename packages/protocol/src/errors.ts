@@ -153,7 +153,7 @@ export const MESH_ERRORS = {
     hint: "start a node that keeps the list: a node with the authority's file, with --keep mesh.sites or with --keep '*'",
   },
   MESH_E_UNKNOWN_SITE: {
-    what: "the site is not clear",
+    what: "the name does not match exactly one site",
     hint: "`mesh sites` lists the sites with their labels and names",
   },
   MESH_E_RECORD_TOO_LARGE: {
@@ -177,7 +177,7 @@ export const MESH_ERRORS = {
     hint: "the message says why; `mesh invite` prints a new one",
   },
   MESH_E_BAD_LINK: {
-    what: "the line for a link cannot be used",
+    what: "the link code cannot be used",
     hint: "copy the whole link code that `mesh link` prints in the other mesh",
   },
   MESH_E_PASS_STALE: {

@@ -352,8 +352,7 @@ export const ALERT_RULES = {
     severity: "warn",
     meaning:
       "Another keeper archives the topic, but this keeper has no archive or a different one. A live reader at this keeper can miss old events.",
-    advice:
-      "Give all keepers of the topic `--keep TOPIC=archive` and the same `--archive`. Upgrade a keeper that does not know these flags.",
+    advice: "Give all keepers of the topic `--keep TOPIC=archive` and the same `--archive`.",
     unit: "nodes",
     raiseAfterMs: 0,
     clearAfterMs: 0,

@@ -115,7 +115,7 @@ export const CONSOLE_ERRORS = {
   },
   MESH_E_OTHER_EVENTS: {
     status: 409,
-    what: "the node has another number of events than the request confirms",
+    what: "the number of events in the request does not match the number that the node has",
     hint: "get the current number of `events` from GET /api/nodes/{name}/data, and repeat the request with it",
   },
   MESH_E_NO_AUTHORITY: {
@@ -145,7 +145,7 @@ export const CONSOLE_ERRORS = {
   },
   MESH_E_VALUE_CHANGED: {
     status: 409,
-    what: "the key has another value than the one that you have seen, so nothing was changed",
+    what: "the key's value has changed since you read it, so your edit was not saved",
     hint: "open the key again, and repeat your change",
   },
   MESH_E_NO_RIGHT: {

@@ -47,7 +47,7 @@ export interface Site {
 export interface Expectation {
   /** How long a site may be out of contact. Without it, the type's time or the default applies. */
   readonly withinMs?: number | "never" | undefined;
-  /** A topic is complete only when these sites have answered for it, even if they have never written to it. */
+  /** The topics that the site writes. A check of their completeness waits for the site, even if it has never written. */
   readonly writes?: readonly string[] | undefined;
 }
 

@@ -171,7 +171,7 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   done(): Promise<void>;
 }
 
-/** A loop over events. */
+/** The result of `read`. Iterate over it with `for await`. */
 export interface TopicEvents<T = unknown> extends AsyncIterableIterator<TopicEvent<T>> {
   /**
    * Yields arrays instead of single events. Each array holds the events that have arrived so far, at least one. A
@@ -295,7 +295,7 @@ export interface WorkOptions {
   readonly group: string;
   /** How many events this program runs at the same time. Default 16. */
   readonly parallel?: number | undefined;
-  /** How often a failed event runs again before it is moved to the topic of failed events. Default 10. */
+  /** How many times the group retries an event before it moves the event to the dead-letter topic. Default 10. */
   readonly retries?: number | undefined;
   /**
    * A new group begins with the next event (`"now"`), or with the events from this date on, by the clocks of their

@@ -310,7 +310,7 @@ export interface MeshNode {
   /**
    * Takes a CPU profile of a node's process. `durationMs` is from 100 to 60,000.
    * The call takes up to twice as long, because the node first reads its counters without the profiler for the same time (20 s at most).
-   * Throws MESH_E_REFUSED if the node does not allow profiles, and MESH_E_OVERLOADED if its process is being profiled or was until just now.
+   * Throws MESH_E_REFUSED if the node does not allow profiles, and MESH_E_OVERLOADED during or shortly after another profile.
    */
   profileOf(
     target: string,

@@ -30,7 +30,7 @@ export function addEvents(program: Command, context: CommandContext): void {
     .option("--follow", "keep printing new events until Ctrl+C; reconnect if the console restarts")
     .option(
       "--since <time>",
-      "only events of this last period, e.g. 90s, 10m, 2h (default: the last 100 events)",
+      "only events that are at most this old, e.g. 90s, 10m, 2h (default: the last 100 events)",
       quantity("time"),
     )
     .option("--mesh <mesh>", "only events of this mesh")

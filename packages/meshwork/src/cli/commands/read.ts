@@ -31,7 +31,7 @@ export function addRead(program: Command, context: CommandContext): void {
       "print only this many of the newest events",
       quantity("whole", 0, Number.MAX_SAFE_INTEGER),
     )
-    .option("--since <time>", "only events of this last period, such as 10m", quantity("time"))
+    .option("--since <time>", "only events that are at most this old, such as 10m", quantity("time"))
     .option(
       "--after <position>",
       "only events after this position, which --json prints; repeat it to add marks",

@@ -76,7 +76,7 @@ export function addRules(program: Command, context: CommandContext): void {
     .addHelpText(
       "after",
       `
-The mesh's authority signs the rules, and every node enforces them, also offline. The longest match applies: sales, then logs.*, then *.
+The mesh's authority signs the rules, and every node enforces them, even offline. The longest match applies: logs.web, then logs.*, then *.
 A flag changes only its own part of a rule. A new rule begins as a copy of the pattern that covered its topic. Lists of types need a closed mesh.
 Before it signs, the command names the members that lose a right, and on a terminal it asks for confirmation. Afterwards it names the members that lack the rules.
 Exit code 3: no member could be reached, and a change is only saved beside the authority's file.
