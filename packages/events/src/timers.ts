@@ -1,4 +1,4 @@
-/** Ways to wait on the host's clock, and to stop waiting. */
+/** Helpers for sleeping, repeating and timing out, based on the host's clock. */
 import type { Clock } from "@meshwork/log";
 import type { HostClock } from "./host.js";
 

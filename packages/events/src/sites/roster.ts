@@ -11,9 +11,9 @@ import type { Contact, Heartbeat, RosterRecord, Watermark } from "./records.js";
 export const OVERHEAD_BYTES = 500;
 
 export interface SiteRecords {
-  /** Holds the contacts by their witness. */
+  /** What each witness has recorded about this site, keyed by the witness. */
   readonly contacts: Map<string, Contact>;
-  /** Holds the watermarks by their topic. */
+  /** The site's watermarks, keyed by topic. */
   readonly marks: Map<string, Watermark>;
   label?: string;
   retiredMs?: number;
@@ -48,12 +48,15 @@ export class Roster {
     return this.#stamps.get(key)?.changedAtMs;
   }
 
-  /** Keeps the record if it wins against the known one, in the order that compaction uses. */
+  /**
+   * Stores the record if it is newer than the known record of its key. Records are compared as compaction compares
+   * them.
+   */
   apply(key: string, record: RosterRecord, { changedAtMs, id }: ChangeStamp, bodyBytes: number): void {
     const known = this.#stamps.get(key);
     const stamp = { changedAtMs, id, bytes: key.length + bodyBytes + OVERHEAD_BYTES };
     if (changedAtMs > MAX_TIME_MS || (known !== undefined && !isLaterChange(stamp, known))) return;
-    // A full roster still takes small changes of known records, and the retirement of known sites.
+    // A full roster still accepts small changes to known records, and the retirement of known sites.
     const isSmall = known !== undefined && stamp.bytes <= 2 * OVERHEAD_BYTES;
     if (!this.hasRoom && !isSmall && !(record.kind === "retired" && this.sites.has(record.site))) return;
     this.#stamps.set(key, stamp);

@@ -17,13 +17,22 @@ import { OVERHEAD_BYTES } from "./roster.js";
 import { MIN_CHANGE_GAP_MS } from "./witness.js";
 
 const HOUR_MS = 3_600_000;
-/** Sites that have no watermark for the full hour yet, because of a slow clock or a failure, are asked for this long. */
+/**
+ * For this long after each full hour, the keeper retries sites that have no watermark for that hour yet, because of a
+ * slow clock or a failure.
+ */
 const HOURLY_TRIES_MS = 15 * 60_000;
-/** A witness with an older heartbeat is not relied on to ask sites, because it evidently cannot store records. */
+/**
+ * If a witness's last heartbeat is older than this, the witness evidently cannot store records. Other witnesses then no
+ * longer rely on it to collect watermarks.
+ */
 const FRESH_HEARTBEAT_MS = 80 * 60_000;
-/** The delay before a returning site is asked. The site needs it to connect to the keepers and push its events. */
+/**
+ * The delay before a returning site is asked for its watermarks. The site needs this time to connect to the keepers and
+ * push its events.
+ */
 const AFTER_RETURN_MS = 5_000;
-/** A round asks one site about at most this many topics. */
+/** The maximum number of topics for which one site's watermarks are collected at a time. */
 export const MAX_TOPICS = 100;
 /** The length limit of each log end that a stopping site sends, so that the ends of all topics fit into one request. */
 export const MAX_LAST_END_CHARS = 500;
@@ -38,17 +47,17 @@ function topicsWrittenBy(topics: Topics, id: string): string[] {
 
 /** The message that a stopping site sends after it has closed its logs. */
 export interface LastWords {
-  /** The site's own time. */
+  /** The Unix time of the message, by the site's clock. */
   readonly nowMs: number;
   /** The position of the site's own events in each topic. */
   readonly ends: readonly (readonly [topic: string, end: string])[];
-  /** The site has no events in any other topic. */
+  /** Whether `ends` lists all topics in which the site has events. */
   readonly isAll: boolean;
 }
 
 export class Rounds {
   readonly #parts: RosterParts;
-  /** Holds the time at which each site that has returned is asked, by its id. */
+  /** Maps the id of each site that has come back online to the time at which it will be asked for its watermarks. */
   readonly #returned = new Map<string, number>();
   readonly #askedAtMs = new Map<string, number>();
   /** The minute, counted since 1970, in which `askDue` last ran. */
@@ -66,7 +75,7 @@ export class Rounds {
     for (const topic of this.#topicsOf(id)) this.#parts.watermarks.allowAsking(writerOf(id), topic);
   }
 
-  /** Asks the sites whose time has come. Their answers arrive later. */
+  /** Sends the watermark queries that are due, without waiting for the replies. */
   askDue(): void {
     const { topics, store, watermarks } = this.#parts;
     const { clock, members, self } = topics.host;
@@ -130,11 +139,12 @@ export class Rounds {
     for (const topic of [...known, ...further.slice(0, room)]) {
       await share.turn();
       const stored = await storedEventsOf(topics, topic).catch(() => undefined);
-      // Stop once the caller has left, because each topic with silent keepers takes seconds. Later ticks process the
-      // recorded answers.
+      // Stop if the caller has disconnected, because each topic whose keepers do not answer takes seconds. The periodic
+      // tick processes the watermarks received so far.
       if (stored === undefined && share.isClosed) return;
       if (stored === undefined) continue;
-      // A site can name any topic, so an unexpected topic is accepted only if a keeper has events of the site in it.
+      // A site could report arbitrary topics, so an unexpected topic is accepted only if a keeper has events of the
+      // site in that topic.
       if (further.includes(topic) && stored.onlyWriter(site).writerCount > 0) take(topic);
       await watermarks.settle(topic, stored);
     }
@@ -161,9 +171,9 @@ export class Rounds {
   }
 
   /**
-   * Returns a test for whether this keeper is responsible for asking a site. Normally, the running witness with the
-   * lowest id asks. A leaf is asked by its home if the home is a witness, and never by a keeper of an earlier version.
-   * If two witnesses disagree, both may ask.
+   * Returns a predicate for whether this keeper is responsible for collecting a site's watermarks. Normally, the
+   * running witness with the lowest id is responsible. For a leaf, its home is responsible if the home is a witness,
+   * and a keeper of an earlier version never is. If two witnesses disagree, both may query the site.
    */
   #askerTest(): (site: string) => boolean {
     const { topics, store } = this.#parts;

@@ -1,5 +1,6 @@
 /**
- * Runs a `RosterKeeper` if this node may keep `mesh.sites`, and checks the rights of those who ask it.
+ * Runs a `RosterKeeper` if this node may keep `mesh.sites`, and checks the rights of the peers that send requests about
+ * the roster.
  *
  * Owner: Events, which ends it with `stop` and `close`.
  */
@@ -13,7 +14,7 @@ import { checkedRequest, MAX_REQUEST_BYTES, type SitesRequest } from "./requests
 import { RosterKeeper } from "./roster-keeper.js";
 import type { Admitted } from "./witness.js";
 
-/** After a failure to open the roster, as on a disk that is gone, the node tries again after this time. */
+/** The retry delay after the roster could not be opened, for example because the disk is unmounted. */
 const RETRY_MS = 60_000;
 
 export class SiteService {
@@ -40,14 +41,17 @@ export class SiteService {
     return this.#keeper?.sizes() ?? {};
   }
 
-  /** Starts or ends the keeper, as the rules demand. Returns undefined if this node is not a keeper of the roster. */
+  /**
+   * Starts or stops the `RosterKeeper` according to the current rules. Returns undefined if this node is not a keeper
+   * of the roster.
+   */
   #open(): Promise<RosterKeeper> | undefined {
     const { host, rights } = this.#topics;
     if (this.#isClosed || !rights.isKeeper(this.#key) || rights.ownRefusal(this.#key, "writers") !== undefined)
       return void this.#end();
     if (this.#running !== undefined) return this.#running.opening;
     const end = new AbortController();
-    // Each running request listens to this signal.
+    // Lift the listener limit, because each running request listens to this signal.
     setMaxListeners(0, end.signal);
     const opening = RosterKeeper.open(this.#topics, end.signal);
     this.#running = { end, opening };
@@ -78,7 +82,10 @@ export class SiteService {
       .catch(() => {});
   }
 
-  /** Answers `mesh.topic.sites`. A refusal is part of the answer, so that the caller gets its code. */
+  /**
+   * Handles `mesh.topic.sites`. A `MeshError` is returned in the reply instead of being thrown, so that its code
+   * reaches the caller.
+   */
   async serve(call: SharedCall): Promise<Uint8Array> {
     try {
       const fields = call.body.length <= MAX_REQUEST_BYTES ? fieldsIn(call.body) : undefined;
@@ -115,7 +122,10 @@ export class SiteService {
     throw new MeshError("MESH_E_NOT_ADMITTED", `${refusal}; or ${hint}`);
   }
 
-  /** Stores what the keeper has only in memory. Never rejects, because a node has to stop although its disk is full. */
+  /**
+   * Writes the roster's unsaved state to disk. Never rejects, because a node must be able to stop even if its disk is
+   * full.
+   */
   async stop(): Promise<void> {
     await this.#running?.opening.then((keeper) => keeper.stop()).catch(() => {});
   }

@@ -1,4 +1,4 @@
-/** Turns the records of all witnesses into what people see of a site. */
+/** Combines the records of all witnesses into the public `Site` object. */
 import { isSiteLabel, nodeName } from "@meshwork/protocol";
 import type { Site, SiteState } from "../api/site-types.js";
 import { type Contact, MAX_AHEAD_MS } from "./records.js";
@@ -10,14 +10,14 @@ import type { Roster } from "./roster.js";
  */
 const DEFAULT_EXPECT_MS = 86_400_000;
 
-/** What the keeper that answers knows in addition to the stored records. */
+/** The live knowledge of this keeper, which supplements the stored records when a `Site` is built. */
 export interface Viewpoint {
   readonly mesh: string;
-  /** The keeper's own name as a witness. */
+  /** The key under which this keeper writes its records as a witness: the first 16 digits of its id. */
   readonly witness: string;
   readonly nowMs: number;
   readonly knowsMembers: boolean;
-  /** Returns the keeper's own contact, including a change that it has not stored yet. */
+  /** Returns this keeper's own `Contact` record for the site, including changes that are not stored yet. */
   contactOf(site: string): Contact | undefined;
   isMember(id: string): boolean;
   /** Returns the name of the home of a leaf that is present. */
@@ -38,7 +38,8 @@ export interface SiteView {
 /** Returns undefined if no witness has seen the site. */
 export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteView | undefined {
   const contacts = contactsOf(roster, key, viewpoint);
-  // Prefer real contacts to invitations: only they show the node's version, and whether it stopped or vanished.
+  // Prefer records of actual connections to invitations. An invitation shows neither the node's version, nor whether
+  // the node stopped or vanished.
   const visits = contacts.filter(({ state }) => state !== "invited");
   // Avoid contacts dated in the future. They come from a wrong clock, and would hide that the site is silent.
   const past = visits.filter(({ lastMs }) => lastMs <= viewpoint.nowMs + MAX_AHEAD_MS);
@@ -50,8 +51,8 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   const { nowMs, mesh } = viewpoint;
   const records = roster.sites.get(key);
   const cameMs = Math.max(...contacts.map((contact) => contact.cameMs));
-  // A later contact cancels a retirement, because a keeper that is cut off can retire a site that other witnesses still
-  // see.
+  // A retirement is void if a witness has seen the site afterwards. A keeper that is cut off can retire a site that
+  // other witnesses still see.
   const isRetired = (records?.retiredMs ?? -1) >= Math.max(cameMs, latest.lastMs - MAX_AHEAD_MS);
   const state = stateOf(latest, isRetired, viewpoint);
   const lastContactMs = state === "present" ? nowMs : latest.lastMs;
@@ -79,7 +80,10 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
 export const suggestedLabel = (tag: string | undefined): string | undefined =>
   tag !== undefined && isSiteLabel(tag.trim()) ? tag.trim() : undefined;
 
-/** Returns the contact of each witness. A site that a witness lists as present was there until its last heartbeat. */
+/**
+ * Returns each witness's `Contact` record for the site. If a witness lists the site as present, the witness's last
+ * heartbeat counts as the last contact.
+ */
 function contactsOf(roster: Roster, key: string, viewpoint: Viewpoint): Contact[] {
   const contacts = new Map(roster.sites.get(key)?.contacts);
   const own = viewpoint.contactOf(key);

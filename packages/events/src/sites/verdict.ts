@@ -26,7 +26,7 @@ export interface WriterFacts {
   readonly isRetired: boolean;
   /** A keeper has events of this writer. */
   readonly hasEvents: boolean;
-  /** The keeper has put the question to all members. */
+  /** Whether the keeper has asked the members for their watermarks in this topic. */
   readonly isAsked: boolean;
   readonly mark: Watermark | undefined;
   /** The writer has answered that it has no events up to this time. */
@@ -75,7 +75,7 @@ export function whyMissing(facts: WriterFacts, asked: Asked, stored: Position): 
   };
   if (state === "stopped" && lacking === 0 && (mark!.stoppedMs ?? -1) >= view.cameMs)
     return asked.acceptStopped ? undefined : { ...writer, reason: "stopped" };
-  // Another keeper has stored the watermark, and this one has not copied the events yet.
+  // Another keeper has stored the watermark, but this keeper has not copied the events that it covers yet.
   if (lacking !== undefined && mark!.untilMs > asked.untilMs) return { ...writer, reason: "sending", events: lacking };
   if (state !== "present") return { ...writer, reason: state === "unknown" ? "asking" : "silent" };
   if (heard?.failure?.code === "MESH_E_NO_SUCH_OPERATION") return { ...writer, reason: "unknown" };

@@ -29,9 +29,9 @@ const MAX_WRITERS = 50_000;
 /** The most "no events" answers that are remembered. This is enough for 3,000 members and 100 topics. */
 const MAX_EMPTY = 300_000;
 const PARALLEL = 128;
-/** However many users wait for a topic, a writer is asked at most this often. */
+/** The minimum time between two watermark queries to one writer about one topic, however many programs are waiting. */
 const MIN_GAP_MS = 1_000;
-/** A writer whose version does not know the question, or whose answer has failed, is asked again after this time. */
+/** The retry delay after a watermark query has failed, or the writer's version does not support it. */
 const RETRY_MS = 10_000;
 /**
  * A writer whose clock is behind is asked again when its clock should have reached the wanted time, and at least this
@@ -44,7 +44,10 @@ const PATIENCE_MS = 2_000;
 export interface Question {
   readonly topic: string;
   readonly id: string;
-  /** The topic waits for this site, because it is declared or has written before. */
+  /**
+   * Whether the topic cannot be complete without this site, because the site is declared as a writer or has written
+   * before.
+   */
   readonly isExpected: boolean;
 }
 
@@ -52,15 +55,21 @@ export interface Answer extends LogEnd {
   readonly question: Question;
   /** The writer has shut down after this answer. */
   readonly isLast?: boolean;
-  /** Charges an unrequested answer to its writer until the events that it names have arrived. */
+  /**
+   * The memory reservation for an unrequested answer. It is charged to the writer until the events up to `end` have
+   * arrived.
+   */
   readonly hold?: Hold;
 }
 
-/** What this keeper has heard from one writer about one topic since it has started. */
+/** The state of this keeper's watermark queries to one writer about one topic. It is kept only in memory. */
 export interface Heard {
   /** The newest answer, whether or not it has become a watermark. */
   latest?: Answer;
-  /** The answers that name events that have not reached a keeper yet. */
+  /**
+   * The writer's answers that cannot become watermarks yet, because some of the events that they cover have not reached
+   * a keeper.
+   */
   waiting: readonly Answer[];
   /** The newest watermark that this keeper has stored, or has tried to. */
   mark?: Watermark;
@@ -77,7 +86,7 @@ export class Watermarks {
   readonly #store: RosterStore;
   readonly #signal: AbortSignal;
   readonly #heard = new Map<string, Heard>();
-  /** Holds the topic of each writer whose answers wait for events. */
+  /** Maps each `Heard` entry that has `waiting` answers to its topic. */
   readonly #unsettled = new Map<Heard, string>();
   /** Holds the time up to which a member had no events, by topic and id. The oldest topic is dropped first. */
   readonly #empty = new Map<string, Map<string, number>>();
@@ -133,7 +142,10 @@ export class Watermarks {
     return untilMs > this.#topics.host.clock.wallMs() + MAX_AHEAD_MS;
   }
 
-  /** Like `ask`, for a user. The questions that are not sent within `timeoutMs`, or before the user leaves, are dropped. */
+  /**
+   * Calls `ask` for each question on behalf of a requester. Questions that are still unsent after `timeoutMs`, or when
+   * the requester disconnects, are dropped.
+   */
   async askAll(questions: readonly Question[], untilMs: number, timeoutMs: number, share: Share): Promise<void> {
     if (questions.length === 0) return;
     const end = new AbortController();
@@ -151,15 +163,18 @@ export class Watermarks {
     end.abort();
   }
 
-  /** Whether a watermark or an empty answer makes the question needless. */
+  /**
+   * Whether the query is unnecessary: the writer has a watermark after `untilMs`, or is not expected and has reported
+   * no events up to then.
+   */
   isAnswered({ id, topic, isExpected }: Question, untilMs: number): boolean {
     const markMs = this.markOf(writerOf(id), topic)?.untilMs ?? 0;
     return markMs > untilMs || (!isExpected && this.emptyUntilMs(id, topic) > untilMs);
   }
 
   /**
-   * Gets an answer for a time after `untilMs`, unless there is one already or the writer may not be asked soon. Never
-   * rejects. Call `settle` afterwards.
+   * Asks a writer where its log ends, to obtain a watermark after `untilMs`. Does nothing if such an answer exists, or
+   * if the rate limit forbids asking soon. Never rejects. Call `settle` afterwards.
    */
   async ask(question: Question, untilMs: number, signal?: AbortSignal): Promise<void> {
     if (this.isAnswered(question, untilMs)) return;
@@ -191,7 +206,10 @@ export class Watermarks {
     return heard;
   }
 
-  /** Resolves with true when another question has passed on its slot, and with false if the signal aborts first. */
+  /**
+   * Waits until fewer than `PARALLEL` queries are running. Resolves with true then, and with false if the signal aborts
+   * first.
+   */
   #waitForSlot(signal: AbortSignal | undefined): Promise<boolean> {
     return new Promise((resolve) => {
       const leave = () => {
@@ -222,7 +240,9 @@ export class Watermarks {
     }
   }
 
-  /** Remembers an answer until `settle` finds its events. */
+  /**
+   * Queues a writer's answer. `settle` turns it into a watermark once a keeper has all events that the answer covers.
+   */
   take(answer: Answer): void {
     const heard = this.#heardFor(answer.question);
     if (needsRecord(answer)) {
@@ -241,7 +261,7 @@ export class Watermarks {
     if (heard !== undefined) heard.nextAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Calls `settle` for each topic whose answers wait for events. */
+  /** Calls `settle` for each topic with answers that have not become watermarks yet. */
   async settleAll(): Promise<void> {
     for (const topic of new Set(this.#unsettled.values())) {
       // Skip a topic that is deleted or cannot be opened, so that it does not block the other topics.
@@ -269,7 +289,7 @@ export class Watermarks {
     try {
       await this.#store.write(records);
     } catch {
-      // The answers go on waiting, so the next call stores them.
+      // The write has failed. The answers stay queued, so the next call retries it.
       return;
     }
     for (const [heard, done] of settled)

@@ -70,11 +70,17 @@ export class Witness {
   /** The last plausible wall time minus the monotonic time. Undefined if this keeper's clock was never set. */
   #wallOffsetMs: number | undefined;
   #sleep = { fromMs: 0, toMs: Number.NEGATIVE_INFINITY };
-  /** These members were lost in quick succession, the last one at `atMs`. */
+  /**
+   * The members that this keeper has recently lost contact with in quick succession. `atMs` is the time of the latest
+   * loss.
+   */
   readonly #lost = { sites: new Set<string>(), atMs: Number.NEGATIVE_INFINITY };
   #isStopped = false;
 
-  /** The store must have read this disk. `onCutOff` is called when the mesh may have gone on without this keeper. */
+  /**
+   * Call `store.readDisk` before constructing a witness. `onCutOff` is called when this keeper may have been
+   * disconnected from the mesh.
+   */
   constructor(host: EventsHost, store: RosterStore, onCutOff: () => void) {
     this.#onCutOff = onCutOff;
     this.#host = host;
@@ -96,7 +102,10 @@ export class Witness {
     this.#tickedMs = nowMs;
   }
 
-  /** Returns the latest time at which the members of the directory were certainly there. */
+  /**
+   * Returns the latest time at which the directory is known to have been accurate. Shortly after a suspend, that is the
+   * time before the suspend.
+   */
   #vouchedMs(): number {
     this.tick();
     return Math.abs(this.#tickedMs - this.#sleep.toMs) < WAKING_MS ? this.#sleep.fromMs : this.#tickedMs;
@@ -156,7 +165,7 @@ export class Witness {
     else if (kind === "expired") this.#depart(entry.id, "away", atMs - entry.receivedAtMs);
   }
 
-  /** Lists a site that has not joined yet. Returns false if there is no room. */
+  /** Adds a site that has not joined yet to the roster. Returns false if the roster is full. */
   admit({ id, type }: Admitted): boolean {
     const site = writerOf(id);
     if (this.viewOf(site) !== undefined) return true;
@@ -175,7 +184,8 @@ export class Witness {
     const keeps = record.keeps?.length ? record.keeps : undefined;
     const isLeaf = this.#host.members.homeOf?.(id) !== undefined || undefined;
     const retiredMs = this.#retiredMsOf(site);
-    // A site that was retired while this keeper was off has come back since, although the keeper has not seen it go.
+    // If the site was retired while this keeper was offline, treat it as newly returned, although this keeper never saw
+    // it leave.
     const stays = known?.state === "present" && (this.#seen.has(site) || retiredMs < known.cameMs);
     const isSame =
       stays &&
@@ -234,7 +244,8 @@ export class Witness {
   }
 
   /**
-   * Whether the site's contact must be stored at once, because losing it could make a topic look complete too early.
+   * Whether the site's `Contact` record must be stored immediately, because losing the record could make a topic look
+   * complete too early.
    */
   #isUrgent(site: string): boolean {
     const [stored, retiredMs] = [this.#storedOf(site), this.#retiredMsOf(site)];
@@ -254,7 +265,10 @@ export class Witness {
     return new Set(contacts.filter(mayKeep).map(({ id }) => writerOf(id)));
   }
 
-  /** Returns the latest contact of any witness. An admission counts only if no witness has seen the site itself. */
+  /**
+   * Returns the newest `Contact` record among all witnesses. An invitation is used only if no witness has seen the site
+   * itself.
+   */
   #bestContactOf(site: string): Contact | undefined {
     const stored = this.#store.roster.sites.get(site)?.contacts.values() ?? [];
     const contacts = [this.#unstored.get(site) ?? [], ...stored].flat().sort((one, other) => other.lastMs - one.lastMs);
@@ -265,7 +279,7 @@ export class Witness {
     return this.#storeContacts((site) => this.#isUrgent(site));
   }
 
-  /** Stores the changes whose time has come, and the hourly heartbeat. Call it every minute. */
+  /** Stores the changes that are due, and the hourly heartbeat. Call this every minute. */
   async storeDue(): Promise<void> {
     const isHeartbeatDue = this.#host.clock.nowMs() - this.#heartbeatAtMs >= HEARTBEAT_MS;
     if (isHeartbeatDue) this.#noteAbsent();
@@ -277,7 +291,7 @@ export class Witness {
     if (isHeartbeatDue) await this.#storeHeartbeat();
   }
 
-  /** Stores all changes, because this keeper stops. It records nothing afterwards. */
+  /** Stores all pending changes, and ignores later ones. Call this when the keeper stops. */
   async stop(): Promise<void> {
     this.#noteAbsent();
     this.#depart(this.#host.self.id, "stopped", 0);
@@ -287,8 +301,8 @@ export class Witness {
   }
 
   /**
-   * Records the sites that left while this keeper was offline, with its last heartbeat as their last contact. Also
-   * corrects times that were recorded while its clock was ahead.
+   * Marks the sites that left while this keeper was offline, using the keeper's last heartbeat as the time they were
+   * last seen. Also corrects times that were recorded while the keeper's clock was ahead.
    */
   #noteAbsent(): void {
     const nowMs = this.#nowMs();

@@ -4,7 +4,10 @@ import { crc32 } from "node:zlib";
 export const checkedJson = (json: string): string => `${crc32(json).toString(16)} ${json}\n`;
 export const checkedLine = (content: object): string => checkedJson(JSON.stringify(content));
 
-/** Takes a line without its line break. Returns undefined if the line is damaged or incomplete. */
+/**
+ * Verifies a line's checksum and returns its JSON. Pass the line without its line break. Returns undefined if the line
+ * is damaged or incomplete.
+ */
 export function jsonOfLine(line: string): string | undefined {
   const at = line.indexOf(" ");
   const json = line.slice(at + 1);

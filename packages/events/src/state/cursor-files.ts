@@ -14,7 +14,7 @@ export const MAX_POSITION_CHARS = 1024 * 1024;
 
 export interface CursorName {
   readonly client: string;
-  /** The key of the topic. */
+  /** The topic, as `<mesh>/<topic>`. */
   readonly topic: string;
   readonly name: string;
 }
@@ -33,12 +33,15 @@ interface Content extends CursorName {
 }
 
 interface Increment {
-  /** The turn of the file's first line. A line with another turn is left over from an earlier use of the file. */
+  /**
+   * Repeats `turn` from the file's first line. A line with a different value is left over from an earlier use of the
+   * file.
+   */
   readonly turn: number;
   readonly more: string;
 }
 
-/** Describes the newer file. */
+/** What has been written to the newer of the cursor's two files. */
 interface Written {
   readonly position: Position;
   readonly epoch: Epoch | undefined;
@@ -53,11 +56,14 @@ export interface StoredCursor {
 
 export class CursorFiles implements CursorStore {
   readonly name: CursorName;
-  /** The epoch of the cursor's record in the mesh, if it has a record. The next write stores this value. */
+  /**
+   * The deletion time and rewind count from the cursor's record in the mesh, if there is one. The next write stores
+   * this value.
+   */
   epoch: Epoch | undefined;
   readonly #disk: Disk;
   #turn: number;
-  /** The content of the newer file. Undefined if the next write has to store the whole cursor. */
+  /** The content of the newer of the two files. Undefined if the next write has to store the whole cursor. */
   #written: Written | undefined;
 
   constructor(disk: Disk, { client, topic, name }: CursorName, turn = 0, epoch?: Epoch) {
@@ -101,7 +107,10 @@ export class CursorFiles implements CursorStore {
     if (written !== undefined && written.budget.count > 0) await this.#writeWhole(written.position, written.epoch);
   }
 
-  /** Resolves with undefined if the whole cursor has to be written. */
+  /**
+   * Appends only the changes since the last write. Resolves with undefined if the whole cursor has to be written
+   * instead.
+   */
   async #addIncrement(before: Written, position: Position): Promise<Written | undefined> {
     const { epoch, bytes, budget } = before;
     if (!budget.hasRoom() || JSON.stringify(epoch) !== JSON.stringify(this.epoch)) return undefined;

@@ -9,7 +9,10 @@ const SEEDS = 300;
 const CONFIRMATIONS = 5;
 const NO_STORE = { save: async () => {}, remove: async () => {} };
 
-/** Few names and small numbers make forks, cycles and contradictory lineages likely. Each number takes one byte. */
+/**
+ * Generates the bytes of one branch in a position. With few incarnation ids and small event numbers, forks, cycles and
+ * contradictions are likely. Each number takes one byte.
+ */
 function randomEnd(random: Random, writer: number, latest: number, names: number): number[] {
   const n = random.intBetween(1, 12);
   const gaps: number[] = [];
@@ -35,7 +38,10 @@ function randomEnd(random: Random, writer: number, latest: number, names: number
   ];
 }
 
-/** Writes the bytes itself, because `positionToText` would leave out some contradictions. */
+/**
+ * Generates a random position string. It encodes the bytes directly, because `positionToText` would remove some
+ * contradictions.
+ */
 function randomText(random: Random, names: number): string {
   const all = Array.from({ length: names }, (_, index) => index + 1);
   const ends = random
@@ -45,7 +51,7 @@ function randomText(random: Random, names: number): string {
 }
 
 test("a cursor whose incarnation follows itself loses no events to a further confirmation", async () => {
-  // The incarnation of the first position follows itself. The second position names another incarnation.
+  // In the first position, an incarnation is its own predecessor. The second position has a different incarnation.
   const [cyclic, other] = ["AQEBAQEBAQEBAQsKAQEBAQEBAgEBAQEBAQ", "AQEBAQEBAQEBAQYGAgICAgIC"];
   const cursor = new Cursor(NO_STORE);
   await cursor.confirm(positionFromText(cyclic));
@@ -60,7 +66,7 @@ test("a cursor accepts any decodable position, or refuses it with a DecodeError 
   let accepted = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = new Random(seed, "positions");
-    // A position builds an index for a writer with more than eight ends.
+    // Include 12, because a position switches to an index when a writer has more than eight branches.
     const names = random.pick([2, 3, 5, 12]);
     // A cursor can begin with any decodable position, because it loads what it has stored.
     const texts = [random.chance(0.3) ? randomText(random, names) : ""];
@@ -100,7 +106,7 @@ test("a cursor refuses no position of a possible log, however the log has forked
     }
     let cursor = new Cursor(NO_STORE);
     for (let step = 0; step < CONFIRMATIONS; step++) {
-      // A restart shortens the lineages that the cursor knows.
+      // Simulate a restart, after which the cursor knows only each writer's last incarnations.
       if (random.chance(0.3)) cursor = new Cursor(NO_STORE, positionFromText(positionToText(cursor.position)));
       const position = new Position(incarnations);
       for (const { name, from, last } of random.sample(runs, random.intBetween(1, 3))) {

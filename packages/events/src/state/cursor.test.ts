@@ -37,7 +37,7 @@ interface Opened {
 }
 
 interface Machine {
-  /** Cuts the power if a process runs, and opens the store in a new process. */
+  /** Simulates a power failure if a process is running, and then opens the store in a new process. */
   restart(): Promise<Opened>;
   setFull(isFull: boolean): void;
 }

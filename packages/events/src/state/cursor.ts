@@ -45,11 +45,11 @@ export class Cursor {
   }
 
   /**
-   * Returns the position that the cursor would have after this confirmation. Throws a `DecodeError` if that position
-   * would lack events of the current one. A client can cause that with lineages of incarnations that no log can have.
+   * Returns the position that the cursor would have after this confirmation. Throws a `DecodeError` if the result would
+   * lose already confirmed events. A client can cause that by sending an impossible sequence of incarnations.
    */
   including(confirmed: Position): Position {
-    // The copy gets its own incarnations, so that the cursor does not learn the lineages of a refused position.
+    // Give the copy its own `Incarnations`, so that a refused position cannot modify the cursor's.
     const next = this.position.rebasedOn(new Incarnations());
     next.merge(confirmed);
     if (!next.contains(this.position)) throw new DecodeError("the position contradicts earlier confirmations");

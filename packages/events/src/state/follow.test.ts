@@ -18,7 +18,10 @@ function positionAfter(n: number): Position {
   return position;
 }
 
-/** A read returns these batches of event numbers, and throws these errors. It then waits for the abort, or ends. */
+/**
+ * One step of a scripted read: it yields a batch of event numbers, throws an error, or ends. After its last step, the
+ * read waits for the abort.
+ */
 type Step = readonly number[] | Error | "ends" | "throws at the abort";
 
 interface Case {

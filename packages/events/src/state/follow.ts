@@ -15,7 +15,7 @@ export interface FollowQuery extends Pick<ReadQuery, "after" | "key" | "includeE
 
 export interface FollowOptions {
   readonly clock: Clock;
-  /** Gets each error after which `follow` resumes. */
+  /** Called with each error after which `follow` resumes. */
   readonly onError?: (error: unknown) => void;
   /** If true, `follow` also resumes after the keepers have refused this node. By default it rejects then. */
   readonly retriesRefusals?: boolean;

@@ -1,20 +1,20 @@
 /**
- * The events that a group has done. Usually that is one position.
+ * Records which events a group has finished. Usually a single position, `rest`, is enough.
  *
- * If one key falls far behind the others, a single position would get a gap for each of its events. Such a key is
- * therefore parked: it gets a position of its own, and `rest` no longer says anything about the key's events.
+ * If one key falls far behind the other keys, that position would have a gap for each unfinished event of the key. Such
+ * a key is therefore "parked": it has a separate position, and `rest` does not apply to its events.
  */
 import { Position, weightOf } from "@meshwork/log";
 
 /**
- * The most parked keys in a position. A leader parks up to 64 keys, and can inherit more from other leaders after a
- * network split.
+ * The maximum number of keys that have a separate position ("parked" keys). A leader parks up to 64 keys, and can
+ * inherit more from other leaders after a network split.
  */
 export const MAX_PARKED_KEYS = 256;
 /**
- * Limits the total weight (see `weightOf`) of all parked keys. Each key weighs at least as much as `rest`, because it
- * is compared and merged with `rest`. For comparison, the parked keys in a leader's longest record name about 22,000
- * writers.
+ * Limits the total size, as measured by `weightOf`, of all per-key positions. Each of them counts as at least as large
+ * as `rest`, because it is compared and merged with `rest`. For comparison, the per-key positions in the largest record
+ * that a leader writes have about 22,000 writers in total.
  */
 export const MAX_PARKED_WEIGHT = 30_000;
 
@@ -26,7 +26,7 @@ export interface ParkedKey {
 }
 
 export class GroupPosition {
-  /** An event whose key is not parked is done if it is in this position. */
+  /** The finished events of all keys that have no entry in `parked`. */
   readonly rest: Position;
   readonly parked: Map<string, ParkedKey>;
 
@@ -40,7 +40,10 @@ export class GroupPosition {
     return (key === undefined ? undefined : this.parked.get(key)?.done) ?? this.rest;
   }
 
-  /** The events that are done whatever their key is. Earlier versions know only this position. */
+  /**
+   * The intersection of `rest` and all per-key positions: events that are certainly done. Earlier versions read only
+   * this position.
+   */
   get common(): Position {
     let common = this.rest;
     for (const { done } of this.parked.values()) common = common.sharedWith(done);
@@ -51,13 +54,13 @@ export class GroupPosition {
     return [...this.parked.values()].reduce((sum, { behind }) => sum + behind, 0);
   }
 
-  /** Returns a group position with the same parked keys, in which `change` has replaced each position. */
+  /** Returns a copy in which `change` has been applied to `rest` and to each per-key position. */
   map(change: (position: Position) => Position): GroupPosition {
     const parked = [...this.parked].map(([key, { done, behind }]) => [key, { done: change(done), behind }] as const);
     return new GroupPosition(change(this.rest), parked);
   }
 
-  /** Adds events that are done whatever their key is. */
+  /** Marks events as done, in `rest` and in every per-key position. */
   addAll(done: Position): void {
     for (const position of this.#all) position.merge(done);
   }
@@ -70,7 +73,7 @@ export class GroupPosition {
     return [this.rest, ...[...this.parked.values()].map(({ done }) => done)];
   }
 
-  /** Adds all that an earlier or concurrent record of the group says. */
+  /** Merges in the progress from an earlier or concurrent record of the same group. */
   merge(other: GroupPosition): void {
     for (const key of other.parked.keys())
       if (!this.parked.has(key)) this.parked.set(key, { done: this.rest.copy(), behind: 0 });
@@ -86,8 +89,9 @@ export class GroupPosition {
 }
 
 /**
- * Returns two positions that are light enough to be compared and merged. Usually they are the given ones. Otherwise
- * `earlier`, and then `later`, keeps only its `common` events. The group then repeats events, but loses none.
+ * Returns two positions that are small enough to be compared and merged cheaply. Usually these are the arguments.
+ * Otherwise `earlier`, and if necessary `later`, is reduced to its `common` events. The group then repeats some events,
+ * but loses none.
  */
 export function mergeable(later: GroupPosition, earlier: GroupPosition): [GroupPosition, GroupPosition] {
   if (areLight(later, earlier)) return [later, earlier];

@@ -6,8 +6,8 @@ import { Position } from "@meshwork/log";
 import type { EventsHost } from "../host.js";
 
 /**
- * The most increments after one whole cursor. Each increment of a record has its own key, and compaction never removes
- * a key.
+ * The maximum number of incremental updates after a whole cursor was written. The limit is needed because each update
+ * in the mesh has its own key, and compaction never removes a key.
  */
 export const MAX_INCREMENTS = 256;
 /** A cursor below this size is always written whole. About fifty writers make a cursor this large. */
@@ -28,7 +28,7 @@ export class IncrementBudget {
     this.#leftBytes = wholeBytes < SMALL_BYTES ? 0 : wholeBytes;
   }
 
-  /** Whether it is worth computing an increment. */
+  /** Whether another incremental update may fit before the whole cursor has to be rewritten. */
   hasRoom(): boolean {
     return this.count < MAX_INCREMENTS && this.#leftBytes > OVERHEAD_BYTES;
   }
@@ -70,8 +70,8 @@ export function onlyWriters(position: Position, writers: Iterable<string>): Posi
 }
 
 /**
- * Whether the nodes that may resume from this node's records can read increments. These are the keepers, which lead
- * groups and show figures, and the nodes of this node's type, to which its program can move.
+ * Whether all nodes that may load this node's cursors understand incremental updates. Those nodes are the keepers,
+ * which lead groups and report progress, and the nodes of this node's type, to which a program can move.
  */
 export function othersReadIncrements({ members, self }: Pick<EventsHost, "members" | "self">): boolean {
   return members

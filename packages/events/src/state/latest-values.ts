@@ -30,7 +30,7 @@ export interface LatestValuesOptions<Change> {
   readonly values?: ValueMap<Change>;
   readonly isDeletion: (change: Change) => boolean;
   readonly bytesOf: (key: string, change: Change) => number;
-  /** Beyond this number, the oldest tombstone goes. */
+  /** The maximum number of remembered deletions. Beyond it, the oldest deletion is forgotten. */
   readonly maxTombstones: number;
   /** Called with 1 when a change is added, and with -1 when it is replaced or dropped. */
   readonly onCount?: (count: 1 | -1, change: Change, bytes: number, key: string) => void;
@@ -77,14 +77,17 @@ export class LatestValues<Change extends ChangeStamp> {
     yield* this.#tombstones.values();
   }
 
-  /** Returns a time for a change that has to win. Returns undefined if the key's last change has the highest time. */
+  /**
+   * Returns a timestamp with which a new change overrides the key's last change. Returns undefined if that change
+   * already has the maximum timestamp.
+   */
   nextTime(key: string, nowMs: number): number | undefined {
     return nextChangeTime(nowMs, this.lastOf(key)?.changedAtMs ?? 0);
   }
 
   /**
-   * Keeps the change if it wins, and if `hasRoom` agrees. A change beyond `MAX_TIME_MS` always loses, because no other
-   * change could win against it.
+   * Applies the change if it is newer than the key's last change, unless `hasRoom` returns false. A change dated after
+   * `MAX_TIME_MS` is always ignored, because no later change could override it.
    */
   apply(key: string, change: Change, hasRoom?: () => boolean): "applied" | "lost" | "no-room" {
     const known = this.lastOf(key);

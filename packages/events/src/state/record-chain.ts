@@ -22,7 +22,7 @@ export interface EncodedRecord {
 }
 
 export class RecordChain {
-  /** A copy of the state that the chain's records add up to. */
+  /** A copy of the state that results from the last whole record and its incremental updates. */
   readonly state: RecordDraft;
   readonly #budget: IncrementBudget;
 
@@ -42,7 +42,10 @@ export class RecordChain {
     return this.#budget.count > 0;
   }
 
-  /** Returns undefined if the state needs a whole record. Call it only once, and go on with the returned chain. */
+  /**
+   * Encodes `state` as an incremental update, or returns undefined if a whole record is needed. Call this only once per
+   * `RecordChain`, and use the returned chain for the next write.
+   */
   extend(state: RecordDraft): EncodedRecord | undefined {
     const budget = this.#budget;
     if (!budget.hasRoom() || !hasSameFrame(this.state, state)) return undefined;

@@ -6,14 +6,17 @@ import { KEEPERS_WORD, type Position, type PositionGate, positionToText, weightO
 import { MAX_TIME_MS } from "@meshwork/protocol";
 import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-position.js";
 
-/** Beyond this length, a record leaves its parked keys out. The next leader then repeats events, but loses none. */
+/**
+ * If the per-key positions (`GroupPosition.parked`) exceed this length, the record omits them. The next leader then
+ * repeats some events, but loses none.
+ */
 const MAX_PARKED_CHARS = 512 * 1024;
 
-/** Names a member of a group, and the id of the member's node. */
+/** Identifies a worker of a group by its name and the id of its node. */
 export interface MemberRef {
   readonly member: string;
   readonly node: string;
-  /** The member keeps its jobs for this long, even if the mesh takes its node for dead. */
+  /** The worker's jobs are not reassigned for this long, even if the mesh declares its node dead. */
   readonly graceMs?: number | undefined;
 }
 
@@ -25,7 +28,9 @@ export interface JobAttempts {
 }
 
 export interface RecordContent {
-  /** The time at which the group or reader began. A late record of an earlier group of this name does not count. */
+  /**
+   * When the group or reader was created. It is used to ignore delayed records of a deleted group with the same name.
+   */
   readonly begunMs: number;
   /**
    * The time at which an earlier group or reader of this name was deleted, or 0. Each record repeats it, because
@@ -37,7 +42,7 @@ export interface RecordContent {
   readonly position: GroupPosition;
   /** The group has left these events out when it began. They are part of `position`, although they never ran. */
   readonly skipped: Position;
-  /** The events of the group's topic of failed events that have run again, or were discarded. */
+  /** The events in the group's dead-letter topic that have been retried or discarded. */
   readonly again: Position;
   readonly members: readonly MemberRef[];
   /** The number of running jobs. */
@@ -79,9 +84,9 @@ export function recordToJson(content: RecordDraft): object {
 const memberToJson = ({ member, node, graceMs }: MemberRef) => (graceMs ? [member, node, graceMs] : [member, node]);
 
 /**
- * Decodes a record. Returns undefined if the JSON is not a record, or if the gate refuses one of its positions. A
- * missing `begun`, as in the requests of `--retry`, defaults to `changedAtMs`. Parked keys are ignored if they are not
- * allowed or too large.
+ * Decodes a record. Returns undefined if the JSON is not a record, or if `gate` refuses one of its positions. If
+ * `begun` is missing, as in the requests of `--retry`, it defaults to `changedAtMs`. Per-key positions are ignored if
+ * `mayPark` is false or if they are too large.
  */
 export function recordFromJson(
   json: unknown,
@@ -127,7 +132,10 @@ export function recordFromJson(
   }
 }
 
-/** Returns undefined if no key is parked, or if the keys are too many or too heavy. */
+/**
+ * Decodes a group position that has per-key positions. Returns undefined if there are none, or if they are too many or
+ * too large.
+ */
 function parkedPositionIn(
   ahead: unknown,
   rows: readonly (readonly unknown[])[],
@@ -136,8 +144,8 @@ function parkedPositionIn(
 ): GroupPosition | undefined {
   if (rows.length === 0 || rows.length > MAX_PARKED_KEYS) return undefined;
   const position = new GroupPosition(gate.admit(stringIn(ahead)));
-  // Each key also weighs at least as much as `skipped`, because merging records can subtract `skipped` from each key's
-  // position.
+  // Count each per-key position as at least as large as `skipped`, because merging records can subtract `skipped` from
+  // each of them.
   const least = Math.max(weightOf(position.rest), weightOf(skipped));
   let weight = 0;
   for (const [key, text, behind] of rows) {

@@ -25,7 +25,10 @@ export interface RecordStoreOptions {
   readonly copies: number;
   /** A write fails if the copies take longer than this. Default 10,000. */
   readonly timeoutMs?: number | undefined;
-  /** Tells before each write whether it may be an increment. Without this function, each record is whole. */
+  /**
+   * Called before each write, to decide whether only the changes may be stored. If it is not set, the whole record is
+   * always stored.
+   */
   readonly mayIncrement?: () => boolean;
 }
 
@@ -52,7 +55,10 @@ export class RecordStore implements CursorStore {
     this.#options = options;
   }
 
-  /** Resolves with undefined if the group or reader is new. Call it before the first `save`. */
+  /**
+   * Loads the stored record, or resolves with undefined if the group or reader is new. Call this before the first
+   * `save`.
+   */
   async load(query: Pick<ReadQuery, "from" | "timeoutMs" | "signal" | "share"> = {}): Promise<GroupRecord | undefined> {
     const { records, key, topic } = this.#options;
     const found = new GroupRecords(await topic?.gateOfRecords());
@@ -82,15 +88,16 @@ export class RecordStore implements CursorStore {
   }
 
   /**
-   * Returns what others store under this key after `load`, as it arrives. Rejects if somebody deletes or rewinds the
-   * group or reader, because this store's records no longer count then.
+   * Yields the updated record whenever another writer changes it after `load`. Rejects if somebody deletes or rewinds
+   * the group or reader, because that invalidates this store's state.
    */
   async *later(self: string, signal: AbortSignal, share?: Share): AsyncGenerator<GroupRecord> {
     const { records, key } = this.#options;
     const found = this.#found;
     const query = { key: withIncrements(key), after: this.#loaded, live: true, includeExpired: true, signal, share };
     for await (const events of records.read(query)) {
-      // An operator's command can run on this node, too. Its record is later than this store's whole records.
+      // An operator's command can write under this node's id too. Recognise its event as a deletion, or by a timestamp
+      // after this store's last whole record.
       const isCommand = (event: ReadEvent) =>
         event.key === key && (event.changedAtMs > this.#wholeAtMs || event.body.length === 0);
       const foreign = events.filter((event) => event.from.id !== self || isCommand(event));
@@ -105,7 +112,7 @@ export class RecordStore implements CursorStore {
     }
   }
 
-  /** Makes the next write later than a record of this time. */
+  /** Ensures that the next write has a timestamp after `changedAtMs`. */
   recordsSeen(changedAtMs: number): void {
     this.#latestMs = Math.max(this.#latestMs, changedAtMs);
   }
@@ -139,7 +146,8 @@ export class RecordStore implements CursorStore {
     this.#isFinished = true;
     this.#chain = undefined;
     if (!chain?.hasIncrements) return;
-    // The record gets the time of the last increment, so it loses against a rewind or another node's record since then.
+    // Reuse the timestamp of the last incremental update, so that this record cannot override a later rewind or another
+    // node's later record.
     this.#wholeAtMs = this.#latestMs;
     await this.#append(this.#options.key, RecordChain.begin(chain.state).body, this.#latestMs, 0).catch(() => {});
   }

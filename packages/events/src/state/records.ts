@@ -1,16 +1,17 @@
 /**
- * The records of the groups and named readers of a topic. The records of `sales` are events of the compacted topic
- * `mesh.groups.sales`. Records with the same key add up, so two keepers that were split lose nothing.
+ * Reads and merges the state records of a topic's groups and named readers. The records of `sales` are events in the
+ * compacted topic `mesh.groups.sales`. Records with the same key are merged, so no progress is lost if two keepers
+ * write during a network split.
  *
  * | key | written by | holds |
  * |---|---|---|
- * | `group/fraud` | the group's leader | the events that are done, and the members |
+ * | `group/fraud` | the group's leader | the events that are done, and the workers |
  * | `alone/<hash>` | the leader of a lease | the nodes that hold the lease or wait for it |
  * | `again/fraud` | `mesh topics --retry` | the failed events that have to run again, and those that are discarded |
  * | `reader/billing` | the node that reads | the events that are done |
  * | `reader/billing/7`, `group/fraud/7` | the writer of the whole record | an increment (`record-chain.ts`) |
  *
- * An event without a body deletes the group or reader. What a program appends to the topic is not a record.
+ * An event without a body deletes the group or reader. Events that a program appends to this topic are ignored.
  */
 
 import { KEEPERS_WORD, type Position, type PositionGate } from "@meshwork/log";
@@ -23,11 +24,14 @@ import { type RecordContent, recordFromJson } from "./record-format.js";
 export { type RecordKind, recordKey } from "@meshwork/protocol";
 
 export interface GroupRecord extends RecordContent {
-  /** The events that are done whatever their key is. */
+  /** The events that are certainly done, which is `position.common`. */
   readonly done: Position;
-  /** The Unix time at which an event was last done, or a member came or went, by the clock of the record's writer. */
+  /**
+   * When an event was last finished or a worker last joined or left, as a Unix time by the clock of the record's
+   * writer.
+   */
   readonly atMs: number;
-  /** Orders the records of a key, whatever the clocks say. */
+  /** A logical timestamp that orders the records of a key, even if clocks are wrong. */
   readonly changedAtMs: number;
 }
 
@@ -48,12 +52,12 @@ export const incrementKey = (key: string, slot: number): string => `${key}/${slo
 /** Returns a filter that matches the key of a record and the keys of its increments. */
 export const withIncrements = (key: string): string => `${key}/#`;
 
-/** Adds records up, by their key. Owner: whoever reads the records. Bound: the keys that keepers hold. */
+/** Merges the records that have the same key. Owner: whoever reads the records. Bound: the keys that keepers store. */
 export class GroupRecords {
   readonly #records = new Map<string, GroupRecord>();
   /**
-   * Holds the increments that are not added to their record yet, by the record's key and by their slot. Adding them
-   * walks all writers, so it waits until somebody asks for the record.
+   * The incremental updates that are not merged into their record yet, by record key and update number. Merging
+   * iterates over all writers, so it is deferred until the record is requested.
    */
   readonly #increments = new Map<string, Map<number, Increment>>();
   /** Holds the time at which each key was deleted. */
@@ -64,7 +68,7 @@ export class GroupRecords {
   latestMs = 0;
   readonly #gate: PositionGate;
 
-  /** A record with a position that the gate refuses counts as unreadable. */
+  /** `gate` validates positions. A record with a refused position is treated as unreadable. */
   constructor(gate: PositionGate = KEEPERS_WORD) {
     this.#gate = gate;
   }
@@ -96,7 +100,7 @@ export class GroupRecords {
     return this.#deletedAtMs.get(key) ?? 0;
   }
 
-  /** Returns the key's record and its waiting increments, without adding them up. */
+  /** Returns the key's record and its pending incremental updates, without merging them. */
   partsOf(key: string): RecordContent[] {
     const record = this.#records.get(key);
     return [...(record === undefined ? [] : [record]), ...(this.#increments.get(key)?.values() ?? [])];
@@ -128,13 +132,13 @@ export class GroupRecords {
     const atMs = earlier === undefined || showsProgress(found, earlier) ? event.time : earlier.atMs;
     if (earlier !== undefined) addUp(found, earlier);
     if (!this.#admits(found)) return;
-    // A keeper that was away can bring an old record late. Its members are not the group's members any more.
+    // A keeper that was offline can deliver an old record late. Take the list of workers from the newer record.
     const newest = earlier !== undefined && earlier.changedAtMs > changedAtMs ? earlier : { ...found, changedAtMs };
     const { position, skipped, again } = found;
     this.#records.set(key, { ...newest, position, skipped, again, done: position.common, atMs });
   }
 
-  /** Decodes a record. Parked keys are accepted only in the record of a group. */
+  /** Decodes a record. Per-key positions are accepted only in the record of a group. */
   #decode(key: string, event: ReadEvent): RecordContent | undefined {
     return recordFromJson(jsonIn(event), event.changedAtMs, this.#gate, key.startsWith("group/"));
   }
@@ -209,8 +213,8 @@ export class GroupRecords {
 }
 
 /**
- * Drops parked keys if the merged record would be too large. Its size is one record's parked keys times the other
- * record's writers.
+ * Drops the per-key positions if the merged record would be too large. The merged size is the number of such positions
+ * in one record times the number of writers in the other record.
  */
 function lightened<A extends RecordContent, B extends RecordContent>(later: A, earlier: B): [A, B] {
   const [ofLater, ofEarlier] = mergeable(later.position, earlier.position);
@@ -238,8 +242,8 @@ function addProgress(found: RecordContent, earlier: RecordContent): void {
 }
 
 /**
- * Whether a record has further done events or different members. A changed number of running jobs alone is not
- * progress.
+ * Whether `found` has more finished events or different workers than `known`. A changed number of running jobs alone is
+ * not progress.
  */
 function showsProgress(found: RecordContent, known: RecordContent): boolean {
   const membersOf = ({ members }: RecordContent) => members.map(({ member }) => member).join();

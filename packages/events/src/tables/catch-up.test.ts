@@ -20,7 +20,7 @@ async function churn(mesh: VirtualMesh, node: VirtualNode): Promise<void> {
   }
 }
 
-/** The till has tea for 1 on its disk, and the office has changed it to 2 since. */
+/** Sets up a till whose stored table has the price 1 for tea, while the office has since changed the price to 2. */
 async function startWithOldPrice(mesh: VirtualMesh) {
   const [office, till] = [mesh.start("office", keeping()), mesh.start("till")];
   await set(till, "tea", 1, 1);

@@ -17,19 +17,25 @@ import { unlessAborted } from "../timers.js";
 import { meshOf } from "../topics/keys.js";
 import type { Topics } from "../topics/topics.js";
 
-/** A program that opens a table waits for an attempt until the attempt has made no progress for this long. */
+/**
+ * A program that opens a table waits for the table to catch up with the keepers, unless there is no progress for this
+ * long.
+ */
 const WAIT_MS = 3_000;
 /** The pause after a failed attempt starts at `FIRST_RETRY_MS`, and doubles up to `MAX_RETRY_MS`. */
 const FIRST_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 16_000;
 /** The longest retry pause on a leaf. It is longer because each attempt uses the leaf's metered uplink. */
 const MAX_LEAF_RETRY_MS = 300_000;
-/** The delay between new events and the next attempt. Each attempt costs every keeper one stream. */
+/**
+ * How long after new events the table checks again whether it has missed any. Each check opens one stream to every
+ * keeper.
+ */
 const CHECK_MS = 30_000;
 
 export interface CatchUpOptions {
   readonly topics: Topics;
-  /** The key of the table's topic. */
+  /** The table's topic, as `<mesh>/<topic>`. */
   readonly topic: string;
   readonly signal: AbortSignal;
   /** Reads into the table all events that the keepers have. */
@@ -43,12 +49,12 @@ export interface CatchUpOptions {
 export class CatchUp {
   isCurrent = false;
   /**
-   * The id of a keeper whose limit has deleted events that the table lacks. Only a later answer from that keeper clears
-   * it.
+   * The id of a keeper whose retention limit has deleted events that the table lacks. Only a later answer from that
+   * keeper clears this field.
    */
   missedAt: string | undefined;
   readonly #options: CatchUpOptions;
-  /** Each of these functions belongs to a program that waits, and restarts its timer. */
+  /** One callback for each pending `wait`. The callback restarts that call's timeout when the table makes progress. */
   readonly #waiting = new Set<() => void>();
   #attempt: Promise<void> | undefined;
   /** Whether the keepers have changed during the running attempt. */
@@ -69,7 +75,7 @@ export class CatchUp {
     this.isCurrent = this.#mayHaveKeeper;
   }
 
-  /** Begins the attempts in the background. */
+  /** Starts catching up with the keepers in the background. */
   start(): void {
     const { topics, topic, signal } = this.#options;
     if (signal.aborted) return;
@@ -94,7 +100,7 @@ export class CatchUp {
     this.#begin();
   }
 
-  /** Resolves when an attempt has ended or has stalled, and at once if there is no keeper. */
+  /** Resolves when the current attempt to catch up has ended or stalled, and immediately if the topic has no keeper. */
   async wait(timeoutMs = WAIT_MS): Promise<void> {
     const { topics, signal } = this.#options;
     if (!this.isCurrent) this.#begin();
@@ -173,7 +179,8 @@ export class CatchUp {
     const { topics, topic, signal, position, onMissed } = this.#options;
     let answers = await topics.readings.losses(topic, position(), signal);
     if (answers.some(hasLoss)) {
-      // Another keeper may still have the events. If it has compacted them, it has newer values of their keys.
+      // Read again, because another keeper may still have the deleted events. If that keeper has compacted them, it has
+      // newer values for their keys.
       await this.read();
       const covered = position().copy();
       for (const { seen, dropped } of answers) if (dropped === undefined) covered.merge(seen);

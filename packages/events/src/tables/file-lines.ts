@@ -1,4 +1,4 @@
-/** Reads a text file in parts, so that a large file never lies in memory as a whole. */
+/** Reads a text file in chunks, so that a large file is never held in memory as a whole. */
 import type { Folder } from "@meshwork/log";
 
 const PART_BYTES = 64 * 1024;

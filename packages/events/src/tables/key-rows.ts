@@ -96,7 +96,10 @@ export class KeyRows {
     return undefined;
   }
 
-  /** A new row takes the bucket of a deleted row, so that a key that comes and goes makes no search longer. */
+  /**
+   * Adds a row. It reuses the bucket of a deleted row, so that repeatedly adding and deleting a key does not slow down
+   * lookups.
+   */
   #append(value: number, hash: number, serial: number): void {
     const mask = this.#buckets.length - 1;
     let at = hash & mask;

@@ -1,6 +1,6 @@
 /**
- * Keeps a table's view equal to its topic. It loads the file, catches up, and then follows the topic. It also stores
- * the changes of this node's programs.
+ * Keeps a table's in-memory values (`TableView`) in sync with its topic. It loads the table's cache file, catches up
+ * with the keepers, and then follows the topic. It also stores the changes made by this node's programs.
  *
  * Owner: Tables, which ends it with `close` when its last handle closes.
  */
@@ -82,7 +82,8 @@ export class OpenTable {
   }
 
   /**
-   * Fills the table. A table that has caught up before needs only this disk. Any other table also needs the keepers.
+   * Loads the table's values. If the table has caught up with the keepers in an earlier run, the local disk is enough.
+   * Otherwise the keepers are read too.
    */
   async #fill({ from, timeoutMs }: Opening): Promise<void> {
     let hasChanges = false;
@@ -99,7 +100,7 @@ export class OpenTable {
     try {
       await this.#catchUp.read(checkedTimeout(timeoutMs));
     } catch (error) {
-      // If the file was complete and is damaged now, its old values are better than none.
+      // If the cache file was once complete but is now damaged, ignore the error: outdated values are better than none.
       if (!wasComplete || !hasChanges || this.#stop.signal.aborted) throw error;
     }
   }
@@ -128,7 +129,7 @@ export class OpenTable {
   }
 
   async #follow(): Promise<void> {
-    // The read has already reported the errors that an operator can do something about.
+    // `follow` needs no `onError` here, because the read itself reports the errors that an operator can fix.
     const take = (events: readonly ReadEvent[]) => {
       this.#take(events, events.at(-1)!);
       this.#catchUp.onEvents();
@@ -142,7 +143,7 @@ export class OpenTable {
     this.#stop.abort(error);
   }
 
-  /** Throws if the table has closed or failed. A table that has failed ends its reads. */
+  /** Applies events to the table. Throws if the table has closed or failed, which also ends its reads. */
   #take(events: Iterable<ReadEvent>, last: ReadEvent, isHistory = false): void {
     this.#stop.signal.throwIfAborted();
     for (const event of events) {
@@ -164,7 +165,10 @@ export class OpenTable {
     this.view.file.setProgress({ position, isComplete: this.#isComplete, missedAt: this.#catchUp.missedAt });
   }
 
-  /** Sets a key, or deletes it if `body` is undefined. The view has the change as soon as this disk has it. */
+  /**
+   * Sets a key, or deletes it if `body` is undefined. The change becomes visible in the table as soon as it is stored
+   * locally.
+   */
   async set(
     key: string,
     body: Uint8Array | undefined,
@@ -183,7 +187,8 @@ export class OpenTable {
     await this.view.change(key, (changedAtMs) => {
       const onStored = ({ incarnation, n }: EventName) => {
         const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, text };
-        // A closed table must not write its file any more. The next table finds the change in the log.
+        // A closed table must not write its cache file any more. When the table is reopened, it finds the change in the
+        // log.
         if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
         else this.view.apply(change, body?.length ?? 0);
         whenStored?.();

@@ -1,8 +1,8 @@
 /**
- * Lays out the changes of a table as bytes in slabs, outside the JavaScript heap. As strings and objects, a value of 200
- * bytes takes 450, and the garbage collector keeps about as much again in reserve.
+ * Stores a table's changes as bytes in large buffers ("slabs") outside the JavaScript heap. As strings and objects, a
+ * value of 200 bytes would take 450 bytes, and the garbage collector would reserve about as much again.
  *
- * The bytes of a change never change. So a list of changes stays valid while its table moves on.
+ * Stored bytes are never modified, so a list of changes stays valid while the table is updated.
  */
 import type { Change } from "./change.js";
 
@@ -21,12 +21,15 @@ const MAX_PACKED_CHARS = 4_096;
 const AT = { kind: 0, changedAtMs: 1, n: 9, bytes: 15, source: 17, keyBytes: 19, textBytes: 21, key: 23 } as const;
 const N_BYTES = AT.bytes - AT.n;
 const MAX_FIELD = 0xffff;
-/** The id of an event consists of its source, which names the writer and its incarnation, and of its number. */
+/** Matches an event id, `<writer>/<incarnation>/<number>`. This file calls the first two parts the event's "source". */
 const EVENT_ID = /^[0-9a-f]{64}\/[0-9a-f]{12}\/[1-9]\d{0,13}$/;
-/** The offsets of the fields of a source. */
+/** The field offsets in a source entry, which holds the writer and incarnation of the changes that follow it. */
 const SOURCE_AT = { kind: 0, node: 1, incarnation: 33 } as const;
 const SOURCE_BYTES = 39;
-/** The first byte tells whether a source or a change begins there. */
+/**
+ * The values of the first byte of a slab's entry. An entry is either a change, or a source (a writer and its
+ * incarnation).
+ */
 const KIND = { source: 1, change: 2 } as const;
 /** Matches a lone surrogate, which UTF-8 cannot encode. */
 const HALF_PAIR = /\p{Surrogate}/u;
@@ -47,7 +50,10 @@ export function packedSizeOf({ key, id, text, bytes }: HeldChange): number | und
   return SOURCE_BYTES + AT.key + Buffer.byteLength(key) + Buffer.byteLength(text);
 }
 
-/** An append-only buffer of changes. Consecutive changes of one writer's incarnation store that source only once. */
+/**
+ * An append-only buffer of changes. Consecutive changes from the same writer and incarnation store these two ids only
+ * once.
+ */
 export class Slab {
   readonly bytes: Buffer;
   filledBytes = 0;
@@ -59,7 +65,7 @@ export class Slab {
     this.bytes = Buffer.allocUnsafeSlow(size);
   }
 
-  /** Returns the offset of the change. The caller has checked with `packedSizeOf` that it fits. */
+  /** Appends a change, and returns its offset. Check with `packedSizeOf` first that the change fits. */
   add({ key, changedAtMs, id, text = "", bytes: valueBytes }: HeldChange): number {
     const { bytes } = this;
     const slash = id.lastIndexOf("/");
@@ -135,7 +141,10 @@ export class PackedChange implements HeldChange {
     return false;
   }
 
-  /** The number of bytes that the change takes in its slab, with its source if it is the first change of that source. */
+  /**
+   * The number of bytes that the change takes in its slab. It includes the entry for the writer and incarnation, if
+   * that entry directly precedes the change.
+   */
   get size(): number {
     const sourceBytes = this.#field(AT.source) === this.at - SOURCE_BYTES ? SOURCE_BYTES : 0;
     return sourceBytes + AT.key + this.#field(AT.keyBytes) + this.#field(AT.textBytes);
@@ -146,14 +155,17 @@ export class PackedChange implements HeldChange {
   }
 }
 
-/** A list of changes that needs nothing on the heap for a packed change. Owner: whoever fills it. */
+/** A list of changes that allocates no heap object for changes that are stored in a slab. Owner: whoever fills it. */
 export class ChangeList implements Iterable<Change> {
   length = 0;
   /** The approximate total size of the keys and values. */
   bytes = 0;
-  /** Holds the slabs of the packed changes, and each other change itself. Consecutive changes share their slab. */
+  /**
+   * Where the changes are stored: the slab of a packed change, or the change object itself. Consecutive changes in the
+   * same slab share one entry.
+   */
   readonly #holders: (Slab | Change)[] = [];
-  /** Holds two numbers for each change: the index of its holder, and its offset in a slab. */
+  /** Two numbers for each change: its index in `#holders`, and its offset in a slab. */
   #addresses = new Uint32Array(8);
 
   constructor(changes: Iterable<Change> = []) {

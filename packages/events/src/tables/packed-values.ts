@@ -22,7 +22,9 @@ interface UsedSlab {
 }
 
 export class PackedValues implements ValueMap<HeldChange> {
-  /** Holds the address of each value: the id of its holder times `MAX_SLAB_BYTES`, plus its offset in a slab. */
+  /**
+   * Maps each key to the address of its value: the id in `#holders` times `MAX_SLAB_BYTES`, plus the offset in a slab.
+   */
   readonly #rows: KeyRows;
   /** Holds the slabs, and the values that are not packed, by their ids. */
   readonly #holders = new Map<number, UsedSlab | HeldChange>();

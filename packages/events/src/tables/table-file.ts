@@ -1,9 +1,9 @@
 /**
- * Caches a table on the disk, so that it is there before the network is. Each line holds a change, or the position up
- * to which the table has read its topic. If a line is damaged, the position no longer counts, and the table reads the
+ * Caches a table on disk, so that the table is available without a network. Each line holds a change, or the position
+ * up to which the table has read its topic. If a line is damaged, the position is ignored, and the table reads the
  * whole topic again.
  *
- * Owner: a TableView, which ends it with `close`. Bounds: the changes of `FLUSH_MS` in memory, and on the disk 1.5
+ * Owner: a TableView, which ends it with `close`. Bounds: the changes of the last `FLUSH_MS` in memory, and on disk 1.5
  * times the table plus 1 MiB.
  */
 
@@ -34,7 +34,7 @@ interface Progress {
   readonly position: string;
   /** Whether the table has ever caught up with the mesh. Until then, it may lack the values of other nodes. */
   readonly isComplete: boolean;
-  /** The id of a keeper whose limit has deleted events that the table lacks. */
+  /** The id of a keeper whose retention limit has deleted events that the table lacks. */
   readonly missedAt?: string | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface TableFileOptions {
   readonly folder: Folder;
   readonly name: string;
   readonly clock: HostClock;
-  /** Called before each line. It returns a promise if other work comes first. */
+  /** Called before each line is processed. If it returns a promise, await that promise to yield the CPU. */
   readonly step?: () => Promise<void> | undefined;
   /** Returns about how large a file with only the winning changes would be. */
   readonly bytes: () => number;
@@ -61,7 +61,7 @@ export interface TableFileOptions {
 export class TableFile {
   readonly #options: TableFileOptions;
   #bytes = 0;
-  /** The file is incomplete or damaged, so it is rewritten with the next position. */
+  /** Whether the file is incomplete or damaged. It is then rewritten the next time that the position is saved. */
   #isStale = true;
   #isDiscarded = false;
   #waiting = new ChangeList();
@@ -147,7 +147,7 @@ export class TableFile {
     const { folder, name, ...table } = this.#options;
     if (this.#isDiscarded || (changes.length === 0 && progress === undefined)) return;
     if (this.#isStale || this.#bytes > 1.5 * table.bytes() + SPARE_BYTES) {
-      // A new file needs a position, so the rewrite waits for the next one.
+      // A rewritten file must contain a position, so postpone the rewrite until a position is saved.
       if (progress === undefined) return;
       await checkFloor(folder, table.bytes());
       this.#bytes = 0;

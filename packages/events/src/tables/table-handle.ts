@@ -22,8 +22,8 @@ export interface TableTexts {
   /** Lists the table as it is at the call. The list counts against `share`. */
   entries(share?: Share): Iterable<[key: string, text: string]>;
   /**
-   * The caller has checked that the text is JSON. Undefined deletes the key. `whenStored` is called when the table has
-   * the change, which can be long before the copies are confirmed.
+   * Sets a key to `text`, which must be valid JSON. If `text` is undefined, the key is deleted. `whenStored` is called
+   * when the table has the change, which can be long before keepers confirm it.
    */
   set(key: string, text: string | undefined, options?: TableSetOptions, whenStored?: () => void): Promise<void>;
 }

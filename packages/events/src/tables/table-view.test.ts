@@ -1,4 +1,7 @@
-/** The views of several nodes exchange changes late, twice and in any order. Their clocks differ by hours, and jump. */
+/**
+ * Tests that the tables of several nodes converge when changes arrive late, twice and in any order. The nodes' clocks
+ * differ by hours, and jump.
+ */
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { VirtualMesh } from "../testing/index.js";

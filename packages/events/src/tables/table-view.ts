@@ -18,7 +18,7 @@ import { TableFile } from "./table-file.js";
 export interface TableLimits {
   readonly maxKeys: number;
   readonly maxBytes: number;
-  /** The table takes its memory and its time from this share, if a client has opened it. */
+  /** If a client has opened the table, the table's memory and CPU time are charged to this share. */
   readonly share?: Share | undefined;
 }
 
@@ -44,7 +44,7 @@ export class TableView {
   #list: ChangeList | undefined;
   #error: MeshError | undefined;
 
-  /** `topic` is the key of the table's topic. */
+  /** `topic` is the table's topic, as `<mesh>/<topic>`. */
   constructor(host: Pick<EventsHost, "clock" | "diskAt" | "random" | "report">, topic: string, limits: TableLimits) {
     const realm = realmOf(topic);
     this.#host = host;
@@ -102,7 +102,10 @@ export class TableView {
     return this.#latest.size;
   }
 
-  /** Takes a change that the file already has. Returns whether it wins. `bytes` is the size of its value. */
+  /**
+   * Applies a change without writing it to the file or notifying listeners. Returns whether it is the key's newest
+   * change. `bytes` is the size of its value.
+   */
   restore(change: Change, bytes: number): boolean {
     if (this.hasFailed || this.#latest.apply(change.key, heldChange(change, bytes)) !== "applied") return false;
     const { maxKeys, maxBytes } = this.#limits;
@@ -112,7 +115,9 @@ export class TableView {
     return !this.hasFailed;
   }
 
-  /** Takes a new change. If it wins, it goes to the file and to the listeners. */
+  /**
+   * Applies a new change. If it is the key's newest change, it is also written to the file and passed to the listeners.
+   */
   apply(change: Change, bytes: number): void {
     if (!this.restore(change, bytes)) return;
     this.file.addChange(this.#latest.lastOf(change.key)!);
@@ -160,7 +165,10 @@ export class TableView {
     return () => this.#listeners.delete(own);
   }
 
-  /** Calls `store` with a time that wins against all known changes of the key, also those that are being stored. */
+  /**
+   * Calls `store` with a timestamp that is later than all known changes of the key, including changes that are still
+   * being stored.
+   */
   async change(key: string, store: (changedAtMs: number) => Promise<unknown>): Promise<void> {
     this.check();
     const earliestMs = Math.max(this.#host.clock.wallMs(), (this.#pending.get(key) ?? 0) + 1);

@@ -23,7 +23,10 @@ interface Shared {
 export class Tables {
   readonly #topics: Topics;
   readonly #open = new Map<string, Shared>();
-  /** Holds each table that is still writing its file. The next table of its topic waits, or both would write it. */
+  /**
+   * The closed tables that are still writing their cache file. Reopening such a table waits, so that two instances
+   * never write the same file.
+   */
   readonly #closing = new Map<string, Promise<void>>();
 
   constructor(topics: Topics) {
@@ -31,7 +34,7 @@ export class Tables {
     topics.removals.addUser(() => this.#failDeleted());
   }
 
-  /** Resolves when no table of a deleted topic writes its file any more. */
+  /** Fails the tables of deleted topics, and resolves when they have stopped writing their files. */
   async #failDeleted(): Promise<void> {
     const { removals } = this.#topics;
     for (const [key, shared] of [...this.#open]) {
@@ -48,7 +51,7 @@ export class Tables {
     return { topicTables: this.#open.size, topicTableKeys: keys };
   }
 
-  /** The options of the call that opens a table first also hold for later handles. */
+  /** Returns a handle for a table. If the table is already open, it keeps the options of the call that opened it. */
   async open<T>(name: string, options: TableOptions = {}, share?: Share): Promise<TopicTable<T>> {
     const { host } = this.#topics;
     reportUnknown(host, "table", options, ["mesh", "timeoutMs", "from", "maxKeys", "maxBytes"]);

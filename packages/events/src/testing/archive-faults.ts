@@ -1,4 +1,7 @@
-/** Like `planted-faults.ts`, for the rules 3 to 7 of the archive (docs/archive-format.md). */
+/**
+ * Deliberate bugs that break rules 3 to 7 of the archive (docs/archive-format.md). The simulator injects them to prove
+ * that its checks detect them.
+ */
 import { Log } from "@meshwork/log";
 import { ArchiveRead } from "../archive/archive-read.js";
 import { Chain } from "../archive/chain.js";
@@ -9,7 +12,7 @@ import { type Restore, replace } from "./planted-faults.js";
 
 async function* nothing(): AsyncGenerator<never> {}
 
-/** Also disables the rescue of losing twins, which would repair the planted fault and so hide it. */
+/** Also disables `Rescue`, which would upload the lost events again and so hide the injected bug. */
 function withoutRescue(restore: Restore): Restore {
   const restoreRescue = replace(Rescue, "isDue", () => () => false);
   return () => {

@@ -1,7 +1,7 @@
 /**
- * A schedule in which one writer restarts very often, and gets an old backup of its disk back from time to time.
+ * A test scenario in which one writer restarts very often, and is occasionally restored from an old backup.
  *
- * Two keepers take the writer's events, and restart in turns. A reader stores its position at long intervals. At the
+ * Two keepers store the writer's events, and restart in turns. A reader stores its position at long intervals. At the
  * end, a new keeper replaces both keepers, and the reader resumes from each position that it has ever stored.
  */
 import { backUp, listEachOther, restore, textsOf } from "./topic-helpers.js";
@@ -11,13 +11,16 @@ import type { VirtualNode } from "./virtual-node.js";
 const TOPIC = "sales";
 const WRITER = "till";
 const KEEPERS = ["office-1", "office-2"] as const;
-/** The files are small, so that the lineage of the writer spans many files. */
+/** Log files are small, so that the writer's incarnations are spread over many files. */
 const MACHINE = { fileBytes: 64 * 1024 };
 const KEEPER = { ...MACHINE, keep: [TOPIC] };
 const KEEPER_RESTARTS = 20;
 const CHECKPOINTS = 10;
 const BACKUPS_PER_RESTORE = 5;
-/** This share of the writer's processes waits for a keeper. The other processes end before they have found one. */
+/**
+ * The fraction of the writer's runs that wait for a keeper's confirmation. The other runs end before they have found a
+ * keeper.
+ */
 const WAITING_SHARE = 0.2;
 const COPY_TIMEOUT_MS = 120_000;
 
@@ -92,7 +95,10 @@ class Schedule {
     };
   }
 
-  /** A copy of the process's last event confirms all earlier events on the writer's disk, because they are pushed first. */
+  /**
+   * Runs the writer once. A keeper's confirmation of the last event also covers all earlier events on the writer's
+   * disk, because those are pushed first.
+   */
   async #runWriter(round: number, waitsForCopy: boolean): Promise<void> {
     const writer = this.#mesh.start(WRITER, MACHINE);
     const count = this.#mesh.random.intBetween(1, 2);
@@ -118,7 +124,10 @@ class Schedule {
     this.#backups.splice(1, 1, await backUp(this.#mesh, WRITER, TOPIC));
   }
 
-  /** A restore uses the newest backup, so that the lineages become long. Only the last restore uses the first backup. */
+  /**
+   * Restores the newest backup, so that the writer's chain of incarnations grows long. Only the last restore uses the
+   * first backup.
+   */
   async #restoreBackup(isLast: boolean): Promise<void> {
     const backup = this.#backups.at(isLast ? 0 : -1)!;
     await restore(this.#mesh, WRITER, TOPIC, backup);
@@ -157,7 +166,7 @@ class Schedule {
     this.#check("the disk of the new keeper", copied);
     if (copied.length < length) this.#faults.push(`the new keeper has ${copied.length} of ${length} events`);
     for (const name of KEEPERS) await this.#nodeOf(name).close();
-    // After a restart, the new keeper knows only what its own files say about the writer's lineages.
+    // Restart the new keeper, so that it has to learn the writer's incarnations from its own files.
     await keeper.close();
     this.#mesh.start("office-3");
   }

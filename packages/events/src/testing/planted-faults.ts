@@ -1,6 +1,6 @@
 /**
- * Faults that the simulator plants in this package, to prove that its judges notice them. Each fault is named after the
- * rule that it takes away, and replaces one method until the returned function is called.
+ * Deliberate bugs that the simulator injects into this package, to prove that its checks detect them. Each bug is named
+ * after the rule that it breaks, and replaces one method until the returned function is called.
  */
 
 import { intersect, Log, Position } from "@meshwork/log";
@@ -23,7 +23,9 @@ import { TopicFolders } from "../topics/storage/topic-folders.js";
 
 export type Restore = () => void;
 
-/** `make` gets the real method, bound to the object on which the replacement was called. */
+/**
+ * Replaces a method of a class with the result of `make`. `make` receives the original method, bound to the instance.
+ */
 export function replace<Owner extends object, Name extends keyof Owner>(
   { prototype }: { readonly prototype: Owner },
   name: Name,
@@ -46,7 +48,10 @@ const changeJobs = (change: <Job extends CoreJob>(job: Job) => Job | undefined):
     return job === undefined ? [] : handle({ ...event, job });
   });
 
-/** A simulated topic has too few writers for increments. With this change, `count` of them follow each whole cursor. */
+/**
+ * Forces `count` incremental updates after each write of a whole cursor. Simulated topics have so few writers that
+ * their cursors would otherwise always be written whole.
+ */
 export function forceIncrements(count: number): Restore {
   const restores = [
     replace(IncrementBudget, "hasRoom", (_, budget) => () => budget.count < count),
@@ -105,7 +110,7 @@ export const PLANTED_FAULTS = {
       if (!keeps && days.days !== undefined) log.expire(days.days * 86_400_000).catch(() => {});
     }),
   "forgo-deleted": () => {
-    // A keeper also leaves out returning events because of their age.
+    // Disable `ageOf` too, because a keeper would otherwise still reject resent events as too old.
     const restores = [replace(Log, "forgo", () => async () => {}), replace(Log, "ageOf", () => () => 0)];
     return () => {
       for (const restore of restores) restore();

@@ -15,13 +15,16 @@ export interface StoredObject {
   readonly storedAtMs: number;
 }
 
-/** Says what goes wrong with one upload. */
+/** Describes a fault to inject into one upload. */
 export interface UploadFault {
-  /** The object appears after this time, even if its process has ended. With `Infinity`, it never appears. */
+  /**
+   * The object appears in the bucket after this time, even if the uploading process has ended. With `Infinity`, it
+   * never appears.
+   */
   readonly landsAfterMs?: number;
   /** The request gets no answer, and fails after a minute. */
   readonly hangs?: boolean;
-  /** The request fails at once, although the object lands. */
+  /** The request fails immediately, although the object is stored. */
   readonly fails?: boolean;
   /** The bucket stores the object with a wrong byte, and reports success. */
   readonly isDamaged?: boolean;

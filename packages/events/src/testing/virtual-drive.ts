@@ -10,7 +10,7 @@ interface Directory {
   /** Holds the files that are synced after each write. */
   disk: SimulatedDisk;
   readonly texts: Map<string, string>;
-  /** Holds how many characters of each text would survive a power failure. */
+  /** How many characters of each text file would survive a power failure. */
   readonly flushed: Map<string, number>;
   readonly children: Set<string>;
 }
@@ -18,8 +18,8 @@ interface Directory {
 export class VirtualDrive {
   space: DiskSpace = { freeBytes: 50 * GIB, sizeBytes: 100 * GIB };
   /**
-   * The interval of deferred syncs, as in a leaf's option. It applies to the topics that open afterwards. On this
-   * drive, tables do not sync their logs.
+   * If positive, writes are synced only at this interval, as a leaf can be configured to do. The value applies to
+   * topics that are opened afterwards. On a virtual drive, tables do not force a sync of their logs.
    */
   syncEveryMs = 0;
   readonly #clock: VirtualClock;

@@ -1,8 +1,8 @@
 /**
- * Keeps a virtual leaf connected to a home, with the real `HomeChoice` and `keepersFor`. A model replaces the
- * connection, the visits to members and the reports to the roster: it polls the other nodes twice a second.
+ * Keeps a virtual leaf connected to a home, using the real `HomeChoice` and `keepersFor`. The leaf's connection, its
+ * queries to members and its reports to the roster are simulated by polling the other nodes twice a second.
  *
- * Owner: VirtualMesh, which has one for each process of a leaf.
+ * Owner: VirtualMesh, which has one instance for each process of a leaf.
  */
 import type { VirtualClock } from "@meshwork/log/testing";
 import { type DirectoryEntry, HomeChoice, keepersFor, keepsTopic, SITES_TOPIC } from "@meshwork/protocol";
@@ -17,7 +17,7 @@ export interface VirtualLeafOptions {
   readonly random: () => number;
   /** Returns the latest process of each full member. All of them are seeds. */
   readonly members: () => readonly VirtualNode[];
-  /** Whether `to` runs, can be reached from `from`, and admits it. */
+  /** Whether the node `to` is running, is reachable from `from`, and accepts connections from `from`. */
   readonly answers: (from: VirtualNode, to: VirtualNode) => boolean;
   /** Called when the leaf contacts a member, so that the leaf gets that member's rules. */
   readonly onVisit: (member: VirtualNode) => void;
@@ -87,7 +87,9 @@ export class VirtualLeaf {
     this.#options.onVisit(member);
   }
 
-  /** Tells the leaf of its keepers, and tells the home and the keepers of the roster of the leaf. */
+  /**
+   * Updates the directories: the leaf learns its keepers, and its home and the roster's keepers learn about the leaf.
+   */
   #publish(node: VirtualNode): void {
     const { clock, members, answers } = this.#options;
     const { home } = this;

@@ -1,4 +1,4 @@
-/** The directory of a virtual node. `VirtualMesh` tells it of other nodes, each time with a delay. */
+/** The directory of a virtual node. `VirtualMesh` updates it after a delay, to simulate gossip. */
 import type { DirectoryChange, DirectoryEntry } from "@meshwork/protocol";
 import type { Members } from "../host.js";
 

@@ -16,7 +16,7 @@ import { VirtualNode } from "./virtual-node.js";
 
 /** The wall clocks begin at the first moment of 2026. */
 const EPOCH_MS = 1_767_225_600_000;
-/** News of a live node takes this long, and the latency of the link in addition. */
+/** The range of the simulated gossip delay for news about a live node. The network latency is added to it. */
 const NEWS_MS = [5, 400] as const;
 /** A node that has crashed or is cut off is declared dead after this time. */
 const DEATH_MS = [1_000, 5_000] as const;
@@ -40,7 +40,7 @@ export class VirtualMachine {
   readonly id: string;
   readonly name: string;
   readonly drive: VirtualDrive;
-  /** The machine shows this pass while it runs in a closed mesh. */
+  /** The pass that the machine presents in a closed mesh. */
   readonly pass: Uint8Array;
   options: MachineOptions;
   /** The machine's wall clock is ahead by this time. */
@@ -80,7 +80,10 @@ export class VirtualMesh {
   /** Called when newer rules have reached a machine. */
   onRules: ((machine: VirtualMachine) => void) | undefined;
   compression: Network["compression"];
-  /** In a closed mesh, events count only with their writer's pass. Set this before the first node starts. */
+  /**
+   * Whether the mesh is closed, so that events are accepted only if their writer has a pass. Set this before the first
+   * node starts.
+   */
   isClosed = false;
   #serial = 0;
   readonly #revoked: string[] = [];
@@ -89,7 +92,7 @@ export class VirtualMesh {
   readonly #forgotten = new Set<string>();
   readonly #links = new Map<string, Link>();
   /**
-   * For each pair of observer and machine, the time since which the machine has been silent. An answer removes the
+   * For each pair of machines, the time since which the first has heard nothing from the second. An answer removes the
    * entry.
    */
   readonly #silentSinceMs = new Map<string, number>();
@@ -188,7 +191,10 @@ export class VirtualMesh {
     });
   }
 
-  /** The authority revokes a leaf, and gives the charter to one machine. The charter spreads as rules do. */
+  /**
+   * Revokes a leaf, and delivers the new charter to the machine `at`. From there, the charter spreads to all reachable
+   * nodes.
+   */
   revoke(leaf: string, at: string): void {
     const serial = this.#revoked.push(this.machine(leaf).id.slice(0, REVOKED_DIGITS));
     const charter = { mesh: "shop", root: testId(0), serial, issuers: [], revoked: this.#revoked.toSorted() };
@@ -236,7 +242,10 @@ export class VirtualMesh {
     for (const machine of this.machines) this.#spreadNews(machine);
   }
 
-  /** The NAT of a leaf forgets its port. The leaf's connections fall silent until the leaf has given them up. */
+  /**
+   * Simulates a leaf's NAT dropping its port mapping. The leaf's connections carry no packets until they have timed
+   * out.
+   */
   forgetPort(leaf: string): void {
     this.#forgotten.add(leaf);
     this.#cutLinks();

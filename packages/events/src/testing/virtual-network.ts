@@ -11,7 +11,9 @@ import type { VirtualProcess } from "./virtual-process.js";
 
 const TIMEOUT_MS = 5_000;
 const RETRY_MS = 200;
-/** The latency up to which a peer counts as near. About half of the links between members are slower. */
+/**
+ * The latency up to which a peer counts as near. About half of the simulated connections between members are slower.
+ */
 const NEAR_MS = 30;
 
 export interface VirtualNetworkOptions {
@@ -22,7 +24,7 @@ export interface VirtualNetworkOptions {
   /** Whether this node accepts a connection from that node. */
   readonly admits: (id: string) => boolean;
   readonly handlers: () => PeerHandlers;
-  /** Returns the link to a node, and that node's network if it runs. */
+  /** Returns the simulated connection to a node, and that node's `VirtualNetwork` if the node is running. */
   readonly routeTo: (id: string) => { readonly link: Link; readonly target: VirtualNetwork | undefined };
 }
 
@@ -121,7 +123,7 @@ export class VirtualNetwork implements Network {
     end.onWire = asSeenByPeer;
   }
 
-  /** Ends the streams with the node of this id, except for those with the process that `stays` belongs to. */
+  /** Resets all streams to the node `id`, except for streams whose other end is the network `stays`. */
   peerLost(id: string, stays?: VirtualNetwork): void {
     for (const [end, { peer }] of this.#streams)
       if (peer.#options.self.id === id && peer !== stays) end.reset("the peer is lost");

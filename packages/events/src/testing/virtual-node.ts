@@ -58,7 +58,7 @@ export class VirtualNode {
   readonly events: Events;
   readonly host: EventsHost;
   readonly notices: Notice[] = [];
-  /** The entry that other nodes learn. */
+  /** This node's entry in the directories of other nodes. */
   entry: DirectoryEntry;
   hasLeft = false;
   onNotice: ((notice: Notice) => void) | undefined;

@@ -48,7 +48,10 @@ export class VirtualProcess implements Life {
 
   readonly writeMs = (): number => this.#options.random.intBetween(1, 5);
 
-  /** A timer of the program or of the network. It does not count in `timers`. */
+  /**
+   * Sets a timer for the test program or the simulated network. Such a timer is not included in the leak counter
+   * `timers`.
+   */
   after(ms: number, run: () => void): () => void {
     const { clock, onUncaught } = this.#options;
     const fire = () => {

@@ -1,4 +1,4 @@
-/** A database for sinks on virtual time. It has no unique index, so a duplicated event shows. */
+/** A simulated database for testing sinks. It has no unique index, so tests can detect duplicated events. */
 import type { Checkpoint, ConnectToTarget, SinkBatch } from "../sinks/target.js";
 import type { VirtualMesh } from "./virtual-mesh.js";
 
@@ -11,7 +11,7 @@ export class VirtualTarget {
   /** A test keeps this value as a backup, and assigns it to restore the backup. */
   content: Content = { checkpoint: { position: "", events: 0 }, ids: [] };
   isDown = false;
-  /** This share of the calls fails, hangs, takes effect minutes later, or loses its answer. */
+  /** The fraction of calls that fail, hang, take effect minutes later, or lose their reply. */
   faultRate = 0;
   storeMs = 20;
   connections = 0;

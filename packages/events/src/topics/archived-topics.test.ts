@@ -1,4 +1,4 @@
-/** Topics with an archive, as programs and operators see them. The simulator adds random faults. */
+/** Tests archived topics through the API for programs and operators. Random faults are covered by the simulator. */
 import { expect, test } from "vitest";
 import type { KeepLimits, ReadTopicOptions } from "../api/types.js";
 import { eventually, folderOfTopic, listEachOther, textsOf } from "../testing/topic-helpers.js";
@@ -30,7 +30,7 @@ const keeping = (limits: KeepLimits = {}, name = "sales"): MachineOptions => ({
   archiveEveryMs: MINUTE_MS,
 });
 
-/** Resolves with the time before each event. */
+/** Appends the events, and resolves with the time just before each append. */
 async function sell(mesh: VirtualMesh, till: VirtualNode, texts: readonly string[]): Promise<number[]> {
   const times: number[] = [];
   for (const text of texts) {
@@ -41,7 +41,10 @@ async function sell(mesh: VirtualMesh, till: VirtualNode, texts: readonly string
   return times;
 }
 
-/** The till has left a closed mesh, so only the office and the bucket have its events and its pass. */
+/**
+ * Sets up a closed mesh that the till has already left, so that only the office and the bucket have the till's events
+ * and pass.
+ */
 async function shop(mesh: VirtualMesh, options = keeping()) {
   mesh.isClosed = true;
   const [office, till] = [mesh.start("office", options), mesh.start("till")];
@@ -577,7 +580,7 @@ for (const name of ["office", "desk", "phone"])
     const node = name === "office" ? office : mesh.start(name, name === "phone" ? { leaf: {} } : {});
     const readWhileExpiring = async () => {
       for await (const _ of node.read("sales", { live: false })) {
-        // Another keeper lets the objects expire.
+        // Simulate another keeper deleting the objects as expired.
         mesh.bucket.objects.set(`${FOLDER}/expired-0000000018`, { body: new Uint8Array(0), storedAtMs: 0 });
         while (pathOf(mesh, 0) < `${FOLDER}/0000000019`) mesh.bucket.objects.delete(pathOf(mesh, 0));
       }

@@ -1,4 +1,4 @@
-/** New rules reach the nodes at different times. */
+/** Tests what happens when new rules reach the nodes at different times. */
 import { expect, test } from "vitest";
 import { textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";

@@ -20,16 +20,16 @@ import type { TopicFolders } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";
 
 /**
- * A refusal is final only when it has lasted this long. A linked mesh that has just started refuses everybody for up to
- * 10 s, and the keeper of this mesh's topics may be restarting.
+ * A linked mesh's refusal is treated as final only after it has lasted this long. A mesh that has just started refuses
+ * everybody for up to 10 s, and its keeper may be restarting.
  */
 export const REFUSED_MS = 20_000;
 /** All members of a mesh learn of a new offer within this time. */
 const OFFER_KNOWN_MS = 3_000;
 const RETRY_MS = 1_000;
-/** The operator hears of a read that has had no answer for this long. */
+/** A warning is reported if a read has had no answer from the linked mesh for this long. */
 const SILENT_MS = 5_000;
-/** The first append to a topic waits this long for an answer. */
+/** How long the first append to a topic waits for the linked mesh to say which mesh owns the topic. */
 const FIRST_EVENT_MS = 1_000;
 const MAX_OWN = 1_000;
 const OFFER = "--offer ";
@@ -54,7 +54,7 @@ type Answer = readonly KeeperRef[] | "none" | "silent" | MeshError;
 
 export class LinkedTopics {
   readonly #options: LinkedTopicsOptions;
-  /** These keys are known to mean topics of this mesh. */
+  /** The keys of topics that are known to belong to this mesh, although a linked mesh stores them. */
   readonly #own = new Set<string>();
 
   constructor(options: LinkedTopicsOptions) {
@@ -65,7 +65,10 @@ export class LinkedTopics {
     return this.#own.size;
   }
 
-  /** Resolves with the key of the topic that a reader means. Rejects if this mesh may read no topic of this name. */
+  /**
+   * Resolves an ambiguous name in a linked mesh: it can be this mesh's topic stored there, or a topic that the linked
+   * mesh offers. Rejects if this mesh may read neither.
+   */
   async keyToRead(key: string, signal: AbortSignal, timeoutMs: number): Promise<string> {
     const { host, realms } = this.#options;
     const offered = realms.offeredKeyOf(key);
@@ -84,8 +87,9 @@ export class LinkedTopics {
   }
 
   /**
-   * Rejects if the name means a topic that this mesh can only read. Without an answer in time, the append goes on, and
-   * its event waits on this disk for a keeper. Returns undefined if there is nothing to check.
+   * Rejects if the name refers to a topic that a linked mesh offers only for reading. If that mesh does not answer in
+   * time, the append proceeds, and the event waits locally for a keeper. Returns undefined if there is nothing to
+   * check.
    */
   checkWritable(key: string): Promise<void> | undefined {
     const offered = this.#options.realms.offeredKeyOf(key);
@@ -113,7 +117,10 @@ export class LinkedTopics {
     dropOldest(this.#own, MAX_OWN);
   }
 
-  /** Resolves with the key that the name means, with a refusal, or with undefined if the meaning is not known yet. */
+  /**
+   * Asks the linked mesh whether the name refers to this mesh's topic (`key`) or to its own topic (`offered`). Resolves
+   * with that key, with a refusal, or with undefined if the answer is not known yet.
+   */
   async #meaning(key: string, offered: string): Promise<string | Refusal | undefined> {
     const [own, theirs] = await Promise.all([this.#ask(key), this.#ask(offered)]);
     const isKept = Array.isArray(own);
@@ -124,7 +131,8 @@ export class LinkedTopics {
     if (Array.isArray(theirs) || theirs === "none") return offered;
     if (isKept) return key;
     if (theirs instanceof MeshError) {
-      // A starting node refuses without naming a missing offer, so a refusal that names one can be trusted sooner.
+      // A refusal that mentions a missing offer is treated as final sooner, because a node that is merely starting
+      // gives a different reason.
       const isSure = own instanceof MeshError && theirs.detail.includes(OFFER);
       return { error: theirs, limitMs: isSure ? OFFER_KNOWN_MS : REFUSED_MS };
     }

@@ -1,7 +1,7 @@
 /**
- * Syncs a file of passes once after its changes. Writers that arrive during a sync share the next sync.
+ * Syncs the file `.passes` to disk if it has changed. Callers that arrive during a sync share the next sync.
  *
- * Owner: WriterPasses, which has one for each realm.
+ * Owner: WriterPasses, which has one instance for each realm.
  */
 import type { Folder } from "@meshwork/log";
 import { FreshRun } from "../../archive/fresh-run.js";
@@ -24,7 +24,7 @@ export class PassesFlush {
 
   run(): Promise<void> {
     this.#flushed ??= this.#runs.run().catch((error: NodeJS.ErrnoException) => {
-      // A keeper goes on if somebody has deleted its files.
+      // Ignore a missing file, so that a keeper keeps running after somebody has deleted its files.
       if (error.code === "ENOENT") return;
       this.#flushed = undefined;
       throw error;

@@ -1,6 +1,6 @@
 /**
- * Says which nodes may write to a topic, and what their signatures name. Both depend on the topic's realm, which is its
- * key without the last part:
+ * Decides which nodes may write to a topic, and which topic name their signatures cover. Both depend on the topic's
+ * realm, which is the topic's key without the last part:
  *
  * | key | topic | written by |
  * |---|---|---|
@@ -9,8 +9,9 @@
  * | `peru/orders` | of this mesh, at the keepers of the linked mesh peru | members of this mesh |
  * | `peru/@peru/toys` | of the linked mesh peru, which offers it to this mesh | members of peru |
  *
- * Each side of a link may name the other side as it likes. In the second and third row, signatures therefore name the
- * key of the keepers' authority. In the last row, `@peru` is what peru calls itself in the signatures of its members.
+ * Each side of a link may choose its own name for the other side. In the second and third row, signatures therefore
+ * identify the keepers' mesh by its authority's public key. In the last row, `@peru` is what peru calls itself in the
+ * signatures of its members.
  */
 import {
   type Admission,
@@ -43,8 +44,8 @@ export class TopicRealms {
   }
 
   /**
-   * Returns the key of a topic that a program or a member names. Throws if the name is not valid, or if this node has
-   * no access to the mesh.
+   * Returns the internal key (`<mesh>/<topic>`) for a topic name from a program or a member. Throws if the name is not
+   * valid, or if this node has no access to the mesh.
    */
   keyOf(topic: string, mesh: string = this.#ownMesh): string {
     const name = typeof topic === "string" ? parseKeptName(topic) : undefined;
@@ -62,8 +63,8 @@ export class TopicRealms {
   }
 
   /**
-   * Returns the key of a topic that a peer names. A guest names the topics of its own mesh, or reads a topic that this
-   * mesh offers, such as `@shop/toys`.
+   * Returns the internal key for a topic name in a peer's request. A guest's request refers to a topic of the guest's
+   * own mesh, unless it reads a topic that this mesh offers, such as `@shop/toys`.
    */
   keyFor({ guest }: Peer, topic: string, use: "read" | "write"): string {
     if (guest === undefined) return this.keyOf(topic);
@@ -131,7 +132,7 @@ export class TopicRealms {
     return standing.admitted && (standing.pass?.types.length ?? 0) > 0 ? type : undefined;
   }
 
-  /** Like `provenTypeOf`, for this node. Until it has its pass, the node believes its own type. */
+  /** Like `provenTypeOf`, for this node. Until the node has a pass, this returns its configured type. */
   ownTypeIn(mesh: string): string | undefined {
     const pass = this.#access.credentialOf(mesh, this.#ownId);
     if (pass === undefined) return this.#ownType;
@@ -139,7 +140,7 @@ export class TopicRealms {
     return this.#namesType.get(pass) ? this.#ownType : undefined;
   }
 
-  /** Returns the admission of the mesh whose members write to the realm. */
+  /** Returns the `Admission` that verifies the passes of the realm's writers. */
   admissionOf(realm: string): Admission | undefined {
     const tenant = tenantOf(realm);
     if (this.#isOffered(realm)) return this.#access.linksOf(this.#ownMesh)?.admissionOf(meshOf(realm));
@@ -147,7 +148,7 @@ export class TopicRealms {
     return this.#access.admissionOf(this.isRemote(realm) ? this.#ownMesh : realm);
   }
 
-  /** Returns the pass that a writer of the realm shows now. */
+  /** Returns the pass that a writer of the realm currently presents. */
   credentialOf(realm: string, id: string): Uint8Array | undefined {
     const mesh = this.admissionOf(realm)?.mesh;
     return mesh === undefined ? undefined : this.#access.credentialOf(mesh, id);

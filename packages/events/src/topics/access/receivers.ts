@@ -1,6 +1,6 @@
 /**
- * Decides which events a keeper takes from other nodes. The disk must have space, a tenant must keep to its rate, and
- * each writer must have signed its events and had a pass.
+ * Decides which events a keeper accepts from other nodes. The disk must have space, a tenant must stay within its rate
+ * limit, and each event needs a valid signature from a writer with a pass.
  */
 
 import { areSigned, type Batch } from "@meshwork/log";
@@ -48,13 +48,16 @@ export class Receivers {
     };
   }
 
-  /** Returns the receiver for events that a peer pushes: its own, and those of a topic that it has stopped keeping. */
+  /**
+   * Returns the receiver for events that a peer pushes. A peer pushes its own events, and other writers' events if it
+   * has stopped keeping the topic.
+   */
   forWriter(key: string, { from, signal, share }: SharedCall): Receiver {
     const { host, realms, rights, passes, tenants, kept, replicas } = this.#options;
     const sender = { id: from.id, name: from.name ?? from.id };
     const topic = realms.signedNameOf(key);
-    // Once a signature and the pass of the peer's incarnation are verified, the connection proves who sends its further
-    // events. Verifying those, too, would be a third of a keeper's work.
+    // Once one signature and the pass of the peer's incarnation are verified, the authenticated connection vouches for
+    // its further events. Verifying every signature would be a third of a keeper's work.
     let provenIncarnation: string | undefined;
     const isProven = ({ id, incarnation }: Batch) => id === from.id && incarnation === provenIncarnation;
     const prove = async (batches: readonly Batch[]): Promise<readonly Batch[]> => {

@@ -33,8 +33,9 @@ export interface TopicRightsOptions {
 }
 
 /**
- * Why events are checked. `relay` means that their sender may not keep the topic. Events of former writers are then
- * refused, because they could be new.
+ * The purpose for which events are checked. `relay` means that they were forwarded by a node that is not allowed to
+ * keep the topic. Events of former writers are then refused, because they could have been written after the right was
+ * withdrawn.
  */
 export type EventUse = "read" | "store" | "relay";
 
@@ -82,7 +83,7 @@ export class TopicRights {
     if (refusal !== undefined) throw new TopicRefusal(refusal);
   }
 
-  /** Calls back if a new rule takes the right from a peer. Returns a function that ends the watch. */
+  /** Calls `onLost` if a new rule withdraws the peer's right. Returns a function that stops watching. */
   watch(key: string, peer: Peer, right: Right, onLost: (refusal: Error) => void): () => void {
     return this.#options.rules.onChange(() => {
       try {
@@ -116,7 +117,10 @@ export class TopicRights {
     if (refusal !== undefined) throw refusal;
   }
 
-  /** Like `ownRefusal` for appends, but without what a keeper may do for its groups. */
+  /**
+   * Returns an error if this node's programs may not append to the topic. Unlike `ownRefusal`, it ignores the extra
+   * rights that a keeper has as a group's leader.
+   */
   refusalOfPrograms(key: string): MeshError | undefined {
     return this.#ownRefusalAmong(this.#byRule(key, "writers", "ordinary"), key, "writers");
   }
@@ -159,7 +163,10 @@ export class TopicRights {
     return kept.has(key) && (keepers === undefined || isAmong(keepers, realms.ownTypeIn(meshOf(key))));
   }
 
-  /** Whether this node pushes its events to the keeper, and reads from it. Any member can claim to keep a topic. */
+  /**
+   * Whether this node trusts the keeper enough to push events to it and read from it. The check is needed because any
+   * member can claim to keep a topic.
+   */
   mayKeep(key: string, keeper: DirectoryEntry): boolean {
     const { host, keeperTypes, realms } = this.#options;
     const [listed, readers] = [this.ruleOf(key)?.keepers, this.#byOption(key, "readers")];
@@ -180,13 +187,16 @@ export class TopicRights {
       const rule = this.ruleOf(topic);
       if (rule === undefined && (writers ?? readers) !== undefined)
         host.report({ kind: "unsigned-lists", topic, writers, readers, keeper: host.self.type });
-      // Do not warn about a wildcard, which means only the topics whose rules allow this keeper.
+      // Do not warn about a wildcard in `keep`, because it applies only to topics whose rules allow this keeper.
       if (rule?.keepers !== undefined && !topic.endsWith("*") && !this.isKeeper(topic))
         host.report({ kind: "unlisted-keeper", topic, keepers: rule.keepers });
     }
   }
 
-  /** In an open mesh, lists of types lock out every node. Returns the error that tells the operator so. */
+  /**
+   * Returns a configuration error if the options restrict access by node type although the mesh is open. No node can
+   * prove its type there, so all nodes would be locked out.
+   */
   mistakeIn(mesh: string): MeshError | undefined {
     const { kept, realms } = this.#options;
     if (realms.isClosed(mesh)) return undefined;

@@ -1,24 +1,27 @@
 /**
- * Says which types a signed rule lets write and read a topic or one of its companions. Each function returns undefined
- * if all types may.
+ * Computes which node types a signed rule allows to write and read a topic or one of its companion topics. Each
+ * function returns undefined if all types are allowed.
  */
 import type { Rule } from "@meshwork/protocol";
 
 export const RIGHTS = ["writers", "readers"] as const;
 export type Right = (typeof RIGHTS)[number];
 
-/** `records` is the topic that remembers how far groups and named readers are. */
+/**
+ * The kinds of topics that have different rights. `records` is `mesh.groups.<topic>`, which stores the progress of
+ * groups and named readers.
+ */
 export type TopicKind = "ordinary" | "records" | "companion";
 
 /** In the list of former writers, this name stands for the nodes whose pass names no type. */
 export const WITHOUT_TYPE = "without-type";
 
 /**
- * `keeperType` is the type of the node that asks, if it keeps the topic. A rule without keepers lets every type keep,
- * and a keeper then has to read the topic and to write its companions.
+ * Returns the node types that have the right. Pass this node's type as `keeperType` if it keeps the topic. If the rule
+ * lists no keepers, that type is added, because a keeper must read the topic and write its companion topics.
  */
 export function typesWith(rule: Rule, right: Right, kind: TopicKind, keeperType?: string): string[] | undefined {
-  // The topic's readers may write its records, because named readers store their own cursors.
+  // A topic's readers may write to `mesh.groups.<topic>`, because named readers store their own cursors there.
   const listed = rule[kind === "records" ? "readers" : right];
   const isForKeepers = right === "readers" || kind !== "ordinary";
   const keepers = rule.keepers ?? (isForKeepers && keeperType !== undefined ? [keeperType] : []);
@@ -36,8 +39,8 @@ export function typesThatWrote(rule: Rule, kind: TopicKind): string[] | undefine
 }
 
 /**
- * Returns the types whose dead letters are accepted. They include former writers, because a keeper from before the
- * first rule is listed as one.
+ * Returns the node types whose dead letters are accepted. Former writers are included, because the first rule of a
+ * topic lists earlier keepers as former writers.
  */
 export function typesThatKept({ keepers, formerKeepers = [], formerWriters = [] }: Rule): string[] | undefined {
   return keepers && [...keepers, ...formerKeepers, ...formerWriters];

@@ -33,7 +33,7 @@ test("each tenant gets its turn, and waits if it exceeds its rate", () =>
     await mesh.until(() => ends.length > 0);
     const started = ends.length;
     expect(started).toBeLessThan(10);
-    // The other tenant is served, although no work of the flood has ended.
+    // The other tenant is served, although none of the flooding tenant's writes has finished.
     await tenants.run("shop/@rome/x", 1, {}, async () => {}, signal);
     expect(ends).toHaveLength(started);
     while (ends.length > 0) {

@@ -1,8 +1,8 @@
 /**
- * A tenant is a linked mesh that stores its topics at this keeper. Each tenant has its own limit of concurrent work,
- * so that a tenant with many events does not keep another one waiting.
+ * Enforces the limits of tenants, which are linked meshes that store their topics at this keeper. Each tenant has its
+ * own limit of concurrent writes, so that a busy tenant does not delay other tenants.
  *
- * Owner: Topics. Bounds: 16 links, and `MAX_RUNNING` pieces of work for each. Writers wait with the rest.
+ * Owner: Topics. Bounds: 16 links, and `MAX_RUNNING` writes for each. Further writes wait.
  */
 import type { Clock } from "@meshwork/log";
 import { MeshError, Semaphore } from "@meshwork/protocol";
@@ -41,7 +41,10 @@ export class Tenants {
     return this.#tenants.size;
   }
 
-  /** Throws if a tenant has no link, or its folder belongs to an earlier mesh of this name. Other topics pass. */
+  /**
+   * Throws if the topic's tenant is no longer linked, or if the tenant's folder belongs to an earlier mesh of the same
+   * name. Does nothing for topics without a tenant.
+   */
   check(key: string): void {
     if (tenantOf(key) === undefined) return;
     const { realms, folders } = this.#options;
@@ -60,7 +63,7 @@ export class Tenants {
     topics.add(key);
   }
 
-  /** Runs the work that stores this many events, as soon as the tenant's rate and its other work allow. */
+  /** Runs `work`, which stores `events` events, as soon as the tenant's rate limit and concurrency limit allow. */
   async run<T>(
     key: string,
     events: number,
@@ -104,8 +107,8 @@ export class Tenants {
 const BURST_MS = 1_000;
 
 /**
- * Lets batches of events through at a rate, in the order of their arrival. A batch costs the others nothing if its
- * stream ends while it waits, or if it cannot be stored.
+ * Limits the rate of events, and admits batches in the order of their arrival. A batch does not count against the rate
+ * if its stream ends while it waits, or if it cannot be stored.
  *
  * Owner: Tenants. Bound: the streams whose batches wait.
  */

@@ -1,5 +1,6 @@
 /**
- * Finds the signed rule of a topic, and the topic to which a companion belongs. Topics of linked meshes have neither.
+ * Finds the signed rule of a topic, and the main topic to which a companion topic belongs. Neither lookup applies to
+ * topics of linked meshes.
  *
  * Owner: Topics. Bound: the lookups of the last `MAX_CACHED` topics.
  */
@@ -33,7 +34,7 @@ export class TopicRules {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Returns the rule that applies to a topic. For a companion, that is the rule of its owner. */
+  /** Returns the rule that applies to a topic. A companion topic inherits the rule of the topic that it belongs to. */
   of(key: string): Rule | undefined {
     if (this.#cached.has(key)) return this.#cached.get(key);
     const rule = tenantOf(key) === undefined ? rightsRuleFor(this.#in(key), nameOf(key), this.#mqttTopic) : undefined;
@@ -47,7 +48,9 @@ export class TopicRules {
     return owner && `${meshOf(key)}/${owner}`;
   }
 
-  /** Like `ownerOf`, but it also follows the owners of owners, and returns an ordinary topic itself. */
+  /**
+   * Applies `ownerOf` repeatedly until it reaches an ordinary topic. For an ordinary topic, it returns `key` itself.
+   */
   rootOf(key: string): string {
     const owner = this.ownerOf(key);
     return owner === undefined ? key : this.rootOf(owner);

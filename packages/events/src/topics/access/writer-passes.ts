@@ -52,12 +52,14 @@ export class WriterPasses {
   readonly #options: WriterPassesOptions;
   /** Holds the passes by realm, and then by writer. */
   readonly #passes = new Map<string, Map<string, WriterPass>>();
-  /** This process has appended to the files of these realms, so they end with a whole line. */
+  /**
+   * The realms to whose `.passes` file this process has appended. Those files are known to end with a complete line.
+   */
   readonly #appendedTo = new Set<string>();
   readonly #flushes = new Map<string, PassesFlush>();
   /** These passes were read from the disk, and are not verified yet. */
   readonly #unverified = new WeakSet<WriterPass>();
-  /** The file lacks these passes, because its folder did not exist or the disk was full. */
+  /** The passes that could not be written to `.passes`, because the folder did not exist or the disk was full. */
   readonly #unwritten = new WeakSet<WriterPass>();
   /** Maps a writer's newest pass to its earlier passes. */
   readonly #earlier = new WeakMap<WriterPass, readonly WriterPass[]>();
@@ -67,7 +69,9 @@ export class WriterPasses {
     this.#options = options;
   }
 
-  /** Stores the pass of a connected writer, because this keeper will have to show it when the writer has left. */
+  /**
+   * Stores the pass of a connected writer, because readers will request it from this keeper after the writer has left.
+   */
   remember(key: string, writer: string): void {
     const realm = realmOf(key);
     if (this.#options.realms.isClosed(realm)) this.#passOf(realm, writer);
@@ -123,8 +127,8 @@ export class WriterPasses {
   }
 
   /**
-   * Says which proof a refused batch lacks. Returns undefined if the batch is left out on purpose, because its writer is
-   * revoked or may not write to the topic.
+   * Returns whether a refused batch lacks a pass or a valid signature. Returns undefined if the batch was refused on
+   * purpose, because its writer is revoked or may not write to the topic.
    */
   lackingProofOf(key: string, batch: Batch): "pass" | "signature" | undefined {
     const { realms, host } = this.#options;
@@ -265,7 +269,10 @@ export class WriterPasses {
       .join("");
   }
 
-  /** Stores a pass from an archive, if it is valid and names other types than the known passes of its writer. */
+  /**
+   * Stores a pass from an archive, if the pass is valid and its node types differ from those of the writer's known
+   * passes.
+   */
   learnLine(key: string, line: string): void {
     const realm = realmOf(key);
     if (!this.#options.realms.isClosed(realm)) return;
@@ -298,14 +305,14 @@ export class WriterPasses {
     return this.#options.realms.admissionOf(realm)?.hasAdmitted(id, pass, charter) === true;
   }
 
-  /** Like `#learn`, for the pass that the writer shows now. */
+  /** Like `#learn`, for the pass that the writer currently presents. */
   #learnShown(realm: string, id: string): boolean {
     const { realms } = this.#options;
     const pass = realms.credentialOf(realm, id);
     return pass !== undefined && this.#learn(realm, id, { pass, charter: realms.admissionOf(realm)?.charter?.bytes });
   }
 
-  /** Stores a pass. Returns false if the pass proves nothing. */
+  /** Verifies and stores a writer's pass. Returns false if the pass is not valid. */
   #learn(realm: string, id: string, proof: WriterPass): boolean {
     if (!this.#proves(realm, id, proof)) return false;
     const { pass, charter } = proof;

@@ -36,7 +36,7 @@ interface Growth {
 
 interface Counted {
   readonly bytes: WriterBytes;
-  /** The events that are counted. */
+  /** The events whose sizes are already included in `bytes`. */
   readonly position: Position;
   readonly offset: ReadOffset;
   /** The latest push. Pushes are checked and stored one at a time. */
@@ -67,7 +67,7 @@ export class CompanionIntake {
     return listed === undefined ? keepers.of(key).some((keeper) => keeper.id === id) : rights.allowsKeeper(key, type);
   }
 
-  /** Adds the checks to the receiver of a peer's stream. */
+  /** Wraps the receiver of a peer's stream, so that it enforces the rights and size limits of companion topics. */
   guarded(key: string, from: Peer, log: Log, receive: Receiver): Receiver {
     if (this.#options.rules.ownerOf(key) === undefined) return receive;
     return async (batches, store) => {
@@ -110,7 +110,7 @@ export class CompanionIntake {
     return allowed;
   }
 
-  /** Calls `store` if each writer has room for its growth in a compacted companion. */
+  /** Calls `store` if the new events keep each writer within its quota in a compacted companion topic. */
   #withinShare<T>(key: string, log: Log, growthsIn: (bytes: WriterBytes) => Growth[], store: () => Promise<T>) {
     const counted = this.#countedIn(log);
     const { bytes, position, offset } = counted;
@@ -145,7 +145,9 @@ export class CompanionIntake {
     return Math.min(MAX_SHARE_BYTES, Math.max(MIN_SHARE_BYTES, bytes / SHARES_PER_LIMIT));
   }
 
-  /** Calls `store` if the companions of the topic's owner have room for further bytes. */
+  /**
+   * Calls `store` if the companion topic can grow by `bytes` within the size limit that it shares with its main topic.
+   */
   async #withinLimit<T>(key: string, bytes: number, store: () => Promise<T>): Promise<T> {
     const { family } = this.#options;
     const owner = family.sharedOwnerOf(key);

@@ -1,4 +1,4 @@
-/** A topic shares its limit `bytes` with the topics that hold its failed events. */
+/** Tests that a topic shares its size limit `bytes` with its dead-letter topics. */
 import { expect, test } from "vitest";
 import { eventually, folderOfTopic, listEachOther, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";

@@ -15,7 +15,7 @@ const COMPANIONS_PART = 0.5;
 export class FamilyBytes {
   readonly #kept: KeptSet;
   readonly #rules: TopicRules;
-  /** Holds the logs of the open companions by their owner, and then by their own key. */
+  /** The logs of the open companion topics, keyed by their main topic and then by the companion topic. */
   readonly #logs = new Map<string, Map<string, Log>>();
 
   constructor(kept: KeptSet, rules: TopicRules) {
@@ -40,7 +40,7 @@ export class FamilyBytes {
     return groupOfFailed(key) === undefined && this.#kept.limitsOf(key)?.compact === true;
   }
 
-  /** Counts a log until the returned function is called. */
+  /** Counts a companion topic's log against its main topic's size limit, until the returned function is called. */
   add(key: string, log: Log): () => void {
     const owner = this.sharedOwnerOf(key);
     if (owner === undefined) return () => {};
@@ -57,7 +57,10 @@ export class FamilyBytes {
     return sum;
   }
 
-  /** Returns the part of `bytes` that a topic may fill now. `bytes` is the limit of the topic or of its owner. */
+  /**
+   * Returns the part of `bytes` that a topic may fill now. For a companion topic, `bytes` is the limit of its main
+   * topic.
+   */
   limitOf(key: string, bytes: number): number {
     if (this.#logs.size === 0) return bytes;
     const owner = this.sharedOwnerOf(key);

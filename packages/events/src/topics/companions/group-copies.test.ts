@@ -23,7 +23,7 @@ async function check(node: VirtualNode): Promise<string[]> {
   return texts;
 }
 
-/** Leaves a bucket with the event "tea", which the reader and the group have done. */
+/** Prepares a bucket that holds the event "tea", which the reader and the group have already processed. */
 async function fillBucket(mesh: VirtualMesh): Promise<void> {
   const office = mesh.start("office", KEEPER);
   await office.append("sales", "tea");
