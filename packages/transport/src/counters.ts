@@ -1,4 +1,7 @@
-/** The transport's counters. A frame counts once, when the link has taken it or when it was decoded. */
+/**
+ * The transport's counters. A sent frame is counted when the QUIC stream has accepted it, and a received frame when it
+ * is decoded.
+ */
 import { CloseCode, type FrameKind, StreamTag } from "./types.js";
 
 const KIND_BY_TAG = new Map<number, FrameKind>(
@@ -18,7 +21,10 @@ function perKind(): FrameTotals {
 }
 
 export class TransportCounters {
-  /** Frames and bytes by kind since the start. A frame counts once, when the link has taken it or when it was read. */
+  /**
+   * The frames and bytes since the transport started, by kind. A frame is counted when the QUIC stream has accepted it,
+   * or when it was read.
+   */
   readonly sent = perKind();
   readonly received = perKind();
   readonly connectionsOpened = { inbound: 0, outbound: 0 };

@@ -31,7 +31,7 @@ export interface MemoryTransportOptions extends Pick<TransportOptions, "hello" |
   readonly alpns?: readonly string[];
 }
 
-/** The transport uses the clock of its network. */
+/** Creates a transport on an in-memory network. The transport uses that network's clock. */
 export function createMemoryTransport(network: MemoryNetwork, options: MemoryTransportOptions): Transport {
   const { id, alpns = [ALPN_MESHWORK, ALPN_GOSSIP], ...rest } = options;
   const endpoint = network.bind({ id, alpns });

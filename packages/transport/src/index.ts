@@ -1,19 +1,20 @@
 /**
  * @module @meshwork/transport: connections and streams between nodes, on iroh or in memory.
  *
- * The folders, lowest layer first. A file imports only from its own row and the rows above it:
+ * The table lists the folders, lowest layer first. A file imports only from its own row and the rows above it:
  *
  * | folder | what it contains |
  * |---|---|
  * | `link` | the interface to a network library, and what its implementations share |
  * | `common` | public types, limits, clock and counters |
  * | `streams` | reading and writing frames |
- * | `memory`, `iroh`, `native` | the implementations of the link |
+ * | `memory`, `iroh`, `native` | the implementations of `LinkEndpoint` |
  * | `admission` | hellos, guests, and who may connect |
- * | `connections` | dialling peers, and which connections stay |
- * | `gossip`, `probes` | gossip frames, pings and questions between connected peers |
+ * | `connections` | dialling peers, and which connections stay open |
+ * | `gossip`, `probes` | gossip frames, pings and indirect probes between connected peers |
  *
- * `inbound.ts` and `transport.ts` connect these parts. `testing` has the acceptance suite of the link and helpers for tests.
+ * `inbound.ts` and `transport.ts` connect these parts. `testing` has the acceptance suite for `LinkEndpoint` and
+ * helpers for tests.
  */
 export * from "./admission/gatekeeper.js";
 export { askAsGuest } from "./admission/guests.js";

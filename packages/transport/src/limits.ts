@@ -12,7 +12,7 @@ export const DEFAULT_LIMITS = {
    * is closed (`PendingHellos`).
    */
   maxPendingHellos: 256,
-  /** The maximum number of guests that are served at the same time, and how long each guest may take. */
+  /** The maximum number of nodes that may redeem a ticket at the same time, and how long each of them may take. */
   maxGuests: 64,
   guestMs: 10_000,
   /** Two connections dialled from opposite ends within this time count as one simultaneous dial. */
@@ -21,9 +21,12 @@ export const DEFAULT_LIMITS = {
   drainMs: 2_000,
   maxConnectionsPerPeer: 4,
   maxConnections: 1_024,
-  /** The connections of leaves do not count in `maxConnections`, so they cannot keep members out. */
+  /**
+   * The maximum number of connections from leaves. They are not included in `maxConnections`, so leaves cannot lock
+   * other members out.
+   */
   maxLeafConnections: 4_096,
-  /** A connection without holds is closed after this time without frames. */
+  /** A connection is closed after this time without frames, unless `Transport.hold` keeps it open. */
   idleMs: 30_000,
   /** Like `idleMs`, for a connection with an open stream other than gossip and probes. */
   idleWithStreamsMs: 300_000,
@@ -44,14 +47,17 @@ export const DEFAULT_LIMITS = {
   /** Gossip frames and bytes that may wait for one dial. */
   dialQueueFrames: 256,
   dialQueueBytes: 256 << 10,
-  /** Open gossip streams per connection, in each direction. */
+  /** The maximum number of open gossip streams per connection, in each direction. */
   maxGossipTopics: 256,
   /**
    * The number of probe streams that a peer may have open on one connection. An honest node opens at most half as many
    * to all its peers together.
    */
   maxProbeStreams: 128,
-  /** Frames per probe stream and direction. The protocol uses one; the rest is reserved for future kinds. */
+  /**
+   * The maximum number of frames per probe stream and direction. The protocol uses one frame; the rest is reserved for
+   * future kinds.
+   */
   maxProbeFrames: 16,
   /** A probe stream is ended after this time. An answer may take 4.5 s; this is twice that, plus the time to open the stream. */
   probeStreamMs: 10_000,

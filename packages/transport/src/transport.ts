@@ -1,6 +1,7 @@
 /**
- * The transport manages peers on top of a link. It combines the parts that accept, dial, exchange hellos, route streams
- * and gossip frames, and answer probes. The registry decides which connections stay.
+ * The transport manages the connections to peers on top of a `LinkEndpoint`. It combines the parts that accept, dial,
+ * exchange hellos, route streams and gossip frames, and answer probes. The registry decides which connections stay
+ * open.
  *
  * Owner: the node. `close()` takes at most 2 s and leaves no timer or handle behind.
  */
@@ -56,7 +57,7 @@ export interface TransportOptions {
   readonly lookUp?: LookUpPeer;
   /** If false, inbound connections wait in the endpoint until `start()`. Default true. */
   readonly accepting?: boolean;
-  /** Whether this node is a leaf, which dials quiet connections. */
+  /** Whether this node is a leaf. A leaf dials with `ALPN_LEAF`, whose connections send few keep-alives. */
   readonly isLeaf?: boolean;
 }
 
@@ -64,7 +65,10 @@ export interface TransportOptions {
 const FLUSH_SETTLE_MS = 30;
 const FLUSH_LIMIT_MS = 500;
 
-/** The fraction of `totalBufferBytes` that long frames may use. The rest is for frames that need no turn. */
+/**
+ * The fraction of `totalBufferBytes` that long frames may reserve. The rest is for frames that are read without a
+ * reservation.
+ */
 const LONG_FRAMES_SHARE = 3 / 4;
 
 export class Transport {
@@ -361,8 +365,9 @@ export class Transport {
   }
 
   /**
-   * Opens a bidirectional stream. A stream with the probe tag carries one question or notice (see `handleStreams`). A
-   * transport can also open streams to its own id, which reach its own handlers with the same limits.
+   * Opens a bidirectional stream. A stream with the probe tag carries one indirect probe or obituary (see
+   * `handleStreams`). A transport can also open streams to its own id, which reach its own handlers with the same
+   * limits.
    */
   openBi(peerId: string, tag: number): Promise<BiChannel> {
     return this.#open(peerId, tag, (connection): Promise<BiChannel> => {
@@ -471,8 +476,8 @@ export class Transport {
   }
 
   /**
-   * Judges all peers again after a charter has changed. Closes the connections of peers that have lost access to a
-   * topic.
+   * Asks the gatekeeper about all peers again after a charter has changed. Closes the connections of peers that have
+   * lost access to a gossip topic.
    */
   judgeAgain(): void {
     for (const peerId of [...this.#registry.peerIds()]) {
@@ -481,7 +486,7 @@ export class Transport {
     }
   }
 
-  /** Answers guests, which redeem invitations. */
+  /** Sets the handler that answers nodes which connect without a pass to redeem a ticket. */
   handleGuests(handler: GuestHandler): void {
     this.#guestHandler = handler;
   }

@@ -14,7 +14,7 @@ export const ALPN_LEAF = "/meshwork-leaf/1";
 /** Returns the protocol that a connection speaks. */
 export const protocolOf = ({ alpn }: { readonly alpn: string }): string => (alpn === ALPN_LEAF ? ALPN_MESHWORK : alpn);
 export const ALPN_GOSSIP = "/iroh-gossip/1";
-/** The protocol with which nodes without a pass redeem an invitation (admission/guests.ts). */
+/** The protocol with which a node exchanges its ticket for a pass (admission/guests.ts). */
 export const ALPN_ADMISSION = "/meshwork-admission/1";
 
 /** First byte of every stream and datagram on `/meshwork/1`. Tags from 0x80 are free for extensions. */
@@ -109,7 +109,7 @@ export interface InboundStream {
   readonly send: FramedWriter | undefined;
 }
 
-/** A node without a pass, which redeems an invitation. */
+/** A node that has no pass yet, and connects to redeem a ticket. */
 export interface Guest {
   readonly id: string;
   /** The address at which this node sees the guest. Undefined without a direct path. */
@@ -122,7 +122,7 @@ export type GuestHandler = (guest: Guest, request: Uint8Array) => Promise<Uint8A
 /** Handles one frame. If it returns a promise, the next frame waits for that promise. */
 export type OnFrame = (frame: Uint8Array) => Promise<void> | undefined;
 
-/** Length-prefixed frames from a receive stream. */
+/** Reads length-prefixed frames from a receive stream. */
 export interface FramedReader {
   /** The next frame, or `null` at the clean end. Rejects with a typed error if the stream is truncated, oversized, reset or lost. */
   next(): Promise<Uint8Array | null>;
@@ -135,7 +135,10 @@ export interface FramedReader {
   stop(code: number): void;
 }
 
-/** Length-prefixed frames to a send stream. The queue is bounded in bytes, and frames that wait together go out in one write. */
+/**
+ * Writes length-prefixed frames to a send stream. The queue is bounded in bytes, and frames that wait together are sent
+ * in one write.
+ */
 export interface FramedWriter {
   /** Resolves once QUIC has taken the frame, so awaiting it applies back-pressure. Rejects with `MESH_E_OVERLOADED` if the queue is full. */
   write(frame: Uint8Array): Promise<void>;
@@ -169,8 +172,9 @@ export interface ConnectOptions {
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
   /**
-   * The peer belongs to another mesh, and this node only calls it. The hello then names no topics, so the connection carries no gossip, even
-   * if both meshes have the same name. What this node requires of members does not apply to the peer.
+   * True if the peer belongs to another mesh, and this node only calls it. The hello then lists no gossip topics, so
+   * the connection carries no gossip, even if both meshes have the same name. The peer needs no pass for this node's
+   * mesh.
    */
   readonly forCalls?: boolean;
 }

@@ -91,7 +91,10 @@ export class Plumtree {
     };
   }
 
-  /** Throws `MESH_E_BROADCAST_TOO_LARGE` if a broadcast does not fit into a frame. The state is then unchanged. */
+  /**
+   * Handles one input, and appends the outputs to `out`. If a broadcast does not fit into a frame, it throws
+   * `MESH_E_BROADCAST_TOO_LARGE` and changes nothing.
+   */
   handle(input: TreeInput, nowMs: number, out: GossipOutput[]): void {
     switch (input.kind) {
       case "neighbor-up":

@@ -174,7 +174,7 @@ class FrameWriter {
 /** This one writer encodes all frames. The limits above keep every header below 4 KiB. */
 const writer = new FrameWriter(4_096);
 
-/** Throws MESH_E_BAD_OPERATION or MESH_E_BODY_TOO_LARGE. */
+/** Encodes a request frame. Throws MESH_E_BAD_OPERATION or MESH_E_BODY_TOO_LARGE. */
 export function encodeRequest(frame: RequestFrame): Uint8Array {
   writer.start(KIND.request).uint(TAG.requestId, frame.requestId);
   writeCall(frame);
@@ -182,7 +182,7 @@ export function encodeRequest(frame: RequestFrame): Uint8Array {
   return finishFrame(frame.body);
 }
 
-/** Cuts `message` to 2,048 bytes. Throws MESH_E_BODY_TOO_LARGE. */
+/** Encodes a reply frame, and truncates its `message` to 2,048 bytes. Throws MESH_E_BODY_TOO_LARGE. */
 export function encodeReply(frame: Omit<ReplyFrame, "body"> & { readonly body?: Uint8Array }): Uint8Array {
   writer.start(KIND.reply).uint(TAG.requestId, frame.requestId);
   if (frame.outcome !== "ok") writer.uint(TAG.outcome, OUTCOMES.indexOf(frame.outcome));
@@ -204,7 +204,7 @@ export function encodeCancel(requestId: number): Uint8Array {
   return writer.start(KIND.cancel).uint(TAG.requestId, requestId).finish();
 }
 
-/** Throws MESH_E_BAD_OPERATION or MESH_E_BODY_TOO_LARGE. */
+/** Encodes a message that gets no reply. Throws MESH_E_BAD_OPERATION or MESH_E_BODY_TOO_LARGE. */
 export function encodeOneWay(frame: OneWayFrame): Uint8Array {
   writer.start(KIND.oneWay);
   writeCall(frame);

@@ -46,7 +46,10 @@ export class Channels {
     this.#defaults = { count: "other", maxFrameBytes: limits.maxFrameBytes, countsAsUse: true };
   }
 
-  /** Rejects with MESH_E_OVERLOADED if the peer's stream limit stays used up for `openTimeoutMs`. */
+  /**
+   * Opens a bidirectional stream. Rejects with MESH_E_OVERLOADED if the peer's stream limit stays used up for
+   * `openTimeoutMs`.
+   */
   async openBi(
     connection: PeerConnection,
     tag: number,

@@ -1,8 +1,8 @@
 /**
  * The state of one connection to one peer: its open streams, when it was last used, and whether it is draining. The
- * registry, and not this class, decides which connections stay.
+ * registry, and not this class, decides which connections stay open.
  *
- * Owner: the registry, from `add` until the link's `closed` resolves.
+ * Owner: the registry, from `add` until `link.closed` resolves.
  */
 import { type Hello, LifeSigns } from "@meshwork/protocol";
 import { type Judgement, type LinkedPeer, OPEN_GATE } from "../admission/gatekeeper.js";
@@ -29,7 +29,7 @@ export class PeerConnection {
   readonly setUpAtMs: number;
   readonly budget: BufferBudget;
   readonly turns: Turns;
-  /** The time of the last frame in either direction. Probe questions and notices count, but pings do not. */
+  /** The time of the last frame in either direction. Indirect probes and obituaries update it, but pings do not. */
   lastUsedMs: number;
   violations = 0;
   /** The number of open streams of each kind. Only streams of the kind `other` mark the connection as in use. */
@@ -97,8 +97,8 @@ export class PeerConnection {
   }
 
   /**
-   * Applies a new judgement. If the peer has lost access to a topic or an offer, the connection is closed, because the
-   * peer may have open streams that it may no longer use.
+   * Applies a new decision of the gatekeeper. If the peer has lost access to a gossip topic, or the right to call this
+   * node, the connection is closed, because the peer may have open streams that it may no longer use.
    */
   judgeAgain(judgement: Judgement): void {
     const { refused, deniedTopics, isOffered = false } = judgement;
@@ -118,7 +118,9 @@ export class PeerConnection {
     return !this.#judgement.deniedTopics.has(topic);
   }
 
-  /** Counts a stream that began (1) or ended (-1). A draining connection closes after the last one. */
+  /**
+   * Records that a stream has begun (1) or ended (-1). A draining connection closes after its last stream has ended.
+   */
   countStream(kind: keyof PeerConnection["streams"], change: 1 | -1): void {
     this.streams[kind] += change;
     this.#streamsChanged();
@@ -144,7 +146,7 @@ export class PeerConnection {
 
   /**
    * Returns the time of the peer's last sign of life. Also requests the next QUIC acknowledgement if one is due.
-   * `LifeSigns` explains `leads`.
+   * `leads` is true at the end that makes these requests regularly (see `LifeSigns`).
    */
   lifeMs(leads: boolean): number {
     const nowMs = this.#clock.now();
@@ -281,8 +283,8 @@ function withoutTopics(hello: Hello, denied: ReadonlySet<string>): Hello {
 }
 
 /**
- * What the transport tells its users about a connected peer. This is a class because each request needs such an object,
- * and an object literal with getters takes forty times as long to create.
+ * The `PeerInfo` that the transport returns for a connected peer. This is a class because each request needs such an
+ * object, and an object literal with getters takes forty times as long to create.
  */
 export class ConnectedPeer implements PeerInfo {
   readonly id: string;

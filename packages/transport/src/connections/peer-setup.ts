@@ -1,6 +1,7 @@
 /**
- * Turns a link connection into a registered peer: counts it, exchanges hellos, lets the gatekeeper judge the peer, and adds it to
- * the registry. Accepted connections, dialled ones and late dials all take this path. Guests do not (admission/guests.ts).
+ * Turns a raw QUIC connection into a registered peer. It counts the connection, exchanges hellos, asks the gatekeeper
+ * whether the peer may connect, and adds the connection to the registry. All accepted and dialled connections take this
+ * path, including dials that succeed after their timeout. Only nodes that redeem a ticket do not (admission/guests.ts).
  *
  * Owner: the transport. The number of hellos in progress is bounded, and each has a time limit.
  */
@@ -97,7 +98,10 @@ export class PeerSetup {
     }
   }
 
-  /** If the connection is not admitted, closes it and rejects. `forCalls` is explained at `ConnectOptions`. */
+  /**
+   * Exchanges hellos and registers the connection. If the peer is not admitted, closes the connection and rejects.
+   * `forCalls` is explained at `ConnectOptions`.
+   */
   async establish(link: LinkConnection, forCalls = this.#options.isLeaf): Promise<PeerConnection> {
     const { clock, limits, counters, registry, buffers, isClosing, isLeaf } = this.#options;
     counters.connectionsOpened[link.direction] += 1;

@@ -37,7 +37,7 @@ interface PeerEntry {
 export type AddOutcome = "news" | "further" | "refused";
 
 /**
- * Whether a hold on the peer protects this connection. Normally it protects only the current connection. A peer that
+ * Whether `hold` keeps this connection open. Normally `hold` protects only the peer's current connection. A peer that
  * runs iroh-gossip may send on any of its connections, so all of them are protected.
  */
 function isInUse(connection: PeerConnection, current: PeerConnection): boolean {
@@ -49,7 +49,10 @@ export class Registry {
   readonly #clock: Clock;
   readonly #limits: TransportLimits;
   readonly #entries = new Map<string, PeerEntry>();
-  /** Holds outlive connections: if a held peer is dialled again, the hold still applies. Each is removed by its release function. */
+  /**
+   * One entry for each active call of `hold`, which keeps a peer's connection from being closed as idle. An entry also
+   * applies to later connections to that peer, until its release function removes it.
+   */
   readonly #holds = new Set<{ readonly peerId: string }>();
   #count = 0;
   /** The number of connections from leaves, which have a separate limit. */
@@ -133,7 +136,8 @@ export class Registry {
 
   #chooseConnection(entry: PeerEntry, added: PeerConnection): void {
     if (added.alpn !== ALPN_MESHWORK) {
-      // A foreign peer may send on either connection. Read all of them, send on the newest, and let the idle limit close the rest.
+      // A peer that runs iroh-gossip may send on any of its connections. Read all of them, send on the newest, and let
+      // the idle timeout close the rest.
       if (entry.current.alpn !== ALPN_MESHWORK) entry.current = added;
       return;
     }
@@ -224,7 +228,7 @@ export class Registry {
     const hold = { peerId };
     this.#holds.add(hold);
     return () => {
-      // The idle time starts at the release.
+      // Restart the connection's idle timeout now that it is no longer kept open.
       if (this.#holds.delete(hold)) this.#entries.get(peerId)?.current.used();
     };
   }
@@ -235,7 +239,8 @@ export class Registry {
 
   #idleLimitMs(connection: PeerConnection): number {
     if (connection.streams.other === 0) return this.#limits.idleMs;
-    // Holds do not protect a retired connection, so it needs a limit that lets long requests finish.
+    // `hold` does not keep a replaced connection open, so such a connection needs an idle timeout that lets long
+    // requests finish.
     return connection.retired ? LONGEST_REQUEST_MS : this.#limits.idleWithStreamsMs;
   }
 
@@ -249,8 +254,8 @@ export class Registry {
   }
 
   /**
-   * Returns the time until the first connection can reach its idle limit, but at most `idleMs`. Held connections are
-   * skipped.
+   * Returns the time until the first connection can reach its idle timeout, but at most `idleMs`. Connections that
+   * `hold` keeps open are skipped.
    */
   #nextSweepInMs(): number {
     const { idleMs } = this.#limits;
@@ -297,8 +302,8 @@ export class Registry {
   }
 
   /**
-   * Makes room for a new connection. It closes the least recently used competing connection that has no holds and no
-   * open streams.
+   * Makes room for a new connection. Among the connections that compete for the same slots, it closes the least
+   * recently used one that has no open streams and is not kept open by `hold`.
    */
   #evictIdle(isOfCrowd: (connection: PeerConnection) => boolean): boolean {
     const held = this.#heldPeers;

@@ -161,7 +161,7 @@ export class GossipStreams {
     for (const stream of [...this.#unended]) if (stream.connection === connection) stream.abandon();
   }
 
-  /** True if every queued frame has been passed to the link. */
+  /** True if every queued frame has been written to its QUIC stream. */
   get idle(): boolean {
     return [...this.#unended].every((stream) => stream.idle);
   }
@@ -182,7 +182,8 @@ export class GossipStreams {
       budget: connection.budget,
       onBytes: () => connection.heard(),
       initial,
-      // Gossip is charged to a separate user, so that membership updates do not wait behind a busy peer's events.
+      // Gossip has its own share, separate from the peer's other traffic, so that membership updates do not wait behind
+      // a busy peer's events.
       share: this.#options.shares.open({ name: `the gossip of ${connection.peerId}` }),
     });
     try {

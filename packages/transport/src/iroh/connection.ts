@@ -1,7 +1,9 @@
 /**
- * A QUIC connection of the native binding. It and its streams stay in `retained` until `closed()` resolves.
+ * Wraps a QUIC connection of the npm package `@number0/iroh`. The connection and its streams stay in `retained` until
+ * `closed()` resolves.
  *
- * Owner: the caller of `connect` or `accept`, which is the registry in a transport. Either end may close it.
+ * Owner: the caller of `connect` or `accept`, which is the registry in a transport. Either end may close the
+ * connection.
  */
 
 import { bytesToHex } from "@meshwork/protocol";
@@ -47,7 +49,7 @@ export class IrohConnection implements LinkConnection {
     );
   }
 
-  /** Throws once the endpoint is closed. */
+  /** The wrapped native connection. The getter throws once the endpoint is closed. */
   get #native(): Connection {
     return this.#objects.of(this);
   }

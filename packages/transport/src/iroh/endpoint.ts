@@ -24,7 +24,10 @@ import { NativeObjects } from "./native-objects.js";
 import { IrohNetwork, type NetworkCalls } from "./network.js";
 import { retained } from "./retained.js";
 
-/** Handshakes in progress plus connections that nobody has accepted yet. Further connections are refused. */
+/**
+ * The maximum number of handshakes in progress plus connections that are not accepted yet. Further connections are
+ * refused.
+ */
 const MAX_PENDING_INBOUND = 256;
 /**
  * Number of concurrent `acceptNext()` calls. Each call accepts one connection per turn of the event loop. With a single call,
@@ -104,7 +107,7 @@ class IrohEndpoint implements LinkEndpoint {
     for (let pump = 0; pump < ACCEPTING_AT_ONCE; pump++) void this.#pump();
   }
 
-  /** Throws once the endpoint is closed. */
+  /** The wrapped native endpoint. The getter throws once the endpoint is closed. */
   get #native(): Endpoint {
     return this.#objects.of(this);
   }

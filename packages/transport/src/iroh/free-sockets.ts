@@ -33,7 +33,10 @@ export function collectUntilFree(sockets: readonly string[]): Promise<void> {
 
 let collection: Promise<void> | undefined;
 
-/** Endpoints that close together share a collection, which takes up to a second in a process with gigabytes of objects. */
+/**
+ * Schedules a full garbage collection. Endpoints that close together share one collection, because it takes up to a
+ * second in a process with gigabytes of objects.
+ */
 function collectSoon(): Promise<void> {
   collection ??= sleep(0).then(() => {
     collection = undefined;

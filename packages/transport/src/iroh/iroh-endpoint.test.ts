@@ -1,4 +1,7 @@
-/** Tests for problems that only the native implementation can have: sockets, garbage collection, error texts, and a process that does not exit. */
+/**
+ * Tests for problems that only real iroh endpoints can have: stray sockets, garbage collection, error texts, and a
+ * process that does not exit.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";

@@ -14,7 +14,7 @@ export class NativeObjects {
     this.#byWrapper?.set(wrapper, native);
   }
 
-  /** Throws once the endpoint is closed. */
+  /** Returns the native object of a wrapper. Throws once the endpoint is closed. */
   of<T extends object>(wrapper: object): T {
     const native = this.#byWrapper?.get(wrapper);
     if (native === undefined) throw new LinkError("closed", "the endpoint is closed");

@@ -40,7 +40,10 @@ export class HeldStreams {
   }
 }
 
-/** What both halves of a stream have in common. */
+/**
+ * Wraps the sending or the receiving half of a native stream. It allows one call at a time, and records why the half
+ * has ended.
+ */
 class NativeHalf<Native extends SendStream | RecvStream> {
   readonly #objects: NativeObjects;
   readonly #held: HeldStreams;

@@ -1,4 +1,4 @@
-/** Limits and checks that every implementation of a link shares. */
+/** The limits, argument checks and queues that all implementations of `LinkEndpoint` use. */
 import { type Clock, Deferred, withTimeout } from "../clock.js";
 import { type DialOptions, type LinkConnection, LinkError } from "./link.js";
 
@@ -52,7 +52,7 @@ export class ArrivedBytes {
   #end: LinkError | null | undefined;
   #reader: { readonly bytes: Deferred<Uint8Array | null>; readonly maxBytes: number } | undefined;
 
-  /** `onRead` is called once, when the end has come and no bytes are left. */
+  /** `onRead` is called once, when the stream has ended and no buffered bytes are left. */
   constructor(onTaken: (bytes: number) => void, onRead: () => void) {
     this.#onTaken = onTaken;
     this.#onRead = onRead;

@@ -1,6 +1,6 @@
 /**
- * The link is the lowest layer of the transport. It consists of one endpoint, its connections, and their streams and
- * datagrams.
+ * Defines the lowest layer of the transport, called the link layer: one QUIC endpoint, its connections, and their
+ * streams and datagrams. It is unrelated to links between meshes.
  *
  * There are three implementations: `native/` (QUIC through our own library), `iroh/` (QUIC through the npm package) and
  * `memory/` (pairs inside one process, for tests). All pass `runLinkAcceptance` (`testing/acceptance.ts`), and the same
@@ -30,8 +30,8 @@ export interface LinkSendStream {
   /** True if `write` has copied the bytes when it returns, so that the caller can use its buffer again. */
   readonly copiesBytes?: boolean;
   /**
-   * True if the stream accepts another write in this turn, although the last write returned undefined. That is
-   * worthwhile only for a large write.
+   * True if the caller may write again in the same turn of the event loop, instead of waiting for the turn's end as
+   * `write` recommends. That is worthwhile only for a large write.
    */
   readonly isReady?: boolean;
   /**
@@ -40,23 +40,26 @@ export interface LinkSendStream {
    * turn of the event loop, so that the write carries more data.
    */
   write(bytes: Uint8Array): Promise<void> | undefined;
-  /** Clean end: the reader gets `null` after the last byte. */
+  /** Ends the stream cleanly. The reader gets `null` after the last byte. */
   finish(): Promise<void>;
-  /** Abrupt end: the reader's pending read rejects with a `LinkError` of code `reset`, which carries `code` as its `streamCode`. */
+  /**
+   * Aborts the stream. The reader's pending read rejects with a `LinkError` of code `reset`, which carries `code` as
+   * its `streamCode`.
+   */
   reset(code: number): Promise<void>;
 }
 
-/** Reading half of a stream. Only one read at a time. */
+/** The reading half of a stream. Only one read may be pending at a time. */
 export interface LinkRecvStream {
   /** The preferred size of a read. Absent if the size makes no difference. */
   readonly readBytes?: number;
   /** Up to `maxBytes` bytes, or `null` at the clean end. Rejects with `LinkError` if the stream is reset or lost. */
   read(maxBytes: number): Promise<Uint8Array | null>;
   /**
-   * Lets the link delay small amounts of data by up to 25 ms, and deliver them together with the data of other streams.
-   * That helps because a wake-up costs more than handling the data. Data that contains the four bytes of `mark`
-   * (big-endian) is delivered at once. Passing undefined turns the delay off. The method is absent if the link cannot
-   * delay data.
+   * Lets the implementation delay small amounts of data by up to 25 ms, and deliver them together with the data of
+   * other streams. That helps because waking the JavaScript thread costs more than handling the data. Data that
+   * contains the four bytes of `mark` (big-endian) is delivered at once. Passing undefined turns the delay off. The
+   * method is absent if the implementation cannot delay data.
    */
   wakeOnlyFor?(mark: number | undefined): void;
   /** Tells the writer that nobody reads any more. Does not wait for a pending read. */
@@ -79,11 +82,14 @@ export interface LinkConnection {
   acceptUni(): Promise<LinkRecvStream | null>;
   acceptBi(): Promise<LinkBiStream | null>;
   /**
-   * Charges the bytes that the link reads ahead to this share, and closes the share when the connection ends. The
-   * method is absent if the link does not read ahead.
+   * Charges the connection's read-ahead buffers to this share, and closes the share when the connection ends. The
+   * method is absent if the implementation does not read ahead.
    */
   countAgainst?(share: Share): void;
-  /** Never blocks, and the datagram may be lost. Returns false if it is too large or the connection is closed. */
+  /**
+   * Sends a datagram without blocking. The datagram may be lost. Returns false if it is too large or the connection is
+   * closed.
+   */
   sendDatagram(bytes: Uint8Array): boolean;
   /**
    * Makes the peer's QUIC stack acknowledge something without waking the peer's own code. `stats().receivedPackets` grows soon after.
@@ -130,7 +136,10 @@ export interface LinkNetwork {
 
 export interface DialOptions {
   readonly timeoutMs: number;
-  /** Gets a connection that was established after the timeout. Without it, such a connection is closed. */
+  /**
+   * Called with a connection that was established after the timeout. If this callback is not set, such a connection is
+   * closed.
+   */
   readonly onLate?: (connection: LinkConnection) => void;
 }
 
@@ -146,9 +155,10 @@ export interface LinkEndpoint {
   /** Replaces the protocols that the endpoint accepts. An endpoint without protocols refuses every connection. */
   setAlpns(alpns: readonly string[]): void;
   /**
-   * `addresses` are socket addresses and URLs of relays. Rejects with a `LinkError` of code `refused-alpn` (immediately), `busy`, `timeout`, `unreachable`, `wrong-id`,
-   * `invalid-argument` or `closed`.
-   * Gives up after `timeoutMs`. If the attempt still succeeds later, `onLate` gets the connection; without `onLate` it is closed.
+   * Dials a peer at `addresses`, which are socket addresses and URLs of relays. Rejects with a `LinkError` of code
+   * `refused-alpn` (immediately), `busy`, `timeout`, `unreachable`, `wrong-id`, `invalid-argument` or `closed`. Gives
+   * up after `timeoutMs`. If the attempt still succeeds later, the connection is passed to `onLate`, or closed if
+   * `onLate` is not set.
    */
   connect(remoteId: string, addresses: readonly string[], alpn: string, options: DialOptions): Promise<LinkConnection>;
   /** The next inbound connection after its handshake; `null` once the endpoint is closed. The owner must keep calling it. */
@@ -173,7 +183,10 @@ export type LinkErrorCode =
   | "too-large"
   | "invalid-argument";
 
-/** Any failure of a link. For `reset` and `stopped`, `streamCode` is the peer's application code. */
+/**
+ * Any failure of an endpoint, a connection or a stream. For `reset` and `stopped`, `streamCode` is the peer's
+ * application code.
+ */
 export class LinkError extends Error {
   readonly code: LinkErrorCode;
   readonly streamCode: number | undefined;

@@ -121,7 +121,10 @@ export class MemoryEndpoint implements LinkEndpoint {
     return limitDial(this.#network.clock, attempt, options, () => this.#closed);
   }
 
-  /** Never settles if nobody answers; the caller's timeout handles that. */
+  /**
+   * Simulates one dial. If no endpoint answers, it calls neither `resolve` nor `reject`, and the caller's timeout ends
+   * the dial.
+   */
   #attempt(
     remoteId: string,
     addresses: readonly string[],

@@ -1,4 +1,4 @@
-/** The endpoint on the native library of `packages/iroh-native`. */
+/** Implements `LinkEndpoint` with the native library of `packages/iroh-native`. */
 
 import { X509Certificate } from "node:crypto";
 import { hexToBytes, MeshError } from "@meshwork/protocol";
@@ -24,7 +24,7 @@ import { NativeEvents, type Receiver, textOf } from "./events.js";
 import { type BindOptions, Kind, type NativeModule } from "./interface.js";
 import { sharesEventLoop } from "./quick-messages.js";
 
-/** The library accepts at most this many connections that wait here. */
+/** The maximum number of inbound connections that the library lets wait for a call of `accept`. */
 const MAX_PENDING_INBOUND = 256;
 const CLOSE_LIMIT_MS = 1_500;
 /** How long a dial may still succeed after its timeout, if somebody wants the late connection. */

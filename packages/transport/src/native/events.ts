@@ -1,8 +1,9 @@
 /**
- * Delivers the events of the native library. One wake-up brings any number of them, written into one buffer.
+ * Dispatches the events of the native library to their receivers. Each time that the library wakes this thread, it
+ * writes any number of events into one buffer.
  *
- * Owner: `nativeEvents`, one per JavaScript thread. A receiver is removed when its endpoint, connection or stream ends. It is also what
- * keeps these objects alive while nothing else refers to them.
+ * Owner: `endpoint.ts`, which has one instance per JavaScript thread. A receiver is removed when its endpoint,
+ * connection or stream ends. Until then, the map of receivers keeps these objects from being garbage-collected.
  */
 
 import { performance } from "node:perf_hooks";
@@ -15,9 +16,12 @@ import { Kind, type Native, type NativeModule } from "./interface.js";
 const BUFFER_BYTES = 256 * 1024;
 /** If a drain leaves at least this much of the buffer unused, the library has no further events waiting. */
 const SPARE_BYTES = 64 * 1024;
-/** After eight full buffers, other work gets its turn. */
+/** After draining this many full buffers in a row, the code yields to the event loop. */
 const ROUNDS = 8;
-/** Node delivers up to 1,000 wake-ups in a row. If the loop has not slept for this long, timers and sockets get their turn before the next one. */
+/**
+ * Node delivers up to 1,000 wake-ups from the library in a row. If the event loop has been busy for this long, the next
+ * wake-up is postponed, so that timers and sockets are served first.
+ */
 const TURN_MS = 10;
 /**
  * Keeps the real `setImmediate`. If a program's test installed fake timers that dropped a callback, no node of this
@@ -25,7 +29,10 @@ const TURN_MS = 10;
  */
 const { setImmediate } = timers;
 
-/** The payload of an event is valid only during the call. */
+/**
+ * Handles the library's events for one endpoint, connection or stream. The payload of an event is valid only during the
+ * call.
+ */
 export interface Receiver {
   onEvent(kind: number, aux: number, payload: Uint8Array): void;
 }
@@ -143,7 +150,10 @@ export function numberOf(payload: Uint8Array): number {
  */
 const LEAST_STEP_BYTES = 2 * 2 ** 20;
 const HEAP_PER_STEP = 32;
-/** A collection is forced only if a step's bytes pass within this time. At lower rates, V8 collects often enough. */
+/**
+ * A garbage collection is forced only if `#stepBytes` of traffic pass within this time. At lower rates, V8 collects
+ * often enough.
+ */
 const FAST_MS = 1_000;
 
 /**
@@ -169,7 +179,10 @@ export class YoungGarbage {
     this.#bytes += bytes;
   }
 
-  /** Call this when the counted buffers are no longer in use. */
+  /**
+   * Runs a minor garbage collection if enough bytes have passed quickly. Call this when the counted buffers are no
+   * longer in use.
+   */
   collect(): void {
     if (this.#bytes < this.#stepBytes) return;
     const nowMs = performance.now();

@@ -33,7 +33,7 @@ export interface BindOptions {
   readonly idleTimeoutMs: number;
   readonly pathIdleTimeoutMs: number;
   readonly maxStreams: number;
-  /** These values apply to the connections of one protocol. Earlier builds ignore them. */
+  /** Overrides these settings for the connections whose protocol is `alpn`. Earlier builds ignore the overrides. */
   readonly quiet?: { readonly alpn: string } & Pick<BindOptions, "keepAliveMs" | "idleTimeoutMs" | "maxStreams">;
 }
 

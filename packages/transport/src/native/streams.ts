@@ -199,7 +199,7 @@ class NativeRecvStream implements LinkRecvStream, UnreadStream {
   #taken = 0;
   unreadBytes = 0;
   readonly #unread: UnreadBytes | undefined;
-  /** Set while the connection's window is wider because of this stream. */
+  /** The memory reserved for widening the connection's receive window while this stream is not being read. */
   #window: Hold | undefined;
 
   constructor(events: NativeEvents, handle: number, onEnded: () => void, unread: UnreadBytes | undefined) {

@@ -45,7 +45,9 @@ export class UnreadBytes {
     setImmediate(this.#check);
   }
 
-  /** Returns undefined if the peer has no room for a wider window. */
+  /**
+   * Reserves memory for widening the connection's receive window. Returns undefined if the peer's share has no room.
+   */
   widen(): Hold | undefined {
     return this.#share?.tryHold("unreadWindows", WINDOW_BYTES);
   }

@@ -242,7 +242,7 @@ describe.each(implementations(clock))("probe streams and time on $name", (implem
       expect(await ask(a, b, PING)).toEqual(PONG);
     }
     expect(events.of("probed")).toHaveLength(19);
-    // A question counts as use when it starts, at 19 s. The 30 s of the idle limit start here, not when the question is ended.
+    // Opening the probe stream at 19 s restarts the idle timeout of 30 s. The end of that stream does not restart it.
     const question = await opened(a, b, QUESTION);
     question.recv.next().catch(() => {});
     await eventually(() => b.sizes().openProbeStreams === 1);
@@ -302,7 +302,8 @@ describe.each(implementations(clock))("probe streams and time on $name", (implem
       expect(a.heartbeat(b.id, true)).toBe(true);
       const asked = second < 4 ? 1 : 2;
       await eventually(() => pings().every((count) => count === asked));
-      // Each call sees the acknowledgement that the previous call requested. Only one end leads; the other sees its packets one call later.
+      // Each call sees the acknowledgement that the previous call requested. Only one end makes these requests, and the
+      // other end notices their packets one call later.
       await eventually(() => (b.lastHeardMs(a.id) ?? 0) >= clock.now() - 1_000);
       await eventually(() => a.lastHeardMs(b.id) === clock.now());
       expect(a.peer(b.id)?.lastHeardMs).toBe(startedMs + (second < 4 ? 0 : 4_000));

@@ -1,13 +1,15 @@
 /**
- * Streams with the probe tag 0x02 (docs/protocol/probe.proto). The first frame decides who handles a stream:
+ * Handles streams with the probe tag 0x02 (docs/protocol/probe.proto). The first frame decides who handles a stream:
  * - A ping is answered here. Pings use a stream if they do not fit a datagram.
- * - A frame of kind 2 or more goes to the node's handler. Such a stream carries one question and one answer.
+ * - A frame of kind 2 or more is passed to the node's handler. Such a stream carries one indirect probe and its answer,
+ *   or one obituary.
  *
- * Pings and open probe streams do not keep a connection from being idle. A question of the node counts as use when its stream opens.
+ * Pings and open probe streams do not keep a connection from being idle. Opening a stream for the node's handler does
+ * reset the idle timeout.
  *
- * Owner: the transport. Bounds: `maxProbeStreams` open streams per connection towards us, and `maxProbeFrames` frames of at most
- * MAX_PROBE_FRAME_BYTES per stream and direction. A stream leaves when both halves have ended, with its connection, or after
- * `probeStreamMs`.
+ * Owner: the transport. Bounds: `maxProbeStreams` open inbound streams per connection, and `maxProbeFrames` frames of
+ * at most MAX_PROBE_FRAME_BYTES per stream and direction. A stream is removed when both halves have ended, when its
+ * connection ends, or after `probeStreamMs`.
  */
 import { DecodeError, MAX_PROBE_FRAME_BYTES, type Share } from "@meshwork/protocol";
 import { type Clock, type TimerHandle, withTimeout } from "../clock.js";
@@ -57,7 +59,7 @@ export class ProbeStreams {
     return this.#open.size;
   }
 
-  /** Opens a stream for a question or notice of the node. */
+  /** Opens a stream on which the node sends an indirect probe or an obituary. */
   async openBi(connection: PeerConnection): Promise<BiChannel> {
     const channel = await this.#openBi(connection);
     connection.used();

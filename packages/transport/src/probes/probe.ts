@@ -1,10 +1,10 @@
 /**
- * Measures round trips with datagrams: tag 0x02, kind (0 ping, 1 pong) and a nonce of 8 bytes. The transport answers pings
- * itself. The nonce's first bit is set if the sender watches the peer as its neighbour.
+ * Measures round trips with datagrams: tag 0x02, kind (0 ping, 1 pong) and a nonce of 8 bytes. The transport answers
+ * pings itself. The nonce's first bit is set if the sender watches the peer as its neighbour.
  *
- * A probe sends one datagram and does not repeat it; that is up to the failure detector.
+ * A probe sends one datagram; retries are up to the failure detector.
  *
- * Owner: the transport. A pending probe leaves with its pong, on timeout, or when the peer is lost.
+ * Owner: the transport. A pending probe is removed when its pong arrives, on timeout, or when the peer is lost.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Clock, TimerHandle } from "../clock.js";
@@ -81,7 +81,10 @@ export class Prober {
     return encodePing(nonce);
   }
 
-  /** `send` must send the ping, and throws if it cannot. Rejects with MESH_E_TIMEOUT, MESH_E_OVERLOADED or the error from `send`. */
+  /**
+   * Pings a peer, and resolves with the round-trip time. `send` must send the ping, and throws if it cannot. Rejects
+   * with MESH_E_TIMEOUT, MESH_E_OVERLOADED or the error from `send`.
+   */
   probe(peerId: string, timeoutMs: number, send: (ping: Uint8Array) => void): Promise<number> {
     if (this.#probes.size >= this.#limit) {
       return Promise.reject(new MeshError("MESH_E_OVERLOADED", `${this.#limit} probes are already pending`));
@@ -113,7 +116,10 @@ export class Prober {
     return probe;
   }
 
-  /** Handles a ping or pong. Returns the pong to send back for a ping, undefined for a pong, and `false` for a malformed frame. */
+  /**
+   * Handles a ping or pong. Returns the pong to send back for a ping, undefined for a pong, and `false` for a malformed
+   * frame.
+   */
   receive(peerId: string, datagram: Uint8Array): Uint8Array | undefined | false {
     const ownPong = pongOf(datagram);
     if (ownPong !== undefined) return ownPong;

@@ -5,7 +5,10 @@ import { CloseCode, type InboundStream } from "../types.js";
 
 export type StreamHandler = (stream: InboundStream) => void | Promise<void>;
 
-/** Ignores failures of the stream itself. Any other error surfaces as an uncaught exception. Never rejects. */
+/**
+ * Runs a stream's handler, and never rejects. Failures of the stream itself are ignored. Any other error surfaces as an
+ * uncaught exception.
+ */
 export async function runHandler(handler: StreamHandler, stream: InboundStream): Promise<void> {
   try {
     await handler(stream);

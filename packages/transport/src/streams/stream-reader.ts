@@ -13,13 +13,13 @@ import type { FrameRoom } from "./frame-room.js";
 import type { Turns } from "./turns.js";
 
 const READ_BYTES = 65_536;
-/** A stream reads this much at once if its peer has no room for a larger chunk. */
+/** The size of a read if the peer's share has no room for a larger chunk. */
 const SMALL_READ_BYTES = 16 * 1024;
 /** Buffered frames are charged to the share only from this size on, so that a short request needs no accounting. */
 const COUNTED_FROM_BYTES = 4 * 1024;
 /**
- * Frames above this size wait for their turn. Requests that share a stream are shorter, so they never wait behind an
- * upload.
+ * A frame above this size has to wait for buffer space before it is read. Requests that share a stream are shorter, so
+ * they never wait behind an upload.
  */
 const LONG_FRAME_BYTES = 20 * 1024;
 
@@ -28,9 +28,14 @@ export interface StreamReaderOptions {
   /** A stream with more frames than this violates the protocol. By default, there is no limit. */
   readonly maxFrames?: number | undefined;
   readonly budget?: BufferBudget;
-  /** The time for each frame is charged to this share. While its user has to wait, the stream is not read. */
+  /**
+   * The CPU time for each frame is charged to this share. While the peer waits for CPU time, the stream is not read.
+   */
   readonly share?: Share | undefined;
-  /** Makes long frames wait for buffer space. Without `turns`, unfinished frames beyond the budget are a violation. */
+  /**
+   * Makes long frames wait for buffer space. Without `turns`, it is a protocol violation if unfinished frames exceed
+   * `budget`.
+   */
   readonly turns?: Turns | undefined;
   /** Bytes of the stream that were already read, after the tag. */
   readonly initial?: Uint8Array | undefined;
@@ -182,7 +187,7 @@ export class StreamReader implements FramedReader {
 
   /** If the chunk begins a long frame without completing it, returns the length of that frame. Otherwise returns 0. */
   #startOfLongFrame(chunk: Uint8Array): number {
-    // Only a stream's first frame waits for a turn. Later frames belong to small requests that share the stream,
+    // Only a stream's first frame waits for buffer space. Later frames belong to small requests that share the stream,
     // although their replies may be long.
     if (this.#decoder.completed > 0 || this.#bufferedBytes > 0 || chunk.length < 4) return 0;
     const frameBytes = new DataView(chunk.buffer, chunk.byteOffset).getUint32(0);
@@ -226,7 +231,7 @@ export class StreamReader implements FramedReader {
     this.#options.onEnd?.(error);
   }
 
-  /** A pending `next()` resolves with `null`. */
+  /** Stops reading the stream. A pending `next()` resolves with `null`. */
   stop(code: number): void {
     if (this.#result !== undefined) {
       // After a decoding failure the stream itself is still open.
@@ -258,7 +263,7 @@ export class BufferBudget {
   readonly limitBytes: number;
   #shared: BufferBudget | undefined;
   #usedBytes = 0;
-  /** If this is a shared budget, the number of peers that currently use it. */
+  /** If several peers share this limit, the number of peers that currently have bytes buffered. */
   #users = 0;
 
   constructor(limitBytes: number, shared?: BufferBudget) {
@@ -290,7 +295,7 @@ export class BufferBudget {
   }
 }
 
-/** The buffer budgets that all peers share. */
+/** The limits on the bytes of unfinished frames that apply to all peers together. */
 export class SharedBuffers extends BufferBudget {
   readonly room: FrameRoom;
   readonly ofGuests: BufferBudget;

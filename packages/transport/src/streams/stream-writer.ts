@@ -16,13 +16,16 @@ import { LinkError, type LinkSendStream } from "../link/link.js";
 import { CloseCode, type FramedWriter } from "../types.js";
 
 const LENGTH_BYTES = 4;
-/** Once this many bytes are queued, they are sent before the end of the turn, so that the peer can start to work. */
+/**
+ * Once this many bytes are queued, they are sent without waiting for the end of the event loop's turn, so that the peer
+ * can start to work.
+ */
 const EAGER_BYTES = 8_192;
 /** After a write of five frames or more, the stream counts as busy until a write carries fewer. */
 const BUSY_FRAMES = 5;
 /** How long the queue may exceed its limit. A permanently long queue would delay every frame. */
 const BURST_MS = 1_000;
-/** All streams whose link copies the bytes reuse this one buffer, so that writes leave no garbage. */
+/** All streams with `copiesBytes` reuse this one buffer, so that writes leave no garbage. */
 const SHARED_BATCH = new Uint8Array(MAX_WRITE_BYTES);
 
 /** A frame in the queue takes about this much memory besides its bytes. */
@@ -32,7 +35,7 @@ const COUNTED_STEP_BYTES = 4 * 1024;
 
 export interface StreamWriterOptions {
   readonly maxQueuedBytes: number;
-  /** Counts the queue against the peer that has opened the stream. */
+  /** The reservation that charges the queue's memory to the peer that opened the stream. */
   readonly memory?: Hold | undefined;
   /** How many bytes the queue may hold for a moment. */
   readonly maxBurstBytes?: number;
@@ -40,7 +43,7 @@ export interface StreamWriterOptions {
   readonly maxWriteBytes?: number;
   /** Sent before the first frame, if possible in the same write: the tag and the topic header. Does not count as a frame. */
   readonly prefix?: Uint8Array | undefined;
-  /** Called when the link has taken frames. `bytes` includes the length prefixes. */
+  /** Called when the QUIC stream has accepted frames. `bytes` includes the length prefixes. */
   readonly onSent?: (frames: number, bytes: number) => void;
   /** Called when a write starts, so that the owner can detect a stalled write. */
   readonly onBusy?: (writer: StreamWriter) => void;
@@ -75,7 +78,7 @@ export class StreamWriter implements FramedWriter {
   #finishing: Deferred | undefined;
   #ended = false;
 
-  /** Frames wait until the stream is open. */
+  /** If `stream` is a promise, frames are queued until it resolves. */
   constructor(stream: LinkSendStream | Promise<LinkSendStream>, options: StreamWriterOptions) {
     this.#options = options;
     this.#prefix = options.prefix;
@@ -295,7 +298,10 @@ export class StreamWriter implements FramedWriter {
     this.#fail(new LinkError("closed", "the stream is reset"));
   }
 
-  /** Frames that the link has not taken yet, including the current write. They are lost if the connection ends. */
+  /**
+   * The number of frames that the QUIC stream has not accepted yet, including those of the current write. They are lost
+   * if the connection ends.
+   */
   get unsentFrames(): number {
     return this.#unsentFrames;
   }

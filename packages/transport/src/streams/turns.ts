@@ -1,7 +1,7 @@
 /**
- * Lets only a few pieces of work run at a time. Each connection uses turns to limit how many long frames it reads at
- * once. QUIC's flow control holds the remaining frames back, so that honest peers stay below `peerBufferBytes`. `room`
- * is the buffer space that all peers share.
+ * A semaphore whose permits are called turns. Each connection uses one to limit how many long frames it reads at once.
+ * QUIC's flow control holds the remaining frames back, so that honest peers stay below `peerBufferBytes`. `room` is the
+ * buffer space that all peers share.
  *
  * Owner: the peer's connection, or the code that runs the work. A turn ends when its frame, stream or work ends.
  */
@@ -25,11 +25,14 @@ export class Turns {
     this.linkedMesh = room?.linkedMesh;
   }
 
-  /** Resolves with the function that ends the turn. `giveUp` is called if the frame takes so long that it loses its turn. */
+  /**
+   * Waits for a permit and for buffer space, and resolves with the function that releases both. `giveUp` is called if
+   * the frame takes so long that it loses its buffer space.
+   */
   async begin(frameBytes = 0, giveUp: () => void = () => {}): Promise<() => void> {
     const acquired = this.#semaphore.acquire();
     if (acquired !== undefined) await acquired;
-    // After the end of the connection, all turns are free and nobody waits.
+    // Once the connection has ended, do not wait for buffer space.
     const leave = this.#semaphore.isLifted ? undefined : await this.#room?.enter(this, frameBytes, giveUp);
     return () => {
       leave?.();

@@ -1,4 +1,4 @@
-/** Acceptance suite for every implementation of the link. Each case opens its own endpoints. */
+/** The tests that every implementation of `LinkEndpoint` must pass. Each test opens its own endpoints. */
 import { afterEach, describe, expect, test } from "vitest";
 import type { LinkBiStream, LinkConnection, LinkEndpoint, LinkRecvStream, LinkSendStream } from "../link/link.js";
 import { eventually, HANG_LIMIT_MS } from "./kit.js";

@@ -1,6 +1,6 @@
 /**
- * The acceptance suite of the link, test clocks and helpers. Only tests may import this module, because it imports
- * vitest.
+ * Exports the acceptance suite for `LinkEndpoint`, test clocks and helpers. Only tests may import this module, because
+ * it imports vitest.
  */
 export * from "./acceptance.js";
 export * from "./kit.js";
