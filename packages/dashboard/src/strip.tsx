@@ -133,8 +133,8 @@ function EventFigures({ topics }: { readonly topics: ClusterSummary["topics"] | 
 }
 
 /**
- * Says how many of the nodes are consoles. This explains why the health line, which leaves consoles out, counts fewer
- * nodes.
+ * Returns a note on how many of the nodes are consoles. The note explains why the health summary, which leaves consoles
+ * out, shows fewer nodes.
  */
 function consolesNote(meshes: ClusterSummary["meshes"] = []): string {
   const count = meshes.reduce((sum, { byType }) => sum + (byType.console ?? 0), 0);

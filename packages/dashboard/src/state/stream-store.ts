@@ -1,10 +1,10 @@
 /**
- * A stream of the console as a store: its data, the time of the last event, and the phase of the connection. Components read the main stream through
- * hooks/use-live.ts.
+ * A store for one of the console's event streams. It holds the stream's data, the time of the last event, and the phase
+ * of the connection. Components read the main stream through hooks/use-live.ts.
  *
- * If rendering takes longer than a frame, the store notifies components less often, so that the page stays responsive. Changes of the connection and
- * urgent data are shown at once.
- * Owner: main.tsx for the main stream, one per token; the Runtime tab for its own. A store ends with `close()`.
+ * If rendering takes longer than a frame, the store notifies components less often, so that the page stays responsive.
+ * Changes of the connection, and data for which `StreamRules.isUrgent` returns true, are always shown at once. Owner:
+ * main.tsx for the main stream, one per token; the Runtime tab for the runtime stream. A store ends with `close()`.
  */
 import type { Ping } from "@meshwork/console/api-types";
 import type { StreamEvent } from "@meshwork/console/client";
@@ -92,15 +92,15 @@ export class StreamStore<D extends { readonly seq: number }, Snapshot, Delta> {
   }
 
   /**
-   * Returns the data after an event, or undefined if the event cannot be applied. Unknown events are ignored, because
-   * they are meant for newer pages.
+   * Returns the data after an event, or undefined if the event cannot be applied. Unknown kinds of events are ignored,
+   * because they are meant for newer versions of the page.
    */
   #next(data: D | null, { event, data: text }: StreamEvent, nowMs: number): D | null | undefined {
     if (event === "snapshot") return this.#rules.fromSnapshot(JSON.parse(text) as Snapshot, nowMs, data);
     if (event !== "delta" && event !== "ping") return data;
     if (data === null) return undefined;
     if (event === "delta") return this.#rules.withDelta(data, JSON.parse(text) as Delta, nowMs);
-    // A ping confirms that nothing else has changed.
+    // A ping confirms that the data is unchanged up to the ping's sequence number.
     return { ...data, seq: Math.max(data.seq, (JSON.parse(text) as Ping).seq) };
   }
 
@@ -111,13 +111,13 @@ export class StreamStore<D extends { readonly seq: number }, Snapshot, Delta> {
     this.#shown = this.#view;
     const shown = this.#pace.begin(this.#options.nowMs());
     for (const listener of [...this.#listeners]) listener();
-    // Components render before the next task, so this measures the rendering.
+    // React renders the components before the next task runs, so this timer fires when the rendering has ended.
     setTimeout(() => shown(this.#options.nowMs()), 0);
   }
 }
 
 const FRAME_MS = 12;
-/** Rendering may take 1/16 of the time. */
+/** Slow rendering is throttled to about 1/16 of the elapsed time. */
 const SHARE = 16;
 const MAX_WAIT_MS = 500;
 
@@ -136,7 +136,10 @@ export class Pace {
     return Math.max(0, this.#beganAtMs + everyMs - nowMs);
   }
 
-  /** Call this when rendering begins, and the returned function when it ends. The cost is averaged, so a single slow rendering is soon forgotten. */
+  /**
+   * Call this when rendering begins, and call the returned function when it ends. The duration enters a moving average,
+   * so a single slow rendering has only a brief effect.
+   */
   begin(nowMs: number): (endedAtMs: number) => void {
     this.#beganAtMs = nowMs;
     return (endedAtMs) => {

@@ -18,7 +18,10 @@ export interface TokenFromHash {
   readonly hash: string | null;
 }
 
-/** Reads `#token=abc` or `#token=abc&view=/nodes`. `+` is part of a token, so this does not use URLSearchParams. */
+/**
+ * Reads `#token=abc` or `#token=abc&view=/nodes`. It does not use URLSearchParams, which would turn a `+` in the token
+ * into a space.
+ */
 export function tokenFromHash(hash: string): TokenFromHash {
   if (!/^#?token=/.test(hash)) return { token: null, hash: null };
   const [first = "", ...rest] = hash.replace(/^#/, "").split("&");

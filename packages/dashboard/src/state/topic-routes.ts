@@ -1,4 +1,4 @@
-/** The addresses of a topic's and a group's page. */
+/** Builds and parses the URLs of the pages for a topic and for a group. */
 import { routeHash } from "./route.js";
 
 export interface TopicRef {
@@ -10,7 +10,7 @@ export interface GroupRef extends TopicRef {
   readonly group: string;
 }
 
-/** Names a topic in the page's URL. */
+/** Returns the string that identifies a topic in the page's URL. */
 export const topicKey = ({ mesh, topic }: TopicRef): string => `${mesh}/${topic}`;
 
 /**
@@ -24,7 +24,7 @@ export function groupIn(item: string | null): GroupRef | undefined {
   return mesh === undefined ? undefined : { mesh, topic: topic!, group: group! };
 }
 
-/** The page that shows the cause of a finding. */
+/** Returns the URL fragment of the page for the topic or group that a reported problem concerns. */
 export function causeHash({ group, ...ref }: TopicRef & { readonly group?: string | undefined }): string {
   return group === undefined ? routeHash("topics", topicKey(ref)) : groupHash({ ...ref, group });
 }

@@ -1,12 +1,15 @@
 /**
- * How a size has developed since it was first seen. The code has no side effects. It keeps at most `MAX_SAMPLES`
- * samples. When they are full, every second sample is dropped and the spacing doubles, so the samples always cover the
- * whole time.
+ * Tracks how a size, such as that of a collection, has changed since it was first seen. A `Trend` keeps at most
+ * `MAX_SAMPLES` samples. At that limit, it drops every second sample and doubles the sampling interval, so the samples
+ * always cover the whole time.
  */
 const MAX_SAMPLES = 32;
 const FIRST_SPACING_MS = 1_000;
 
-/** A suspected leak has grown for at least a minute, by half and by at least 10, with hardly any decrease. */
+/**
+ * A size is a suspected leak if it has grown for at least a minute, by at least 50 % and by at least 10, and has hardly
+ * ever decreased.
+ */
 const LEAK = { spanMs: 60_000, factor: 1.5, by: 10, rising: 0.6, fallen: 0.1 } as const;
 
 /**

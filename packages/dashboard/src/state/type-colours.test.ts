@@ -49,7 +49,10 @@ test("any text can be a type or in the storage, and the number of types has a li
   ).toBe("type-other");
 });
 
-/** How the colours look with normal sight and without one kind of cone (Machado, Oliveira, Fernandes 2009, table 1, severity 1). */
+/**
+ * Matrices that simulate normal vision and each kind of colour blindness (Machado, Oliveira, Fernandes 2009, table 1,
+ * severity 1).
+ */
 const SIGHTS = {
   normal: [1, 0, 0, 0, 1, 0, 0, 0, 1],
   protanopia: [0.152286, 1.052583, -0.204868, 0.114503, 0.786281, 0.099216, -0.003882, -0.048116, 1.051998],
@@ -71,7 +74,7 @@ function linearOf(hex: string): Triple {
   return [part(1), part(3), part(5)];
 }
 
-/** Equal distances in OKLab look equally different. */
+/** Converts a colour to OKLab, in which the distance between two colours matches their perceived difference. */
 function okLabOf(linear: Triple): Triple {
   const clipped = linear.map((part) => Math.min(1, Math.max(0, part))) as unknown as Triple;
   const cones = times(

@@ -1,9 +1,10 @@
 /**
- * Gives each node type one of the colours `--type-0` to `--type-11` (styles/tokens.css).
+ * Assigns each node type one of the colours `--type-0` to `--type-11` (styles/tokens.css).
  *
  * A type keeps its colour across reloads, even as other types come and go. The type's name determines its preferred
- * colour, so most browsers show the same colours. When all colours are taken, a new type takes the colour of a type
- * that this page has not shown, or else shares a colour. Owner: the page. Bound: `MAX_TYPES`.
+ * colour, so most users see the same colours. If all colours are assigned, a new type reuses the colour of a stored
+ * type that has not appeared since the page was loaded. If there is no such type, two types share a colour. Owner: the
+ * page. Bound: `MAX_TYPES`.
  */
 import type { CSSProperties } from "react";
 import { byType } from "../format/texts.js";
@@ -13,7 +14,7 @@ export const COLOURS = 12;
 const KEY = "meshwork.types";
 /** At most this many types get a colour. Further types are grey. */
 const MAX_TYPES = 200;
-/** The demo's types have the colours of the pictures in the documentation. */
+/** The demo's types have fixed colours, which match the screenshots in the documentation. */
 const PREFERRED = ["gateway", "broker", "compute", "registry", "console"];
 
 export class TypeColours {

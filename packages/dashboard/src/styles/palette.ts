@@ -23,7 +23,10 @@ const NAMES = [
 
 export type Palette = Readonly<Record<string, string>>;
 
-/** Uses the element's own colour to resolve each variable, and restores it afterwards. */
+/**
+ * Reads the page's colours. To resolve a CSS variable, it temporarily sets the element's `color` to that variable and
+ * reads the computed value.
+ */
 function readPalette(element: HTMLElement): Palette {
   const before = element.style.color;
   const colours: Record<string, string> = {};

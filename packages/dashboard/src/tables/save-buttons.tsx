@@ -1,4 +1,7 @@
-/** Saves a table as a file: the rows that the console sent or, if the table has none, the texts that it shows. */
+/**
+ * Buttons that save a table as a file. The file contains the raw rows from the console if the table provides them, and
+ * otherwise the text of the table's cells.
+ */
 
 import { useRef } from "react";
 import { ticker } from "../hooks/use-live.js";

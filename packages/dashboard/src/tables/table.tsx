@@ -1,4 +1,4 @@
-/** The frame and the heads of a table. Its children are the rows. */
+/** Renders a table with its column headings. The caller passes the rows as children. */
 
 import { type ReactNode, useState } from "react";
 import { Button } from "../parts/fields.js";
@@ -9,11 +9,11 @@ export interface Head {
   readonly text: ReactNode;
   /** The tooltip. */
   readonly about?: string | undefined;
-  /** Aligns the head to the right. */
+  /** If true, the column heading is aligned to the right. */
   readonly isNumeric?: boolean;
   /** The sort key of the column. Only columns with a key can be sorted. */
   readonly by?: string;
-  /** The first click sorts the highest first. This is the default for numbers. */
+  /** If true, the first click sorts in descending order. This is the default for numeric columns. */
   readonly isFalling?: boolean;
 }
 
@@ -103,7 +103,9 @@ export function RowHead({ children }: { readonly children: string }) {
   );
 }
 
-/** A table row as high as the rows outside the window, which are not rendered. */
+/**
+ * An empty table row that takes up the height of the rows that are not rendered because they are outside the viewport.
+ */
 export function SpacerRow({ heightPx }: { readonly heightPx: number }) {
   return heightPx === 0 ? null : (
     <tr className="spacer-row">
@@ -130,7 +132,8 @@ interface NumberCellProps {
 }
 
 /**
- * A number in a stacked table. On a phone, such a table has no column headings, so `label` is shown before the number.
+ * A numeric cell of a table with the class `stacked`. On a phone, such a table has no column headings, so `label` is
+ * shown before the number.
  */
 export function NumberCell({ label, warns = false, children }: NumberCellProps) {
   return (

@@ -1,6 +1,7 @@
 /**
- * Combines timeline marks into bins, one per lane and column, so that the number of drawn shapes stays limited. The
- * code has no side effects.
+ * Combines the timeline's events (`HistoryMark`) into bins, so that the number of drawn shapes stays limited. There is
+ * one bin for each time column of each lane, where a lane is a row for one category of events. The code has no side
+ * effects.
  */
 import type { HistoryMark } from "@meshwork/console/api-types";
 import type { CSSProperties } from "react";
@@ -12,7 +13,7 @@ export interface MarkBin {
   readonly x: number;
   readonly count: number;
   readonly severity: HistoryMark["severity"];
-  /** The time of the newest mark in the bin. */
+  /** The time of the newest event in the bin. */
   readonly atMs: number;
   readonly message: string;
 }
@@ -43,7 +44,7 @@ export function markBins(marks: Iterable<HistoryMark>, { fromMs, toMs }: Axis, c
 export interface MarkFilter {
   readonly lanes: ReadonlySet<LaneName>;
   readonly mesh: string | null;
-  /** Matches any part of a name. */
+  /** A substring of the name of a node that the event must concern. */
   readonly node: string;
 }
 
@@ -81,7 +82,10 @@ function tickText(atMs: number, stepMs: number): string {
   return clockText(atMs).slice(0, stepMs < MINUTE_MS ? "00:00:00".length : "00:00".length);
 }
 
-/** Maps the kinds of timeline marks to lanes. Unknown kinds are in `other`. */
+/**
+ * The colour of each lane of the timeline. A lane is a row for one category of events. Events of an unknown kind are in
+ * the lane `other`.
+ */
 const LANE_COLOURS = {
   joins: "var(--good)",
   suspicions: "var(--warn)",

@@ -1,4 +1,4 @@
-/** Filters for the timeline: lanes, mesh, and part of a node's name. */
+/** The controls that filter the timeline by category of event, by mesh, and by part of a node's name. */
 import type { HistoryMark } from "@meshwork/console/api-types";
 import { type ReactNode, useMemo } from "react";
 import { groupsOf } from "../format/groups.js";

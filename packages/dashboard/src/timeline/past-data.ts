@@ -1,12 +1,12 @@
 /**
- * Converts a past state of the history into the page's current data format, so that the map can show it. The code has
- * no side effects. All metrics are unknown. Messages and their flows are left out. Data that the map does not use, such
- * as traces, stays current.
+ * Converts a past state from the console's history into `LiveData`, so that the map can show it. All metrics in the
+ * result are unknown. Messages and their flows are left out. Data that the map does not use, such as traces, stays
+ * current. The code has no side effects.
  */
 import type { HistoryState, LinkView, NodeView } from "@meshwork/console/api-types";
 import type { LiveData, Received } from "../state/live-state.js";
 
-/** A reception time in the future keeps ages from growing. */
+/** The `receivedAtMs` of past data. Because this time lies in the future, the displayed ages do not grow. */
 const STANDING_STILL = Number.POSITIVE_INFINITY;
 
 export function pastData(now: LiveData, past: HistoryState): LiveData {
@@ -20,7 +20,7 @@ export function pastData(now: LiveData, past: HistoryState): LiveData {
   const { value: cluster } = now.cluster;
   return {
     ...now,
-    // No actions are possible in the past.
+    // Disable all actions while the map shows the past.
     cluster: mark({ ...cluster, readOnly: true }),
     nodes: new Map(past.members.map((member) => [member.key, mark(pastNode(member))])),
     links: new Map(links.map((link) => [link.key, mark(link)])),

@@ -1,4 +1,6 @@
-/** The events of up to 24 hours on one time axis, and the map as it was at a chosen moment. */
+/**
+ * The Timeline tab. It shows the events of up to 24 hours on one time axis, and the map as it was at a chosen moment.
+ */
 
 import type { HistoryState } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
@@ -19,8 +21,8 @@ import "../styles/timeline.css";
 import { momentText, parseMoment } from "../state/query.js";
 
 /**
- * Choosing an event shows the map this much later, because the console records an event up to 100 ms before the
- * resulting state.
+ * When the user chooses an event, the map shows the state this long after the event. The console records an event up to
+ * 100 ms before it records the resulting state.
  */
 const STATE_FOLLOWS_MS = 150;
 
@@ -100,7 +102,10 @@ export function TimelineTab({ data, item }: TabProps) {
   );
 }
 
-/** Nodes report their links only while a page is open. For other times, the links come from the nodes' records. */
+/**
+ * Tells the user where the connections on the past map come from. Nodes report their connections only while a console
+ * page is open. For other times, the connections come from the nodes' gossip records.
+ */
 function LinksNote({ state }: { readonly state: HistoryState }) {
   return state.linksFrom === "reports" ? (
     <span className="muted" data-testid="links-from">
@@ -143,7 +148,10 @@ const SPANS = [
 
 type Span = (typeof SPANS)[number];
 
-/** The chosen span, or a longer one that contains the moment that the map shows. */
+/**
+ * Returns the time span that the user chose. If the moment on the map is older than that span, returns a longer span
+ * that contains the moment.
+ */
 function spanOf(name: string, momentAgeMs: number): Span {
   const chosen = SPANS.find((span) => span.name === name) ?? SPANS[0];
   return SPANS.find(({ ms }) => ms >= chosen.ms && ms >= momentAgeMs) ?? SPANS[2];
@@ -167,7 +175,7 @@ interface MomentChoice {
  */
 function useMoment(): MomentChoice {
   const [word, setWord] = useSearchParam("at");
-  /** The slider's moment that is not in the address yet. */
+  /** The time that the slider points to, until it has been written to the URL. */
   const [moved, setMoved] = useState<string | null>(null);
   const write = useCallback(
     (text: string) => {

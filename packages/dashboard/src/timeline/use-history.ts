@@ -1,4 +1,7 @@
-/** The timeline marks of the last 24 hours, extended by the stream. They are loaded again if the stream left some out or began anew. */
+/**
+ * Loads the timeline's events of the last 24 hours, and appends new events from the live stream. The events are
+ * reloaded if the stream has skipped some or has restarted.
+ */
 import type { HistoryMark, HistoryView } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { useEffect, useMemo, useState } from "react";
@@ -13,7 +16,7 @@ import type { LiveData, Received } from "../state/live-state.js";
  */
 const EDGE_MS = 2_000;
 
-/** The console lists at most this many marks. */
+/** The console returns at most this many timeline events. */
 const MOST_MARKS = 5_000;
 
 export interface HistoryNow {
@@ -46,14 +49,14 @@ export function useHistory(data: LiveData): {
   return { history, failure: asked.failure };
 }
 
-/** Returns the time from which the list of marks is complete. */
+/** Returns the time from which the list of timeline events is complete. */
 function listedFrom({ marks, reachesAtMs }: HistoryView): number {
   return marks.length < MOST_MARKS ? reachesAtMs : Math.max(reachesAtMs, marks[0]!.atMs);
 }
 
 /**
- * Joins the loaded marks with those that the stream has brought since. Returns the marks oldest first. `gap` means that some marks between the two
- * lists are missing, so the history must be loaded again.
+ * Joins the loaded timeline events with those that have since arrived on the live stream, oldest first. `gap` is true
+ * if events between the two lists are missing, in which case the history must be reloaded.
  */
 export function joinedMarks(
   asked: readonly HistoryMark[],

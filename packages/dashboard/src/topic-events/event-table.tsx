@@ -1,4 +1,4 @@
-/** The events of a topic, newest first. A click opens one below its row. */
+/** The table of a topic's events, newest first. Clicking an event shows its details below its row. */
 import type { TopicEvents } from "@meshwork/console/api-types";
 import { Fragment, useMemo, useRef, useState } from "react";
 import { indented } from "../format/indented-json.js";

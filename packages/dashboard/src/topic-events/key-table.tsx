@@ -11,7 +11,7 @@ import type { TopicRef } from "../state/topic-routes.js";
 import { ACTIONS_HEAD, ActionsCell, Table } from "../tables/table.js";
 import { ValueDialog } from "./value-dialog.js";
 
-/** A large table takes some time to load. The page asks again after this delay until the console has all of it. */
+/** The console needs some time to load a large table. Until it has finished, the page polls at this interval. */
 const LOADING_MS = 3_000;
 /**
  * Matches the topics that hold the mesh's own records. They cannot be edited here, because the mesh ignores keys that a

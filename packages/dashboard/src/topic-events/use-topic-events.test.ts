@@ -10,7 +10,7 @@ test("new events are added, without any gap and up to a limit", () => {
   expect(followed(events(1, 3), events(2, 5), false)).toEqual(events(1, 5));
   const held = events(1, 3);
   expect(followed(held, events(2, 3), false)).toBe(held);
-  // The fourth event is missing.
+  // The two lists do not overlap, and event 4 is in neither, so only the newer list is kept.
   expect(followed(events(1, 3), events(5, 9), false)).toEqual(events(5, 9));
   expect(followed(events(1, 1), events(7, 7), true)).toHaveLength(2);
   expect(followed(events(1, MAX_FOLLOWED), events(2, MAX_FOLLOWED + 9), false)).toHaveLength(MAX_FOLLOWED);

@@ -29,7 +29,8 @@ export interface TopicAnswer {
   readonly receivedAtMs: number;
   readonly failure: ApiFailure | null;
   /**
-   * The cursor for the next page of events. Null at the end of the topic, and if the query asked for the latest events.
+   * The paging token for the next page of events. It is null at the end of the topic, and also if the query asked for
+   * the latest events.
    */
   readonly next: string | null;
   /** The progress of a search. */

@@ -38,7 +38,10 @@ export function clientsOf(topics: readonly TopicView[]): readonly ClientRow[] {
   );
 }
 
-/** `delivery/billing` is the reader `billing` of the client `delivery`. */
+/**
+ * Returns the suffix that shows a client's reader name. For `delivery/billing`, which is the reader `billing` of the
+ * client `delivery`, the suffix is " as billing".
+ */
 function ownNameOf({ client }: ClientRow["reads"][number]["reader"]): string {
   const at = client?.name.indexOf("/") ?? -1;
   return at < 0 ? "" : ` as ${client!.name.slice(at + 1)}`;

@@ -26,8 +26,8 @@ const HEADS = [
   "State",
 ];
 /**
- * A group without running jobs is shown as stalled after this time. That is sooner than alert M025 fires, because a
- * user is watching the page.
+ * A group without running jobs is shown as stalled after this time. Alert M025 waits longer, but a user who is watching
+ * the page should see the problem early.
  */
 const STILL_MS = 60_000;
 /** A group with running jobs is shown as stalled only after this time, because a handler may take ten minutes. */
@@ -55,9 +55,9 @@ export function GroupState({ group }: { readonly group: Group }) {
 
 interface GroupTableProps {
   readonly rows: readonly GroupRow[];
-  /** Adds a column with the topic. */
+  /** Formats a topic's name. If it is given, the table has a column for the topic. */
   readonly nameOf?: (ref: TopicRef) => string;
-  /** Called after a repair. */
+  /** Called after the user has changed a group, for example by rewinding it. */
   readonly onChange: () => void;
 }
 

@@ -51,7 +51,7 @@ function stateText({ connectedMs, awayMs, leftMs }: Client): string {
   return awayMs === null ? `left ${ageText(leftMs)} ago` : `away for ${ageText(awayMs)}`;
 }
 
-/** Which clients the table leaves out. Empty if there are none. */
+/** Returns a sentence on how many clients the table leaves out, or an empty string if it shows all clients. */
 export function othersText({ connected, away, clients }: Clients): string {
   const others = [
     [connected - clients.filter(({ connectedMs }) => connectedMs !== null).length, "connected"],

@@ -32,7 +32,7 @@ export interface TopicDetailProps {
   readonly activity: TopicActivity | null;
   /** The current time, by the clock of the user's machine. */
   readonly nowMs: number;
-  /** Called after a repair. */
+  /** Called after the user has changed a group, for example by rewinding it. */
   readonly onChange: () => void;
 }
 
@@ -129,7 +129,10 @@ export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailPro
   );
 }
 
-/** Says in words what needs attention. Failed events are red, like their alert. */
+/**
+ * Shows a topic's problems in words. The state is red if a group has failed events, to match the alert about failed
+ * events.
+ */
 export function TopicState({ topic }: { readonly topic: TopicView }) {
   const troubles = troublesOf(topic);
   if (troubles.length === 0) return <State tone="good">in sync</State>;
@@ -141,7 +144,7 @@ const takenBy = (activity: TopicActivity | null, reader: string): TopicActivity[
 
 const [WIDTH, HEIGHT] = [160, 24];
 
-/** How far a reader was behind within the last week, as a small line. */
+/** Draws a sparkline of a reader's lag over the last week. */
 function LagLine({ points, nowMs }: { readonly points: readonly LagPoint[]; readonly nowMs: number }) {
   const [first] = points;
   if (first === undefined) return null;
@@ -173,8 +176,8 @@ interface LagPoint {
 }
 
 /**
- * Returns a reader's lag over time, which is the topic's event count minus the count that the reader has taken. Each
- * count stays constant until its next point. The result begins when both counts are known.
+ * Returns a reader's lag over time, which is the number of events in the topic minus the number that the reader has
+ * received. Each count is treated as constant between its samples. The result begins when both counts are known.
  */
 export function lagOf(events: Counts, taken: Counts): LagPoint[] {
   const beginMs = Math.max(events[0]?.atMs ?? Number.POSITIVE_INFINITY, taken[0]?.atMs ?? Number.POSITIVE_INFINITY);
@@ -189,12 +192,12 @@ export function lagOf(events: Counts, taken: Counts): LagPoint[] {
   return points;
 }
 
-/** What is wrong with a topic and its readers, in words. */
+/** The functions below describe the problems of a topic and its readers in words. */
 type Reader = TopicView["readers"][number];
 
 /**
- * A reader is shown as behind after this time. That is sooner than alert M024 fires, because a user is watching the
- * page.
+ * A reader is shown as behind after this time. Alert M024 waits longer, but a user who is watching the page should see
+ * the problem early.
  */
 const BEHIND_MS = 60_000;
 

@@ -7,7 +7,10 @@ export const sumOf = <T>(all: readonly T[], numberOf: (each: T) => number): numb
 /** Returns the topic's size at the keeper that stores the most bytes of it. */
 export const storedBytes = ({ keepers }: TopicView): number => Math.max(0, ...keepers.map(({ bytes }) => bytes));
 
-/** Whether the topic holds the mesh's own records: positions of groups, failed events, or what MQTT hubs remember. */
+/**
+ * Whether the topic holds the mesh's own records: positions of groups, failed events, or the retained messages and
+ * sessions of MQTT hubs.
+ */
 export function isInternal({ mesh, topic }: Pick<TopicView, "mesh" | "topic">, all: readonly TopicView[]): boolean {
   const [, ofHubs] = /^(.+)\.(?:retained|sessions)$/.exec(topic) ?? [];
   const owns = (other: TopicView) =>

@@ -1,4 +1,4 @@
-/** Topics that keep their events: where they are stored, who is behind, and what is in them. */
+/** The Topics tab. It shows where each topic is stored, which readers are behind, and the topic's events. */
 import type { TopicView } from "@meshwork/console/api-types";
 import { useState } from "react";
 import { bytesText, countText, rateText } from "../format/texts.js";

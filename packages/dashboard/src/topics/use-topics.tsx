@@ -1,4 +1,4 @@
-/** The list of all kept topics, from which the views Topics, Work, Tables and Devices take their rows. */
+/** Loads the list of all stored topics. The views Topics, Work, Tables and Devices build their rows from this list. */
 import type { TopicList } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { useEffect } from "react";
@@ -9,12 +9,12 @@ import { Empty, FailureNote } from "../parts/section.js";
 import { AsOf } from "../parts/texts.js";
 import { type TopicRef, topicKey } from "../state/topic-routes.js";
 
-/** The delay between an answer and the next query. Each query goes to all nodes. */
+/** The delay between an answer and the next query. For each query, the console sends a request to every node. */
 const AGAIN_MS = 5_000;
 
 export type Topics = ApiResult<TopicList>;
 
-/** Loads the list again and again, as long as the page is visible. */
+/** Polls the list of topics as long as the page is visible. */
 export function useTopics(): Topics {
   const result = useApi(targetOf("GET /api/topics"));
   const { loading, refresh } = result;
@@ -62,7 +62,7 @@ export function TopicsNotes({ topics: { data, failure } }: { readonly topics: To
   );
 }
 
-/** Says which topics may have further groups. */
+/** Shows a note on the topics whose list of groups may be truncated. */
 export function GroupsCutNote({ topics }: { readonly topics: TopicList["topics"] }) {
   const names = topics.filter(({ areGroupsCut }) => areGroupsCut).map(({ topic }) => topic);
   if (names.length === 0) return null;
@@ -74,12 +74,12 @@ export function GroupsCutNote({ topics }: { readonly topics: TopicList["topics"]
   );
 }
 
-/** Returns the name of a topic, with its mesh if the list has topics of several meshes. */
+/** Returns a function that formats a topic's name. The name includes the mesh if `all` has topics of several meshes. */
 export function namerOf(all: TopicList["topics"]): (ref: TopicRef) => string {
   return new Set(all.map(({ mesh }) => mesh)).size > 1 ? topicKey : ({ topic }) => topic;
 }
 
-/** Scrolls up when a page opens, because its link may have been far down in a list. */
+/** Scrolls to the top when a page opens, because the user may have clicked a link far down in a list. */
 export function useTopOfPage(): void {
   useEffect(() => void window.scrollTo(0, 0), []);
 }

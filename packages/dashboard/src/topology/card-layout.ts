@@ -1,4 +1,7 @@
-/** Layout of the card map, for a few dozen nodes: one card per node, with curves for links and message flows. */
+/**
+ * Lays out the card map, which is used for up to a few dozen nodes. It has one card per node, and curves for gossip
+ * connections and message flows.
+ */
 import type { Point } from "../layout/geometry.js";
 import {
   type CardPlace,
@@ -67,8 +70,9 @@ export function cardMap(map: MeshMap, slots: SlotAllocator, width: number, heigh
 }
 
 /**
- * Returns the SVG path of a link within a lane, between the inner sides of two cards. The path starts and ends
- * horizontally. Longer links bend further towards the lane's middle, so links of one column stay apart.
+ * Returns the SVG path of a connection within one mesh, between the inner sides of two cards. The path starts and ends
+ * horizontally. Longer paths bend further towards the middle of the mesh's area, so that paths within one column stay
+ * apart.
  */
 export function linkWithin(a: CardPlace, b: CardPlace, centre: Point): string {
   const [from, to] = [a.inner, b.inner];
@@ -78,12 +82,15 @@ export function linkWithin(a: CardPlace, b: CardPlace, centre: Point): string {
   return `M${at(from)}C${pull(from)} ${round(from.y)} ${pull(to)} ${round(to.y)} ${at(to)}`;
 }
 
-/** A link between lanes, from the sides that face each other. It starts and ends horizontally. */
+/**
+ * Returns the SVG path between two cards of different meshes. It joins the sides that face each other, and starts and
+ * ends horizontally.
+ */
 export function linkBetween(a: CardPlace, b: CardPlace): string {
   const [from, to] = facing(a, b);
   const way = (to.x - from.x) * 0.45;
   if (Math.abs(way) < 20) {
-    // The lanes are stacked: bend the line around the cards.
+    // The two meshes are drawn one above the other, so bend the line around the cards.
     const bend = 36 + Math.abs(to.y - from.y) / 20;
     return `M${at(from)}C${round(from.x + bend)} ${round(from.y)} ${round(to.x + bend)} ${round(to.y)} ${at(to)}`;
   }

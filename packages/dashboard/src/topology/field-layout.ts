@@ -1,4 +1,7 @@
-/** Layout of the canvas map, for many nodes: one disc per node in its mesh's grid. Nodes with more links have larger discs. */
+/**
+ * Lays out the canvas map, which is used for many nodes. Each node is a disc in its mesh's grid. Nodes with more
+ * connections have larger discs.
+ */
 
 import type { CellAllocator } from "../layout/cell-allocator.js";
 import { cellAt, cellPoint, type FieldGrid, type FieldLane, fieldGrid } from "../layout/field-grid.js";
@@ -86,7 +89,10 @@ interface LaneCurve {
 /** How far the curve bends, as a share of its length. It keeps the labels of two crossing curves apart. */
 const ASIDE = 0.16;
 
-/** The curve for messages between two meshes on the canvas map, from the centre of one lane to the centre of the other. */
+/**
+ * Returns the curve for messages between two meshes on the canvas map. It runs from the centre of one mesh's area to
+ * the centre of the other's.
+ */
 export function laneCurve(a: FieldLane, b: FieldLane): LaneCurve {
   const [from, to] = [middleOf(a), middleOf(b)];
   const pull = {

@@ -1,9 +1,10 @@
 /**
- * Draws the canvas map. Shapes of equal style share a path, so a frame needs a few dozen calls for a thousand nodes. Names and rates appear only when
- * zoomed in.
+ * Draws the canvas map. Shapes of equal style share a path, so a frame needs a few dozen drawing calls for a thousand
+ * nodes. Names and rates appear only when zoomed in.
  *
- * Two measurements without a GPU shape this code: a line of exactly one screen pixel costs a seventh of one that is 1 % wider, and several paths of
- * some dozen lines are faster than one path of thousands.
+ * The code is tuned to two measurements, both made without a GPU. A line that is exactly one screen pixel wide is drawn
+ * seven times as fast as a line that is 1 % wider. Several paths with a few dozen lines each are drawn faster than one
+ * path with thousands.
  */
 import { groupsOf } from "../format/groups.js";
 import { briefRateText, rateText } from "../format/texts.js";
@@ -103,7 +104,7 @@ function paintLanes(context: CanvasRenderingContext2D, field: FieldMap, { palett
   }
 }
 
-/** Draws in screen pixels. `thin` is the width of one physical pixel. */
+/** Draws the connections between nodes, in screen coordinates. `thin` is the width of one physical pixel. */
 function paintLinks(
   context: CanvasRenderingContext2D,
   field: FieldMap,
@@ -116,7 +117,7 @@ function paintLinks(
   const isLit = ({ from, to }: FieldLink) => focus !== null && (from.id === focus || to.id === focus);
   const others = field.links.filter((link) => !isLit(link));
   const kinds = groupsOf(others, (link) => `${colourOf(link)} ${link.report === "both" ? "both" : "one"}`);
-  // The more links there are, the fainter each one is.
+  // The more connections the map has, the fainter each one is drawn.
   const alpha = (focus === null ? 1 : 0.22) * Math.min(0.6, 26 / Math.sqrt(Math.max(1, field.links.length)));
   for (const [kind, links] of kinds) {
     const [colour = "", ends] = kind.split(" ");
@@ -134,7 +135,7 @@ function paintLinks(
       strokeLine(context, from, to, 1.8, []);
       continue;
     }
-    // The line is solid from the reporting end to the middle, and dotted from there on.
+    // Only one end reports this connection. The line is solid from that end to the middle, and dotted from there on.
     const [says, silent] = link.oneEnd === "a" ? [from, to] : [to, from];
     const middle = { x: (says.x + silent.x) / 2, y: (says.y + silent.y) / 2 };
     strokeLine(context, says, middle, 1.8, []);
@@ -248,7 +249,7 @@ function paintNames(
   { palette, matching, labels }: FieldLook,
 ): void {
   const room = cellWidth * 0.98;
-  // An outline keeps the text readable above links.
+  // An outline keeps the text readable on top of the connection lines.
   const write = (text: string, x: number, y: number) => {
     context.strokeText(text, x, y, room);
     context.fillText(text, x, y, room);

@@ -116,7 +116,7 @@ interface TipProps {
   readonly oldAfterMs: number;
 }
 
-/** The tooltip of a node, with the content of a card. */
+/** The tooltip of a node on the canvas map. It shows the details that the card map shows on the node's card. */
 function Tip({ node: { name, ring, degree, role, node, receivedAtMs }, at, width, oldAfterMs }: TipProps) {
   const ageMs = ageNow(node?.statsAgeMs, receivedAtMs, performance.now());
   const fresh = ageMs !== null && ageMs <= oldAfterMs;

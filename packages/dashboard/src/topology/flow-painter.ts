@@ -14,7 +14,10 @@ const DASH_PX = [7, 6];
 const GROUND_PX = 3;
 const FADED = 0.25;
 
-/** Draws above the nodes, because dense nodes would hide the lines. `faded` means that a node has the focus. */
+/**
+ * Draws the message flows on top of the nodes, because densely packed nodes would hide the lines. `faded` dims the
+ * flows, and is set while a node has the focus.
+ */
 export function paintFlows(
   context: CanvasRenderingContext2D,
   flows: readonly FieldFlow[],
@@ -28,7 +31,7 @@ export function paintFlows(
     context.beginPath();
     context.moveTo(start.x, start.y);
     context.quadraticCurveTo(aside.x, aside.y, end.x, end.y);
-    // A background stroke separates the curve from the many links that it crosses.
+    // A wider stroke in the background colour separates the curve from the many lines that it crosses.
     context.strokeStyle = palette.surface ?? "";
     context.lineWidth = flowWidthPx(perMinute) + GROUND_PX;
     context.setLineDash([]);
@@ -42,7 +45,7 @@ export function paintFlows(
   context.globalAlpha = 1;
 }
 
-/** Draws the rates, above all names. */
+/** Draws the rate of each message flow, on top of the nodes' names. */
 export function paintRates(
   context: CanvasRenderingContext2D,
   flows: readonly FieldFlow[],
@@ -72,8 +75,8 @@ function onScreen({ x, y }: Point, { scale, dx, dy }: Camera): Point {
 const RADIUS_PX = 2.5;
 
 /**
- * On the canvas map, a relayed link has a dot in its middle, as on the card map. `place` converts to screen pixels. `focus` is the node whose links
- * are in full colour; null if all are.
+ * Draws a dot in the middle of each relayed connection, as the card map does. `place` converts map coordinates to
+ * screen pixels. If `focus` is a node's id, only that node's connections are in full colour.
  */
 export function paintRelayDots(
   context: CanvasRenderingContext2D,

@@ -1,6 +1,7 @@
 /**
- * The map's nodes, links and message flows, without positions. card-layout.ts and field-layout.ts add those.
- * A link may name an id that no directory entry has. The map then adds a node marked as unknown, so that every reported link is drawn.
+ * Builds the map's nodes, gossip connections and message flows. card-layout.ts and field-layout.ts add the positions. A
+ * connection may refer to a node id that is not in the directory. The map then adds a node marked as unknown, so that
+ * every reported connection is drawn.
  */
 import type { LinkView, NodeView } from "@meshwork/console/api-types";
 import { displayName, idPrefix, shortName } from "../format/texts.js";
@@ -10,17 +11,17 @@ import { type Ring, ringOf } from "../model/member-state.js";
 import type { Received } from "../state/live-state.js";
 
 export interface MapNode {
-  /** The node's id, by which links refer to it. While the id is unknown, this is the row's key. */
+  /** The node's id, by which connections refer to it. While the id is unknown, this is `NodeView.key`. */
   readonly id: string;
   readonly name: string;
   readonly label: string;
   readonly type: string;
   readonly mesh: string;
   readonly node: NodeView | null;
-  /** When the page received the node's newest message, by its own clock. 0 for unknown nodes. */
+  /** When the page received the newest update about the node, by the page's clock. 0 for unknown nodes. */
   readonly receivedAtMs: number;
   readonly ring: Ring;
-  /** Number of links to members of its mesh, reported by either end. */
+  /** The number of the node's gossip connections to members of its mesh, as reported by either end. */
   readonly degree: number;
   readonly role: Role;
 }
@@ -29,11 +30,11 @@ export interface MapLink {
   readonly link: LinkView;
   readonly kind: LinkKind;
   readonly report: LinkReport;
-  /** The only end that reports the link. Null if both ends do. */
+  /** The only end that reports the connection. Null if both ends do. */
   readonly oneEnd: "a" | "b" | null;
-  /** The ends have no direct path to each other. */
+  /** True if the connection runs through a relay, because its ends have no direct path to each other. */
   readonly relayed: boolean;
-  /** No end has reported the link lately, so it may no longer exist. */
+  /** True if neither end has reported the connection lately, so that it may no longer exist. */
   readonly old: boolean;
 }
 
@@ -68,7 +69,8 @@ export function meshMap(
     const relayed = link.path?.kind === "relay";
     return { link, kind: linkKind(link, meshOf), report: linkReport(link), oneEnd, relayed, old };
   });
-  // Draw observer links first, below the others. They are long and would hide the links within meshes.
+  // Draw the connections to observers first, so that they lie underneath. They are long and would otherwise hide the
+  // connections within meshes.
   links.sort((x, y) => Number(x.kind === "member") - Number(y.kind === "member"));
 
   const degrees = new Map<string, number>();
@@ -99,7 +101,7 @@ export function meshMap(
   return { meshes, nodes, links, flows };
 }
 
-/** The node itself and all nodes that are linked to it. */
+/** Returns the ids of the node and of all nodes that are connected to it. */
 export function nearOf({ links }: MeshMap, id: string): ReadonlySet<string> {
   const near = new Set([id]);
   for (const { link } of links) {
@@ -109,18 +111,23 @@ export function nearOf({ links }: MeshMap, id: string): ReadonlySet<string> {
   return near;
 }
 
-/** Hubs have many more links than most nodes, leaves have only one. */
+/**
+ * A node's role in the gossip graph. A `hub` has many more connections than most nodes, and a `leaf` has only one.
+ * These are graph terms, unrelated to MQTT hubs and leaf nodes.
+ */
 export type Role = "hub" | "leaf" | "alone" | "usual";
 
-/** The median number of links, over the nodes that have any. 0 if no node has links. */
+/**
+ * Returns the median number of connections per node, ignoring nodes without any. Returns 0 if no node has a connection.
+ */
 export function usualDegree(degrees: Iterable<number>): number {
   const sorted = [...degrees].filter((degree) => degree > 0).sort((a, b) => a - b);
   return sorted[Math.floor(sorted.length / 2)] ?? 0;
 }
 
 /**
- * Classifies a node by its number of links. In a sparse mesh, no node counts as a hub or a leaf, because the
- * distinction means nothing there.
+ * Classifies a node by its number of connections (`degree`). If the median (`usual`) is below three, no node is a `hub`
+ * or a `leaf`, because the distinction means nothing in such a sparse mesh.
  */
 export function roleOf(degree: number, usual: number): Role {
   if (usual < 3) return degree === 0 && usual > 0 ? "alone" : "usual";

@@ -2,11 +2,11 @@ import type { Dispatch, SetStateAction } from "react";
 import type { Tab } from "../state/route.js";
 import type { Card } from "./card-layout.js";
 
-/** How the map is shown, for cards and for the canvas. */
+/** The display state that the card map and the canvas map share, such as the selected node and the filter's matches. */
 export interface MapView {
-  /** The tab that shows the map. A click chooses a node there. */
+  /** The tab that shows the map. Clicking a node selects it without leaving this tab. */
   readonly tab: Tab;
-  /** The id of the hovered or chosen node. Its links are highlighted. */
+  /** The id of the hovered or chosen node. Its connections are highlighted. */
   readonly focus: string | null;
   readonly near: ReadonlySet<string>;
   readonly chosen: string | null;

@@ -1,4 +1,7 @@
-/** The card map: lanes at the bottom, curves above them, cards on top. It is never scaled, so text keeps its size. */
+/**
+ * Renders the card map in three layers: the meshes' backgrounds, then the connection curves, and the nodes' cards on
+ * top. The map is never scaled, so text keeps its size.
+ */
 
 import type { MeshRules, ServiceGraph } from "@meshwork/console/api-types";
 import { memo } from "react";
@@ -128,8 +131,9 @@ const WORDS = {
 } as const;
 
 /**
- * One link on the card map. It is solid if both ends report it. If only one end does, the half at that end is solid and the other half is dotted. A
- * relayed link has a dot in its middle. Observer links have a colour of their own. Outdated links are grey.
+ * Draws one gossip connection on the card map. The line is solid if both ends report the connection. If only one end
+ * does, the half at that end is solid and the other half is dotted. A relayed connection has a dot in its middle.
+ * Connections to observers have a colour of their own, and outdated connections are grey.
  */
 const LinkLine = memo(function LinkLine({ drawn, lit }: { readonly drawn: DrawnLink; readonly lit: boolean }) {
   const { link, kind, report, oneEnd, relayed, old, path } = drawn;
@@ -157,7 +161,7 @@ const LinkLine = memo(function LinkLine({ drawn, lit }: { readonly drawn: DrawnL
         />
       )}
       {relayed && (
-        // A dash of no length with round ends is a dot.
+        // The dot is drawn as a zero-length dash with round caps.
         <path
           className={`link ${kind} relayed${old ? " old" : ""}${lit ? " lit" : ""}`}
           d={path}
@@ -170,7 +174,10 @@ const LinkLine = memo(function LinkLine({ drawn, lit }: { readonly drawn: DrawnL
   );
 }, same);
 
-/** Each message creates a new map, but most links stay the same and need no new rendering. */
+/**
+ * Compares the props of two lines for `memo`. Each stream message rebuilds the map, but most lines are unchanged and
+ * need not be rendered again.
+ */
 function same(a: { drawn: DrawnLink; lit: boolean }, b: { drawn: DrawnLink; lit: boolean }): boolean {
   return (
     a.lit === b.lit &&

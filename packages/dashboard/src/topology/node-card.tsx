@@ -1,4 +1,7 @@
-/** A node's card on the map: type, state, CPU, memory and frame rates. The card contains a link, so that it can take the focus. */
+/**
+ * A node's card on the map, with its type, state, CPU, memory and frame rates. The card contains an `<a>` element, so
+ * that it can receive the keyboard focus.
+ */
 
 import type { NodeView } from "@meshwork/console/api-types";
 import { useEffect } from "react";
@@ -20,7 +23,10 @@ import type { MapView } from "./map-view.js";
 
 /** A card narrower than this shows the type on a separate line, above the id. */
 const WIDE_CARD_PX = 185;
-/** A name longer than this also gets two lines, because its type would otherwise be cut off. */
+/**
+ * A node name longer than this is split over two lines even on a wide card, because the type would otherwise be cut
+ * off.
+ */
 const WIDE_CARD_CHARS = 18;
 
 const ROLE_TEXT: Readonly<Record<Role, string | null>> = {

@@ -1,4 +1,4 @@
-/** Details of the hovered or chosen node: metrics, links, latest events and actions. */
+/** The panel with the details of the hovered or chosen node: metrics, connections, latest events and actions. */
 import type { EventView, MeshRules, NodeView } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { Suspense } from "react";
@@ -36,7 +36,7 @@ export interface NodePanelProps {
   readonly map: MeshMap;
   readonly view: MapView;
   readonly data: LiveData;
-  /** The map shows the present, so the node can be queried and acted on. */
+  /** True if the map shows the present instead of the past. Only then can the user query the node and act on it. */
   readonly isPresent: boolean;
 }
 
@@ -159,7 +159,10 @@ function PanelFigures({ row, admission, oldAfterMs }: PanelFiguresProps) {
 
 const FigureCharts = lazyView(async () => (await import("../figures/figure-charts.js")).FigureCharts);
 
-/** How a node did in the last day: CPU, memory, traffic and latency on one axis, with its deaths and faults. */
+/**
+ * Charts a node's CPU, memory, traffic and latency over the last day on a common time axis, and marks its deaths and
+ * faults.
+ */
 function PanelFiguresDay({ name }: { readonly name: string }) {
   const minute = Math.floor(useNow() / 60_000);
   const { data } = useApi(targetOf("GET /api/nodes/{name}/figures", { path: { name } }), minute);
@@ -177,10 +180,10 @@ function PanelFiguresDay({ name }: { readonly name: string }) {
   );
 }
 
-/** The links of a node, and which ends report them. */
+/** Lists a node's gossip connections, and which ends report each connection. */
 function PanelLinks({ looked, map, tab }: { readonly looked: MapNode; readonly map: MeshMap; readonly tab: Tab }) {
   const links = map.links.filter(({ link }) => link.a === looked.id || link.b === looked.id);
-  // As in the table of nodes, only links between members of the mesh count.
+  // As in the table of nodes, the main count includes only connections between members of the mesh.
   const members = links.filter(({ kind }) => kind === "member");
   const observers = links.length - members.length;
   return (
@@ -227,7 +230,10 @@ const SHOWN = 6;
 interface PanelRecentProps {
   readonly name: string;
   readonly data: LiveData;
-  /** Loads older events from the console. Only a chosen node needs them, not a hovered one. */
+  /**
+   * Whether to load the node's older events from the console. This is done for a chosen node, but not for a hovered
+   * one.
+   */
   readonly isAsked: boolean;
 }
 

@@ -35,7 +35,8 @@ const NO_NODES: ReadonlySet<string> = new Set();
 const kill = ({ name }: { readonly name: string }) => actionController.show({ kind: "kill", name });
 
 export function TopologyTab({ data, item }: TabProps) {
-  // The timeline also shows this map. A node that is chosen there stays in the timeline.
+  // The Timeline tab also embeds this map. Use the current tab in URLs, so that choosing a node there does not leave
+  // the timeline.
   const { tab } = useRoute();
   const [hovered, setHovered] = useState<string | null>(null);
   const cluster = data.cluster.value;
@@ -128,7 +129,10 @@ function walk(event: KeyboardEvent<HTMLElement>, { cards }: CardMap): void {
 
 const SHOWN = 40;
 
-/** The latest events: joins, departures and actions. Updates of a member's own data, mostly its load, are hidden behind a checkbox. */
+/**
+ * Lists the latest events: joins, departures and actions. Updates of a member's record, which mostly concern its load,
+ * are listed only if the user ticks a checkbox.
+ */
 function EventList({ events }: { readonly events: readonly Received<EventView>[] }) {
   const [updatesToo, setUpdatesToo] = useState(false);
   const updates = events.filter(({ value }) => value.kind === "node.updated").length;
@@ -171,8 +175,9 @@ const FIELD_ABOVE = 60;
 const CARDS_BELOW = 50;
 
 /**
- * The map of the stream's data. It is computed again when the data changes, and when a node becomes outdated or has departed long ago. Metrics and
- * link reports older than `oldAfterMs` are outdated.
+ * Builds the map from the live data. The map is rebuilt when the data changes, when a node's metrics become outdated,
+ * and when a departed node is due to disappear. Metrics and reports of connections are outdated once they are older
+ * than `oldAfterMs`.
  */
 function useMeshMap(data: LiveData, oldAfterMs: number): MeshMap {
   const { nodes, links, services } = data;
@@ -202,8 +207,9 @@ function useIsField(count: number): boolean {
 }
 
 /**
- * The map's legend with counts. Rare kinds appear only if the map contains them. `isField` means the canvas map, which has one line per pair of
- * meshes instead of one per pair of nodes.
+ * The map's legend, with a count for each kind of line and node state. Rare kinds appear only if the map contains them.
+ * `isField` is true for the canvas map, which draws one message flow per pair of meshes instead of one per pair of
+ * nodes.
  */
 function MapLegend({ map, isField }: { readonly map: MeshMap; readonly isField: boolean }) {
   const types = [...new Set(map.nodes.map(({ type }) => type))].sort(byType);

@@ -96,8 +96,9 @@ function TraceRow({ trace, receivedAtMs, chosen }: { trace: TraceSummary; receiv
 const MOST = 60;
 
 /**
- * The newest traces that match the search. The list stays unchanged until the reader refreshes it. Only an empty list refreshes itself when a
- * matching message arrives. `newer` means that the console may have newer traces than the list.
+ * Loads the newest traces that match the search. The list stays unchanged until the user refreshes it. Only an empty
+ * list refreshes itself when a matching message arrives. `newer` is true if the console may have newer traces than the
+ * list.
  */
 function useTraceList(search: TraceSearch, { messages }: LiveData) {
   const result = useApi(targetOf("GET /api/traces", { query: { limit: MOST, ...traceQuery(search) } }));

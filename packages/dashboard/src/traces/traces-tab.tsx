@@ -1,4 +1,4 @@
-/** The list of traces, and one of them as a waterfall. */
+/** The Traces tab. It lists the traces, and shows the selected trace as a waterfall chart. */
 
 import type { SlowReason, SpanView, TraceView } from "@meshwork/console/api-types";
 import { slowestOf, slowReasonsOf, targetOf } from "@meshwork/console/client";
@@ -25,7 +25,9 @@ export function TracesTab({ data, item }: TabProps) {
 }
 
 const AGAIN_MS = 3_000;
-/** Exporters send spans within seconds. After this time without a new span, the trace no longer changes. */
+/**
+ * A trace is treated as complete after this time without a new span, because exporters send their spans within seconds.
+ */
 const SETTLED_MS = 30_000;
 
 interface TraceSectionProps {
@@ -80,7 +82,7 @@ function TraceSection({ id, span, data: live }: TraceSectionProps) {
   );
 }
 
-/** The error of a failed call, in the words of the node where it arose. */
+/** Shows the error of a failed call, as reported by the node where the error arose. */
 function WhatFailed({ trace, span }: { readonly trace: TraceView; readonly span: string | null }) {
   const failed = failureIn(trace, span);
   if (failed === undefined) return null;

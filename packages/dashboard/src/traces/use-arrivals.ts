@@ -1,6 +1,7 @@
 /**
- * Returns a new object when the stream has reported messages or events, because new spans may then exist. It changes at most once per `everyMs`.
- * The store's span counters would not do: every request of this page creates a span itself.
+ * Returns a version for reloading traces. The version changes when the live stream reports messages or events, because
+ * new spans may then exist. It changes at most once per `everyMs`. The console's span count cannot serve as the
+ * version: every reload creates a span itself, and would trigger the next reload.
  */
 import { useMemo } from "react";
 import { useThrottled } from "../hooks/use-api.js";

@@ -96,8 +96,8 @@ interface SlowCallsProps {
 }
 
 /**
- * The newest failed calls of a line or of all lines, and then the slowest ones. The list changes only if the reader refreshes it, so that no row
- * moves before a click.
+ * Lists the newest failed calls and then the slowest calls, either between one caller and callee or overall. The list
+ * changes only when the user refreshes it, so that no row moves just before a click.
  */
 function SlowCalls({ from, to, live }: SlowCallsProps) {
   const query = { limit: SHOWN, ...(from !== null && { from }), ...(to !== null && { to }) };

@@ -102,7 +102,8 @@ export function curveBetween(
 ): readonly [Spot, Spot, Spot, Spot] {
   const steps = to.column - from.column;
   if (steps === 0) {
-    // Opposite directions use opposite sides.
+    // Both boxes are in the same column. Calls in opposite directions curve out on opposite sides, so that their lines
+    // do not overlap.
     const side = to.c >= from.c ? 1 : -1;
     const own = from === to ? wide / 4 : 0;
     const a = from.a + (side * long) / 2;
@@ -150,8 +151,9 @@ interface TypeCall {
 }
 
 /**
- * Which column each type has on the traffic map. Callers stand left of the types that they call. The last column has the types that call no others,
- * and each type is as far from it as its longest chain of calls. Calls that close a cycle do not count.
+ * Assigns each node type a column of the traffic map. Callers are to the left of the types that they call. Types that
+ * call no other type are in the last column. Every other type's distance from the last column is the length of its
+ * longest call chain. Calls that close a cycle are ignored.
  */
 export function typeColumns(types: readonly string[], calls: readonly TypeCall[]): ReadonlyMap<string, number> {
   const called = new Map<string, Set<string>>(types.map((type) => [type, new Set()]));

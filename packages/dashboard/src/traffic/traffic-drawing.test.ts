@@ -11,7 +11,10 @@ const CALLS = [
   ["broker", "registry"],
 ] as const;
 
-/** `count` nodes of each type and mesh, which all call each other like those of the demo. One node per type stands for a service. */
+/**
+ * Builds traffic among `count` nodes of each type and mesh, which call each other as in the demo. With a `count` of 1,
+ * the result resembles the map of services.
+ */
 function trafficOf(count: number, meshes = ["m1", "m2"]): Traffic {
   const nodes = (mesh: string, type: string) => Array.from({ length: count }, (_, at) => `${mesh}.${type}.${at}`);
   const ends = meshes.flatMap((mesh) => TYPES.flatMap((type) => nodes(mesh, type).map((key) => ({ key, mesh, type }))));
@@ -33,7 +36,7 @@ function trafficOf(count: number, meshes = ["m1", "m2"]): Traffic {
   return { ends, lines: [...lines, ...across] };
 }
 
-/** Pairs of boxes and labels that cover each other, and those that leave the drawing. */
+/** Returns the pairs of boxes or labels that overlap, and the boxes and labels that extend beyond the drawing. */
 function faultsOf({ ends, lines, width, height }: TrafficDrawing): string[] {
   const labels = lines.flatMap(({ key, label }) => (label === null ? [] : [{ key, ...label, ...LABEL }]));
   const rects = [...ends, ...labels];

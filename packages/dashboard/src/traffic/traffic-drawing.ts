@@ -1,6 +1,6 @@
 /**
- * The traffic map as boxes, paths and labels, for the available width. Positions depend only on who calls whom, so that
- * changing figures move no box. The code has no side effects.
+ * Lays out the traffic map as boxes, paths and labels for the available width. Positions depend only on who calls whom,
+ * so that boxes do not move when rates or latencies change. The code has no side effects.
  */
 import type { Point, Size } from "../layout/geometry.js";
 import { columnsOf, curveBetween, placesOf, type Spot, singleColumns } from "./places.js";
@@ -20,7 +20,10 @@ export interface TrafficDrawing extends Size {
   readonly lines: readonly DrawnLine[];
 }
 
-/** A dense map has labels only on its slowest lines, and only where there is room. */
+/**
+ * The size of the traffic map's boxes. If `isDense` is true, only the lines with the slowest calls are labelled, and
+ * only where there is room.
+ */
 export interface BoxStyle extends Size {
   readonly isDense: boolean;
 }
@@ -29,12 +32,12 @@ export const SERVICE_BOX: BoxStyle = { width: 104, height: 38, isDense: false };
 export const NODE_BOX: BoxStyle = { width: 64, height: 20, isDense: true };
 export const LABEL: Size = { width: 58, height: 16 };
 /**
- * Below this width, the map is rotated so that callers are above the boxes that they call. A dense map is not rotated
- * if it would then be too wide.
+ * Below this width, the map is rotated so that callers are above the boxes that they call. The map of individual nodes
+ * is not rotated if it would then be too wide.
  */
 const PHONE_PX = 560;
 const DENSE_LABELS = 16;
-/** On a dense map, calls faster than this get no label. */
+/** On the map of individual nodes, lines whose calls are faster than this are not labelled. */
 const SLOW_MS = 10;
 const TITLE = 26;
 /**
@@ -44,7 +47,7 @@ const MESH_GAP = 24;
 /** The margin beside the first and the last column. It holds the lines between boxes of the same column. */
 const EDGE = 40;
 const MIN_GAP = 77;
-/** The sizes of a dense map on a phone. */
+/** The sizes for the map of individual nodes on a phone. */
 const PHONE_EDGE = 20;
 const PHONE_GAP = 24;
 const PHONE_NODE_WIDTH = 52;

@@ -1,4 +1,4 @@
-/** The drawn map. Every line is a link, so the keyboard reaches it, too. */
+/** Renders the traffic map as SVG. Every line is a hyperlink, so that it can be reached by keyboard. */
 import { type CSSProperties, memo, useMemo, useState } from "react";
 import { durationText, partText, rateText, shortName } from "../format/texts.js";
 import { useSize } from "../hooks/use-size.js";
@@ -111,7 +111,7 @@ function cornerOf({ x, y }: Point): Point {
   return { x: x - LABEL.width / 2, y: y - LABEL.height / 2 };
 }
 
-/** The label of a line, drawn above all lines. Pointer events pass through it to the line's link. */
+/** The label of a line, drawn on top of all lines. Pointer events pass through the label to the line below. */
 function CallLabel({ line, isFaded }: { readonly line: DrawnLine; readonly isFaded: boolean }) {
   const { label, p95Ms } = line;
   if (label === null) return null;

@@ -1,4 +1,7 @@
-/** A map of the calls between services or nodes. Beside it are the calls of one line, and below it all figures. */
+/**
+ * The Traffic tab. It shows a map of the calls between services or nodes. A panel beside the map lists the calls of the
+ * selected line, and a table below has all figures.
+ */
 
 import type { ServiceEdge, ServiceRef } from "@meshwork/console/api-types";
 import { useMemo, useState } from "react";

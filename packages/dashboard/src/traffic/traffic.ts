@@ -1,6 +1,6 @@
 /**
- * What the traffic map shows: services or nodes, and one line for all calls from one to another. The code has no side
- * effects.
+ * Builds the data of the traffic map: a box for each service or node, and one line for all calls from one box to
+ * another. The code has no side effects.
  */
 import type { NodeView, ServiceEdge, ServiceGraph } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
@@ -79,7 +79,10 @@ function lineOf(key: string, edges: readonly ServiceEdge[]): TrafficLine {
   };
 }
 
-/** All live nodes, also those without calls, and the lines on which something was called within the last minute. */
+/**
+ * Builds the traffic map of individual nodes. It has all live nodes, even those without calls, and a line for each pair
+ * of nodes with a call in the last minute.
+ */
 export function nodeTraffic({ nodeEdges }: ServiceGraph, nodes: Iterable<NodeView>): Traffic {
   const lines = nodeEdges
     .filter(({ callsPerMinute }) => callsPerMinute !== 0)

@@ -1,4 +1,7 @@
-/** Enters and leaves the wall view, which fills the screen where the browser allows it. The view itself ends the full screen. */
+/**
+ * Enters and leaves the wall view, a large status display. Entering also requests full-screen mode. `WallView` ends
+ * that mode when it unmounts.
+ */
 import { routeHash } from "../state/route.js";
 
 export function enterWall(): void {

@@ -18,7 +18,7 @@ export function WallView({ data }: TabProps) {
     const onKey = ({ key }: KeyboardEvent) => {
       if (key === "Escape" || key === "w") leaveWall();
     };
-    // In full screen, the browser itself handles Escape.
+    // In full-screen mode, the browser consumes Escape and only ends that mode. Leave the wall view when that happens.
     const onScreen = () => {
       if (document.fullscreenElement === null) leaveWall();
     };

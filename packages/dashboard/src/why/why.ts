@@ -1,6 +1,7 @@
 /**
- * Explains why node A does not see node B, from both directories, their links, their processes and the latest events.
- * The code has no side effects. Each finding names its source. A node that did not answer is a finding, too.
+ * Explains why node A does not see node B, based on the two nodes' directories, connections and processes, and on the
+ * latest events. Each finding states its source. If a node did not answer, that is reported as a finding too. The code
+ * has no side effects.
  */
 import type { DirectoryLine, DirectoryView, EventView, LinkView, NodeView } from "@meshwork/console/api-types";
 import { ageText } from "../format/texts.js";

@@ -36,8 +36,8 @@ const HEADS = ["Error", "Event", "Key", num("Attempts"), num("Failed at")];
 export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
   const paging = usePaging();
   const target = targetOf("GET /api/groups/failed", { query: { ...group, ...paging.query } });
-  // The list is also reloaded when `done` changes, because an event that fails again leaves the `failed` count
-  // unchanged.
+  // Also reload the list when `done` changes. If a retried event fails again, its row changes although the `failed`
+  // count does not.
   const { data, failure, receivedAtMs, refresh } = useSlowApi(target, row?.failed ? `${row.failed} ${row.done}` : 0);
   const { mayRepair, asked, ask, handlers, note } = useRepairs<Settlement>(() => {
     refresh();
@@ -51,7 +51,8 @@ export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
       const { events } = await api.act(`POST /api/groups/${action}`, { body }, PATIENT);
       return settledText(action, events, row?.programs);
     };
-  // Fall back to the keeper's count, because a keeper can retry events that the console's node may not read.
+  // Fall back to the keeper's count if the list could not be loaded. The console's node may lack permission to read the
+  // failed events, but the keeper can still retry them.
   const failed = data?.failed ?? row?.failed ?? 0;
   const aside = mayRepair && failed > 0 && (
     <span className="row-actions">
@@ -145,7 +146,7 @@ function settledText(action: Settlement["action"], events: number, programs: num
   return `${counted} will run again${programs === 0 ? " when a program of the group starts" : ""}.`;
 }
 
-/** A click on an error searches for it. */
+/** Lists the most frequent errors with their counts. Clicking an error filters the failed events by it. */
 function ErrorCounts({ errors, onChoose }: { errors: FailedJobs["errors"]; onChoose: (text: string) => void }) {
   return (
     <ul className="box error-counts" aria-label="The most frequent errors">

@@ -1,4 +1,4 @@
-/** The groups and named readers of all topics. */
+/** The Work tab. It lists the groups and named readers of all topics. */
 import type { TopicView } from "@meshwork/console/api-types";
 import { useState } from "react";
 import { countText } from "../format/texts.js";

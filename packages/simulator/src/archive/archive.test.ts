@@ -1,4 +1,7 @@
-/** The real archive under random faults. `npm run sim -- archive` runs more schedules. */
+/**
+ * Runs the real archive code under random faults. Each seed yields one schedule of faults, and `npm run sim -- archive`
+ * runs more schedules.
+ */
 import { ARCHIVE_FAULTS, type ArchiveFault } from "@meshwork/events/testing";
 import { expect, test } from "vitest";
 import { runArchive } from "./run-archive.js";
@@ -6,7 +9,10 @@ import { runArchive } from "./run-archive.js";
 const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 500 : 30;
 /** Each test runs few schedules, so that it stays far below its time limit on a busy machine. */
 const GROUP = 10;
-/** The search for a failing schedule begins at this seed. A change of the code can move the failure to a later seed. */
+/**
+ * For each planted bug, the seed at which the search for a failing schedule begins. A change of the code can move the
+ * failure to a later seed.
+ */
 const FIRST_SEEDS: Record<ArchiveFault, number> = {
   "follow-named-twin": 43,
   "wait-until-settled": 88,

@@ -1,4 +1,4 @@
-/** The faults of the archive's schedules. They hit machines, disks, the network and the bucket. */
+/** Injects random faults into the archive simulation. The faults hit machines, disks, the network and the bucket. */
 import { backUp, restore, type UploadFault, type VirtualMachine } from "@meshwork/events/testing";
 import { BUCKET_FOLDER, type Fault, TOPIC, type World } from "./world.js";
 
@@ -6,7 +6,7 @@ type Files = ReadonlyMap<string, Uint8Array>;
 
 /**
  * The possible delays of a late upload. The longest delay exceeds the client's timeout of a minute, so such an upload
- * lands after the uploads that follow it.
+ * reaches the bucket after uploads that were started later.
  */
 const LATE_MS = [300, 2_000, 8_000, 70_000];
 /** The delay of an upload in a race between keepers. It is long enough for another keeper to take over meanwhile. */
@@ -25,7 +25,7 @@ export class Faults {
   readonly counts: Record<string, number> = {};
   readonly #world: World;
   readonly #backups = new Map<VirtualMachine, Files>();
-  /** By this time, all faulty requests have landed or failed. */
+  /** By this time, all requests that a fault has delayed have completed or failed. */
   #quietAtMs = 0;
   #isSplit = false;
 
@@ -76,7 +76,7 @@ export class Faults {
     else bucket.damage(path);
   }
 
-  /** Resolves when all faults have ended, and all late uploads have landed. */
+  /** Ends all faults. Resolves when all delayed uploads have reached the bucket. */
   async end(): Promise<void> {
     const { mesh, nowMs } = this.#world;
     mesh.bucket.faultOfUpload = undefined;
@@ -150,8 +150,8 @@ export class Faults {
   }
 
   /**
-   * Replaces the topic's files on a machine. Events that were on this keeper's disk, and are now on no keeper's disk,
-   * are recorded as allowed losses.
+   * Replaces the topic's files on a machine. If the machine is a keeper and held the last copy of an event among the
+   * keepers, that event is recorded as an allowed loss.
    */
   async #setDisk(machine: VirtualMachine, files: Files): Promise<void> {
     const { mesh, keepers, destroyed } = this.#world;

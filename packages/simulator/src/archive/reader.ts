@@ -1,11 +1,14 @@
-/** A program that stores its position with each event. It judges what it gets by the promises of the manual. */
+/**
+ * A simulated reader that saves its position after each event. It checks the events that it receives against the
+ * guarantees of the manual.
+ */
 import type { VirtualNode } from "@meshwork/events/testing";
 import { writerOf } from "@meshwork/log";
 import { type Sale, TOPIC, type World } from "./world.js";
 
 /**
- * The pauses of a slow reader. A reader has 5 s to finish a file that was deleted, so it loses that file during the
- * longest pause.
+ * The possible pauses of a slow reader. A deleted log file stays readable for only 5 s, so the longest pause makes the
+ * reader lose access to such a file.
  */
 const PAUSES_MS = [0, 0, 0, 1_000, 7_000];
 
@@ -14,9 +17,9 @@ export class Reader {
   readonly #world: World;
   readonly #name: string;
   readonly #tags = new Set<string>();
-  /** Holds the highest number that the reader has got of each incarnation. */
+  /** The highest event number that the reader has received from each incarnation of a writer. */
   readonly #highest = new Map<string, number>();
-  /** Holds the sum of `missed` for each writer. */
+  /** For each writer, the total number of events that reads have reported as `missed`. */
   readonly #missed = new Map<string, number>();
   #last: { readonly position: string } | undefined;
 
@@ -26,7 +29,7 @@ export class Reader {
     this.isSlow = isSlow;
   }
 
-  /** Resumes reading after the last event. Resolves with the reason if the read has failed or its process has ended. */
+  /** Resumes reading after the last event. Resolves with the reason if the read fails or the node's process ends. */
   async read(node: VirtualNode, live: boolean): Promise<string | undefined> {
     this.#world.log(`${this.#name} reads at ${node.name}`);
     const reading = this.#read(node, live).then(() => undefined, String);
@@ -67,7 +70,10 @@ export class Reader {
     return loss === "none" && !isRace && !faults.some((fault) => disturbing.includes(fault));
   }
 
-  /** A read that ends normally must return all that its keeper has or had when the read began. */
+  /**
+   * Reads to the end at this keeper. If the read ends normally, it must have returned every event that the keeper had
+   * received before the read began, including events that are now only in the archive.
+   */
   async readAllOf(keeper: VirtualNode): Promise<void> {
     const asking = keeper.events.topic(TOPIC).position();
     const seen = await Promise.race([asking.catch(() => undefined), keeper.ended]);
@@ -81,7 +87,10 @@ export class Reader {
     return sales.filter((sale) => this.#world.mustExist(sale) && !this.#tags.has(sale.tag));
   }
 
-  /** Events may be absent only if the bucket is damaged, and `missed` has counted them. */
+  /**
+   * Reports a failure if the reader lacks any of these events. A missing event is excused only if the bucket is damaged
+   * and the read has reported the loss in `missed`.
+   */
   expect(verdict: string, sales: readonly Sale[]): void {
     const lacking = this.lacking(sales);
     const isCounted = ({ writer }: Sale) =>

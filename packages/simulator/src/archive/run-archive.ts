@@ -1,17 +1,18 @@
 /**
- * One schedule of the archive. Keepers with tiny disks fill one bucket under random faults, while programs append and
- * read. Then the faults end, all nodes stop, and an empty keeper has to serve the topic from the bucket alone.
+ * Runs one random schedule of the archive simulation. Keepers with tiny disks fill one bucket under random faults,
+ * while programs append and read. Then the faults end, all nodes stop, and an empty keeper has to serve the topic from
+ * the bucket alone.
  *
- * | verdict | the promise that is broken |
+ * | verdict | the guarantee that is broken |
  * |---|---|
- * | `lost` | The empty keeper gives each confirmed event, also after an old position. |
- * | `duplicated`, `order` | A reader gets each event once, and in its writer's order unless a keeper had to catch up. |
- * | `skipped` | A read that ends fails if it leaves events out, or counts them in `missed`. |
- * | `stuck` | A live reader gets all events after the faults have ended. |
+ * | `lost` | The empty keeper serves each confirmed event, even to a reader with an old position. |
+ * | `duplicated`, `order` | A reader receives each event once, in its writer's order unless a keeper had to catch up. |
+ * | `skipped` | A read that leaves events out either fails or reports them in `missed`. |
+ * | `stuck` | A live reader receives all events after the faults have ended. |
  * | `unreadable` | An undamaged bucket can be read. |
- * | `disk` | `bytes` limits the disk when the bucket works. |
- * | `deleted-early`, `not-expired` | Only `days` deletes objects, and it deletes the old ones. |
- * | `leftovers`, `uncaught`, `unsettled` | Nothing outlives `close`, ends a process, or waits for ever. |
+ * | `disk` | While the bucket works, the `bytes` setting limits a keeper's disk usage. |
+ * | `deleted-early`, `not-expired` | Objects are deleted when they exceed the retention (`days`), and only then. |
+ * | `leftovers`, `uncaught`, `unsettled` | No resource outlives `close`, no error is uncaught, and no call hangs. |
  */
 import { ARCHIVE_FAULTS, type ArchiveFault, backUp } from "@meshwork/events/testing";
 import { catchingRejections } from "../events/run-events.js";
@@ -26,14 +27,14 @@ const MAX_RUN_MS = 3_600_000;
 /** After the faults, the mesh has this time for each kind of recovery. */
 const RECOVERY_MS = 400_000;
 /**
- * The most files that a keeper's disk may hold. It allows for the events of the newest objects, which stay on disk
- * until these objects are settled (docs/archive-format.md).
+ * The most log files that a keeper's disk may hold. The limit leaves room for the events of the newest archive objects,
+ * which stay on disk for a while after their upload (docs/archive-format.md).
  */
 const MAX_FILES = 5;
 
 export interface ArchiveOptions {
   readonly seed: number;
-  /** Disables one rule of the real code, to prove that some schedule then fails. */
+  /** Plants a bug by disabling one safeguard of the real code, to prove that some schedule then fails. */
   readonly omit?: ArchiveFault | undefined;
   /**
    * If this is set to any string, the result includes a trace of everything that the programs, the faults and the
@@ -46,7 +47,7 @@ export interface ArchiveResult {
   readonly failure: string | undefined;
   readonly events: number;
   readonly objects: number;
-  /** Counts the objects that had the number of another object. */
+  /** The number of archive objects that were uploaded under the same number as another object. */
   readonly twins: number;
   readonly faults: Readonly<Record<string, number>>;
   readonly trace: readonly string[] | undefined;
@@ -55,7 +56,8 @@ export interface ArchiveResult {
 export async function runArchive({ seed, omit, traced }: ArchiveOptions): Promise<ArchiveResult> {
   const restore = omit && ARCHIVE_FAULTS[omit]();
   const { stackTraceLimit } = Error;
-  // Every aborted wait and missing file builds an error. Only a traced run pays for their stacks.
+  // Turn stack traces off unless the run is traced. They are expensive, because every aborted wait and every missing
+  // file creates an error.
   if (traced === undefined) Error.stackTraceLimit = 0;
   const world = new World(seed, traced !== undefined);
   const faults = new Faults(world);
@@ -152,8 +154,8 @@ async function judgeRecovery(world: World, live: Reader): Promise<void> {
     const files = async () =>
       [...(await backUp(mesh, name, TOPIC)).keys()].filter((file) => file.endsWith(".log")).length;
     const isSmall = async () => (await files()) <= MAX_FILES;
-    // After a split, the bucket's last object can hold events of this keeper's oldest file. That file cannot be deleted
-    // until later objects exist, so append more events.
+    // After a network partition, the bucket's last object can hold events of this keeper's oldest file. That file
+    // cannot be deleted until later objects exist, so append more events.
     for (let round = 0; round < 3 && !(await isSmall()); round++) {
       world.append(node!, 0);
       await mesh.sleep(30_000);

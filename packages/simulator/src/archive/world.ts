@@ -1,4 +1,7 @@
-/** The mesh of one schedule of the archive, its plan, and all events that its writers have appended. */
+/**
+ * The state of one run of the archive simulation: the virtual mesh, its randomly drawn configuration (`Plan`), and all
+ * events that the writers have appended.
+ */
 import { type MachineOptions, type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 
 export const TOPIC = "sales";
@@ -29,18 +32,18 @@ interface Plan {
   readonly keepers: number;
   readonly diskBytes: number;
   /**
-   * In a race, the keepers are split from the start and uploads are faulty. They then upload objects with the same
-   * number but different events.
+   * If true, the keepers are partitioned from the start and uploads are faulty. The keepers then race to upload objects
+   * with the same number but different events.
    */
   readonly isRace: boolean;
   readonly isClosed: boolean;
-  /** Says how objects can get lost. */
+  /** How objects can disappear from the bucket in this run. */
   readonly loss: "none" | "damage" | "expiry";
   readonly faults: readonly Fault[];
 }
 
 export interface Sale {
-  /** This string occurs in the event, and nowhere else in a log file. */
+  /** A unique string in the event's body, by which the event can be found in the bytes of a log file. */
   readonly tag: string;
   readonly writer: string;
   readonly incarnation: string;
@@ -55,7 +58,9 @@ export class World {
   readonly writers: VirtualMachine[];
   /** A keeper has confirmed these events. */
   readonly confirmed: Sale[] = [];
-  /** Holds the tags of the events that may be lost, because a fault has destroyed them on the last keeper's disk. */
+  /**
+   * The tags of the events that are allowed to be lost, because a fault has destroyed their last copy on any keeper.
+   */
   readonly destroyed = new Set<string>();
   readonly findings: string[] = [];
   readonly trace: string[] | undefined;
@@ -87,7 +92,7 @@ export class World {
     return this.mesh.clock.nowMs();
   }
 
-  /** The names of the objects that the bucket has now, without markers. */
+  /** The names of the numbered objects that the bucket holds now. Marker files, such as `expired-…`, are left out. */
   get objects(): string[] {
     return this.mesh.bucket.namesIn(BUCKET_FOLDER).filter((name) => /^\d/.test(name));
   }

@@ -72,7 +72,10 @@ export class Host {
     this.frozenSinceMs = this.world.nowMs;
   }
 
-  /** Overdue timers run before inputs, because a process notices the time before it reads its sockets. */
+  /**
+   * Resumes a frozen host. Overdue timers run before pending inputs, because a real event loop also runs its timers
+   * before it reads its sockets.
+   */
   thaw(): void {
     if (!this.frozen) return;
     this.frozen = false;

@@ -1,9 +1,9 @@
 /**
- * A timer whose deadline changes often. `set` gives the new deadline. If a timer is already armed for an earlier time,
- * it stays in the queue. When it fires too early, it arms the next one. A machine that moves its deadline with each
- * input therefore does not add an event each time.
+ * A timer whose deadline changes often. `set` changes the deadline. If an underlying timer is already armed for an
+ * earlier time, it is not cancelled. Instead it fires early and then re-arms itself. A state machine can thus postpone
+ * its deadline on every input without adding an entry to the event queue each time.
  *
- * Owner: the driver of a machine. It ends when its host stops.
+ * Owner: the driver of a state machine. The timer ends when its host stops.
  */
 import type { Host, HostTimer } from "./host.js";
 

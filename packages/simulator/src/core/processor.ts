@@ -1,8 +1,9 @@
 /**
- * The processor of a slow host, or of several. It handles their work in order of arrival. If there is more work than it can
- * do, everything on these hosts is late.
+ * Simulates a slow CPU, which one or several hosts use. It handles their work in order of arrival. If there is more
+ * work than it can do, everything on these hosts is delayed.
  *
- * Owner: the scenario, which assigns it to hosts. Waiting work is bounded by what is scheduled and sent.
+ * Owner: the scenario, which assigns the processor to hosts. The backlog is bounded by the timers and messages that the
+ * simulation creates.
  */
 import type { Scheduler, Task } from "./task.js";
 

@@ -65,8 +65,8 @@ export class World {
 }
 
 /**
- * A running 64-bit digest of all events in order. Two runs are equal if their digests are. It is not cryptographic,
- * because nobody attacks it.
+ * A running 64-bit hash of all simulation events in order. Two runs with the same hash are considered identical. The
+ * hash is not cryptographic, because it only has to detect accidental differences.
  */
 class Trace {
   #high = 0x6a09e667;

@@ -1,4 +1,7 @@
-/** Signs the rules of a schedule. Each document has the newest rule of every topic. */
+/**
+ * The simulated mesh's authority, which signs the topic rules. Each signed document contains the newest rule of every
+ * topic.
+ */
 import type { VirtualMachine } from "@meshwork/events/testing";
 import type { Rule } from "@meshwork/protocol";
 import type { World } from "./world.js";
@@ -6,7 +9,7 @@ import type { World } from "./world.js";
 export const serialAt = ({ rules }: VirtualMachine): number => rules?.serial ?? 0;
 
 export class Authority {
-  /** The serial of the newest document. */
+  /** The serial number of the newest rules document. */
   serial = 0;
   readonly #world: World;
   readonly #rules = new Map<string, Rule>();
@@ -26,7 +29,7 @@ export class Authority {
     world.mesh.signRules(rules, (world.anyNode() ?? world.random.pick(world.mesh.machines)).name);
   }
 
-  /** Counts the machines that have only rules from before this serial. */
+  /** Returns the number of machines whose rules document is older than `serial`. */
   countLacking(serial = this.serial): number {
     return this.#world.mesh.machines.filter((machine) => serialAt(machine) < serial).length;
   }

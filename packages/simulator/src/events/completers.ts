@@ -1,6 +1,6 @@
 /**
- * Programs that ask whether the topic is complete up to a time, and the judge that checks that no earlier event arrives
- * after a "yes".
+ * Simulates programs that ask whether the topic is complete up to a given time. Checks that, after a positive answer,
+ * no event from before that time arrives.
  */
 import type { Completeness, SiteList } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
@@ -11,7 +11,8 @@ import type { Sale, Writers } from "./writers.js";
 interface Promised {
   readonly answer: Completeness;
   /**
-   * The writers that the answer covers. A writer that is not declared and has never delivered an event is not covered.
+   * The writers that the answer covers. A writer is not covered if it has neither been declared as a writer of the
+   * topic nor ever delivered an event.
    */
   readonly writers: ReadonlySet<string>;
 }
@@ -82,7 +83,8 @@ export class Completers implements Workload {
       const epochMs = node.host.clock.wallMs() - world.mesh.machine(node.name).clockErrorMs - world.nowMs;
       for await (const { from, time, json } of node.read<Sale>(TOPICS.events, { after, live: false, looks: true })) {
         const { serial, storedAtMs } = this.#writers.offered[json().serial]!;
-        // A keeper can have an event that its writer has never stored, because the writer has crashed.
+        // `storedAtMs` is undefined if the writer crashed after sending the event to a keeper, but before storing it on
+        // its own disk.
         if (storedAtMs === undefined || !writers.has(writerOf(from.id)) || this.#setBack.has(from.id)) continue;
         if (time <= untilMs || (!this.#wasKeeperAhead && epochMs + storedAtMs < untilMs)) return serial;
       }
@@ -91,7 +93,10 @@ export class Completers implements Workload {
     if (late !== undefined) world.find("complete/late-event", `${late} came after ${JSON.stringify(answer)}`);
   }
 
-  /** In a healed mesh, each machine is listed, and the topic becomes complete up to what the slowest clock shows. */
+  /**
+   * Checks that, once the mesh has healed, the roster lists every machine, and the topic becomes complete up to the
+   * time on the slowest clock.
+   */
   async #judgeRoster(): Promise<void> {
     const world = this.#world;
     const { machines } = world.mesh;

@@ -1,6 +1,6 @@
 /**
- * Programs use a topic that the authority deletes and later allows again. The judge checks that deleted events are
- * gone, and that no other events are lost.
+ * Simulates programs that use a topic which the authority deletes and later allows again. Checks that the deleted
+ * events are gone, and that no other events are lost.
  */
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { MeshError } from "@meshwork/protocol";
@@ -12,7 +12,7 @@ const { deleted: TOPIC, lookalike: LOOKALIKE } = RULED;
 
 interface Written {
   readonly topic: string;
-  /** The serial of the rules that the writer had. */
+  /** The serial number of the rules document that the writer had when it appended the event. */
   readonly rules: number;
   isStored: boolean;
 }
@@ -22,7 +22,7 @@ export class Deletions implements Workload {
   readonly #authority: Authority;
   /** The body of each event is its index in this list. */
   readonly #written: Written[] = [];
-  /** The serial of the last rules that began a deletion. */
+  /** The serial number of the rules document that most recently deleted the topic. */
   #deletedBy = 0;
   #isDeleted = false;
 
@@ -53,7 +53,7 @@ export class Deletions implements Workload {
     if (this.#isDeleted) this.#deletedBy = authority.serial;
   }
 
-  /** Resolves with the error, if there is one. */
+  /** Appends an event. Resolves with the error if the append fails. */
   async #append(node: VirtualNode, topic: string): Promise<MeshError | undefined> {
     const world = this.#world;
     const machine = world.mesh.machine(node.name);
@@ -123,7 +123,10 @@ export class Deletions implements Workload {
   }
 }
 
-/** Each program leaves files of its own kind, and runs until its node closes or the topic is deleted. */
+/**
+ * Programs that each create a different kind of file, all of which the topic's deletion must remove. Each program runs
+ * until its node closes or the topic is deleted.
+ */
 const PROGRAMS: readonly ((node: VirtualNode) => Promise<unknown>)[] = [
   (node) => node.table(TOPIC),
   (node) =>

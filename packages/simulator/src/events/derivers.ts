@@ -1,11 +1,11 @@
-/** Programs that call `derive` on one or two nodes, and the judge of the results. */
+/** Simulates programs that call `derive` on one or two nodes, and checks the derived events. */
 import type { DerivedTopic, TopicEvent } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { Disturbance } from "./history.js";
 import { isKeeper, isUsable, TOPICS, type Workload, type World } from "./world.js";
 import type { Sale } from "./writers.js";
 
-/** A result is stored within this time after the function was called. */
+/** A derived event is assumed to be stored within this time after the function that computes it was called. */
 const STORING_MS = 5_000;
 
 export class Derivers implements Workload {
@@ -16,7 +16,9 @@ export class Derivers implements Workload {
   readonly #hasLabels: boolean;
   /** The derived topic of each node. The value is undefined while the node's call of `derive` or `close` is pending. */
   readonly #running = new Map<VirtualNode, DerivedTopic | undefined>();
-  /** The times of the function's first and last call, for each serial number. */
+  /**
+   * When the function passed to `derive` was first and last called for each source event, by the event's serial number.
+   */
   readonly #ran = new Map<number, { readonly firstMs: number; readonly lastMs: number }>();
 
   constructor(world: World) {

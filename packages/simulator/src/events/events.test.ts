@@ -1,4 +1,7 @@
-/** Programs on the real code of events, under random faults. `npm run sim -- events` runs more schedules. */
+/**
+ * Runs simulated programs against the real code of `@meshwork/events` under random faults. Each seed yields one
+ * schedule, and `npm run sim -- events` runs more schedules.
+ */
 import type { PlantedFault } from "@meshwork/events/testing";
 import { expect, test } from "vitest";
 import type { Verdict } from "./findings.js";
@@ -69,7 +72,7 @@ const leaves = { programs: [], leaves: 2 } as const;
 const workers = { programs: ["workers"] } as const;
 
 type Rule = [PlantedFault, Verdict, seed: number, Partial<Plan>];
-/** This schedule takes as long as all others together. */
+/** This test case is kept separate because it takes as long as all other cases together. */
 const WITH_FLOOD: Rule = [
   "search-gaps",
   "bounded/long-step",
@@ -78,7 +81,7 @@ const WITH_FLOOD: Rule = [
 ];
 
 /**
- * Each case disables a rule, and names a seed whose schedule then fails. If a change of the code makes that seed pass,
+ * Each case plants a bug, and specifies a seed whose schedule then fails. If a change of the code makes that seed pass,
  * the test tries the following seeds.
  */
 test.each<Rule>([

@@ -1,6 +1,7 @@
 /**
- * Programs append to a topic whose retention (`days`) the authority changes. After the faults, one writer is cut off
- * while the old events expire. The writer reconnects when a new keeper starts, and the judge then checks every disk.
+ * Simulates programs that append to a topic while the authority changes its retention (`days`). After the faults, one
+ * writer is cut off while the old events expire. The writer reconnects when a new keeper starts, and every disk is then
+ * checked.
  */
 import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
 import { type EventName, Position, writerOf } from "@meshwork/log";
@@ -22,16 +23,16 @@ const PAUSE_MS = 4_000;
 interface Written {
   readonly machine: VirtualMachine;
   readonly atMs: number;
-  /** The event's name. It is set only if the writer was told that the event is stored. */
+  /** The event's incarnation and number. They are set only if the append was reported as successful. */
   name?: EventName;
 }
 
 export class Expiries implements Workload {
   readonly #world: World;
   readonly #authority: Authority;
-  /** The body of each event has its index in this list. */
+  /** All attempted appends. Each event's body contains the event's index in this list. */
   readonly #written: Written[] = [];
-  /** Holds the events that any keeper has had. */
+  /** The events that have ever reached a keeper. */
   readonly #confirmed = new Position();
 
   constructor(world: World, authority: Authority) {
@@ -40,8 +41,8 @@ export class Expiries implements Workload {
   }
 
   /**
-   * Records which events a starting keeper has seen. If the topic has no retention at that moment, the keeper forgets
-   * what it has deleted, so that it can get all events back.
+   * Records which events a keeper had seen when it starts. This cannot wait until the end: a keeper that starts while
+   * the topic has no retention forgets which events it has deleted, in order to fetch them again.
    */
   onStart({ name }: VirtualNode): void {
     if (!isKeeper(name)) return;
@@ -116,7 +117,8 @@ export class Expiries implements Workload {
     let unseen: readonly Written[] = [];
     await world.settle(async () => {
       const seen = this.#confirmed;
-      // A keeper does not pull the events that another keeper has already deleted.
+      // Combine what all keepers have seen, because an event may expire at one keeper before another keeper has pulled
+      // it.
       for (const each of world.keepers)
         seen.merge(await world.onNode(({ events }) => events.topic(TOPIC).position(), each));
       unseen = this.#written.filter(
@@ -130,7 +132,8 @@ export class Expiries implements Workload {
       let lost = -1;
       await world.settle(async () => {
         const found = new Set(await this.#indexesOn(keeper));
-        // Ages count from the newest event. A wrong clock can make that event as new as the keeper's own time.
+        // Retention measures an event's age from the topic's newest event. If a clock is wrong, the newest event's
+        // timestamp can be as late as the keeper's current time.
         const newestMs = world.mesh.machines.every(hasRightClock) ? (this.#written.at(-1)?.atMs ?? 0) : world.nowMs;
         lost = this.#written.findIndex(
           ({ machine, name, atMs }, at) =>
@@ -147,5 +150,5 @@ export class Expiries implements Workload {
   }
 }
 
-/** A clock that a fault has set wrong stays wrong. */
+/** Whether no fault has changed the machine's clock. Such a change lasts for the rest of the run. */
 const hasRightClock = ({ clockErrorMs }: VirtualMachine): boolean => clockErrorMs === 0;

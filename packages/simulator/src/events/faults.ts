@@ -1,4 +1,4 @@
-/** Harms machines, disks and the network at random. Each fault ends by itself, or with `heal`. */
+/** Injects random faults into machines, disks and the network. Each fault ends by itself, or when `heal` is called. */
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { Position } from "@meshwork/log";
 import { openLog, type SimulatedDisk } from "@meshwork/log/testing";
@@ -11,7 +11,7 @@ const STEP_BACK_MS = 60_000;
 export class Faults {
   readonly counts: Record<string, number> = {};
   readonly #world: World;
-  /** These functions end the faults that still last. */
+  /** For each active fault, the function that ends it. */
   readonly #endings = new Set<() => void>();
   #isSplit = false;
 
@@ -93,7 +93,9 @@ export class Faults {
     mesh.clock.after(random.pick([300, 3_000, 12_000, 40_000]), end);
   }
 
-  /** Removes a log file from the first keeper's disk, but only if another keeper has all of that keeper's events. */
+  /**
+   * Removes a log file from the first keeper's disk, but only if another keeper has a copy of every event on that disk.
+   */
   async #loseFile(): Promise<void> {
     const { keepers, history, random, nowMs } = this.#world;
     const [{ node, name, drive }] = keepers as [(typeof keepers)[number]];

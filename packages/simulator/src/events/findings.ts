@@ -1,4 +1,7 @@
-/** The judges, each with the promise of the manual that it checks, and the ways in which that promise can be broken. */
+/**
+ * The checks of the events simulation. Each entry is a guarantee from the manual, with a list of the ways in which that
+ * guarantee can be violated.
+ */
 export const JUDGES = {
   /** Every event of a group ends as done or as failed, and a retried event runs again. */
   handled: ["never-ended", "not-run-again"],
@@ -9,13 +12,14 @@ export const JUDGES = {
   /** If a worker has spare capacity, an event whose key is not busy starts within a bounded time. */
   blocking: ["free-key-waits"],
   /**
-   * A table that a connected node opens has every value that a keeper had confirmed. All tables end with the same
-   * values. The exception is a table which says that it has missed events, and only a keeper's limit may cause that.
+   * When a connected node opens a table, the table has every value that a keeper had confirmed. All copies of the table
+   * end with the same values. The exception is a copy that reports `hasMissedEvents`, which may happen only if the
+   * keepers have a size limit.
    */
   tables: ["stale-when-opened", "stale-for-ever", "foreign-value", "differ", "false-alarm"],
   /** A cursor skips nothing, and never moves back. A live read loop keeps running, whatever happens to other nodes. */
   cursors: ["skipped", "moved-back", "loop-failed"],
-  /** Readers see each result once. */
+  /** Readers of a derived topic see each result exactly once. */
   derive: ["result-twice", "result-missing"],
   /** Calls, errors and the status report correctly which events were stored. */
   counts: ["lost", "duplicated", "refused-but-stored", "held-back", "keeper-lacks", "wrong-status"],
@@ -29,14 +33,20 @@ export const JUDGES = {
    * of other topics.
    */
   deletion: ["left-on-disk", "not-refused", "came-back", "took-others"],
-  /** A new keeper gets the history from other keepers, and does not get what their limits have deleted. */
+  /**
+   * A new keeper receives the history from the other keepers, and does not receive events that their retention has
+   * deleted.
+   */
   replacement: ["uploaded-again", "deleted-returned", "newest-lost"],
   /**
    * Once a topic is reported complete up to a time, no earlier event arrives. In a healed mesh, each site is listed and
    * the topic becomes complete.
    */
   complete: ["late-event", "never", "site-unlisted"],
-  /** A leaf finds a home, loses no confirmed event with that home, spares its uplink, and stays out once it is revoked. */
+  /**
+   * A leaf finds a home, loses no confirmed event if that home dies, does not upload its events again to a new home,
+   * and cannot rejoin once it is revoked.
+   */
   leaves: ["homeless", "confirmed-lost", "uploaded-again", "revoked-got-in"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],

@@ -1,6 +1,7 @@
 /**
- * A careless or hostile program. It copies an event that meshwork has written, gives one header or field an odd value,
- * and appends the copy. That may confuse a group, but it must not end a process or stop the group.
+ * Simulates a careless or hostile program. It copies an event that meshwork has written, sets one header or field to an
+ * unexpected value, and appends the copy. The copy may confuse a group, but it must not crash a process or stop the
+ * group.
  */
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { Workload, World } from "./world.js";

@@ -1,4 +1,7 @@
-/** Watches the jobs of one group while they run. It judges repeats, the order within a key, and keys that wait. */
+/**
+ * Watches the jobs of one group while they run. It checks that no job is repeated without cause, that the events of a
+ * key run in order, and that no event waits needlessly.
+ */
 import type { VirtualNode } from "@meshwork/events/testing";
 import { RECOVERY_MS } from "./history.js";
 import { isKeeper, type World } from "./world.js";
@@ -7,13 +10,13 @@ import type { Offered } from "./writers.js";
 /** An event whose key is not busy must start within this time. */
 const FREE_KEY_MS = 15_000;
 
-/** One call of `work`. */
+/** A worker of the group. Each call of `node.work` creates one worker. */
 export interface Member {
   readonly node: VirtualNode;
   readonly parallel: number;
   readonly sinceMs: number;
   running: number;
-  /** The last time at which the member was running as many jobs as it may. */
+  /** The last time at which the worker was running its maximum number of parallel jobs. */
   fullAtMs: number;
   isClosing: boolean;
 }
@@ -27,14 +30,14 @@ export interface Run {
 }
 
 interface KeyState {
-  /** These stored events have never run. */
+  /** The stored events of this key that no worker has started yet. */
   readonly waiting: Set<Offered>;
-  /** The ids of events that have begun and are not done. */
+  /** The ids of the events that a worker has started but not completed. */
   readonly open: Set<string>;
   /** The last time at which an event of the key was done. */
   doneAtMs: number;
   last: Run | undefined;
-  /** Holds the last event of each writer that has begun. */
+  /** For each writer, its latest event that a worker has started. */
   readonly begun: Map<VirtualNode, Offered>;
 }
 
@@ -121,8 +124,8 @@ export class GroupJudge {
   }
 
   /**
-   * Whether the leader may have lost track of this run, which would excuse a repeat. A single keeper that stops or
-   * starts, a broken connection and a worker's graceful stop are no excuse.
+   * Whether the leader may have lost track of this job, in which case the job may run again. A repeat is not excused by
+   * a single keeper that stops or starts, by a broken connection, or by a worker's graceful stop.
    */
   #mayBeRepeated({ member, fromMs, outcome }: Run): boolean {
     const { node, sinceMs, isClosing } = member;
@@ -143,17 +146,17 @@ export class GroupJudge {
   }
 
   /**
-   * Reports events that wait although their key is not busy and a member has spare capacity. Call this periodically.
+   * Reports events that wait although their key is not busy and a worker has spare capacity. Call this periodically.
    */
   judgeWaiting(): void {
     const { history, nowMs } = this.#world;
     const sinceMs = nowMs - FREE_KEY_MS;
     const hasRoom = (member: Member) =>
       !member.isClosing && member.node.life.isAlive && Math.max(member.sinceMs, member.fullAtMs) < sinceMs;
-    // Allow for `graceMs`, during which a new leader waits for the members of the previous leader.
+    // Allow for `graceMs`, during which a new leader waits for the previous leader's workers.
     if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.members].some(hasRoom)) return;
-    // A member with high latency seems idle while its jobs are in transit. The group therefore counts as busy while it
-    // works through a backlog of events without a key.
+    // A worker with high latency seems idle while its jobs are in transit. The group is therefore treated as busy while
+    // it works through a backlog of events without a key.
     const keyless = this.#stateOf(undefined);
     if (keyless.waiting.size > 0 && keyless.doneAtMs >= sinceMs) return;
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {

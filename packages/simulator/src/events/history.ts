@@ -1,4 +1,7 @@
-/** Records when the mesh was disturbed, so that a judge can tell whether the manual allows what has happened. */
+/**
+ * Records when faults disturbed the mesh. The checks use this to decide whether a fault excuses an anomaly, such as a
+ * repeated job.
+ */
 import type { VirtualClock } from "@meshwork/log/testing";
 
 /** A mesh has recovered from a disturbance after this time. */
@@ -19,7 +22,7 @@ export interface Disturbance {
     | "forged";
   /** The affected machine, or undefined if the disturbance concerns the whole mesh. */
   readonly machine: string | undefined;
-  /** A split has cut these machines off from the others. */
+  /** For a network partition, the machines that were cut off from the rest. */
   readonly side?: readonly string[] | undefined;
   readonly fromMs: number;
   /** When the disturbance ended. The value is infinite while the disturbance lasts. */

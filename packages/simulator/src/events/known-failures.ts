@@ -1,6 +1,7 @@
 /**
- * The faults that random schedules find in today's code. A finding with one of their verdicts does not fail a schedule.
- * Remove an entry when you repair its fault. `seed` names a schedule that showed the fault when it was listed.
+ * Lists the known bugs that random schedules find in the current code. A violation that matches an entry's `verdicts`
+ * does not fail a schedule. Remove an entry when you fix its bug. `seed` identifies a schedule that showed the bug when
+ * the entry was added.
  */
 import type { Finding, Verdict } from "./findings.js";
 import type { Plan } from "./plan.js";
@@ -9,7 +10,7 @@ interface KnownFailure {
   readonly fault: string;
   readonly seed: number;
   readonly verdicts: readonly Verdict[];
-  /** Only schedules with such a plan can show the fault. */
+  /** Returns whether a schedule with this plan can trigger the bug. */
   readonly needs?: (plan: Plan) => boolean;
 }
 

@@ -1,4 +1,7 @@
-/** The faults that strike only leaves, and the judge of their homes. The other workloads run the programs of leaves. */
+/**
+ * Injects the faults that affect only leaves, and checks that each leaf finds a home. The programs that run on leaves
+ * belong to the other workloads.
+ */
 import type { VirtualNode } from "@meshwork/events/testing";
 import { RECOVERY_MS } from "./history.js";
 import { isUsable, type Workload, type World } from "./world.js";
@@ -15,7 +18,7 @@ export class Leaves implements Workload {
     this.#faultChance = world.random.pick([0, 0.05, 0.15]);
   }
 
-  /** The mesh counts as disturbed for as long as a leaf has no home. */
+  /** Records a disturbance for as long as a leaf has no home, so that the checks excuse its effects. */
   onStart({ name, ended }: VirtualNode): void {
     const world = this.#world;
     const { leaf } = world.mesh.machine(name);

@@ -1,4 +1,7 @@
-/** What an operator does with `mesh topics`. Like the real command, each action first asks for the status. */
+/**
+ * Simulates an operator who runs `mesh topics` commands. Like the real command, each action first queries the topic's
+ * status.
+ */
 import { askForStatus, forgetConsumer, settleFailed } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import { type GroupFigures, newestGroups } from "@meshwork/protocol";
@@ -21,7 +24,10 @@ export async function retry(world: World, node: VirtualNode, topic: string, grou
   world.log(`${node.name} retries ${count} events of ${group}`);
 }
 
-/** Resolves with false if the command refuses, because the group is unknown or has members. */
+/**
+ * Simulates `mesh topics --forget`. Resolves with false if the command refuses, because the group is unknown or has
+ * workers.
+ */
 export async function forget(world: World, node: VirtualNode, topic: string, group: string): Promise<boolean> {
   const figures = await statusOf(node, topic, group);
   if (figures === undefined || figures.members > 0) return false;

@@ -1,6 +1,6 @@
 /**
- * Draws what one schedule consists of. Each schedule gets only some of the programs, workloads and faults. With all of
- * them at once, the judges would have an excuse for nearly everything.
+ * Draws the random configuration of one simulation run. Each run uses only some of the programs, workloads and faults.
+ * If all faults occurred in every run, the checks would have to excuse nearly every anomaly.
  */
 import type { KeepLimits } from "@meshwork/events";
 import type { Random } from "@meshwork/protocol/testing";
@@ -12,7 +12,7 @@ export type Fault = (typeof FAULTS)[number];
 const PROGRAMS = { workers: 0.6, readers: 0.3, tables: 0.35, derive: 0.3, streams: 0.25, forger: 0.1 };
 export type Program = keyof typeof PROGRAMS;
 
-/** A schedule with leaves has only the programs that run on any node. */
+/** The programs that a run with leaves may use. They are the programs that work on every kind of node. */
 const OF_LEAVES: readonly Program[] = ["readers", "tables", "streams"];
 
 export interface Plan {
@@ -44,8 +44,9 @@ export interface Plan {
   /** The number of events that one writer appends in a single burst. */
   readonly flood: number;
   /**
-   * The next five fields are shares of the jobs. A slow job takes long, a flaky job fails now and then, and a broken
-   * job fails until a repair. A poison job ends its process, and a computing job blocks it.
+   * The next five fields are the fractions of jobs that misbehave in each way. A slow job takes a long time, a flaky
+   * job fails now and then, and a broken job fails until the handler is fixed. A poison job crashes its process, and a
+   * computing job blocks its process.
    */
   readonly slowShare: number;
   readonly flakyShare: number;
@@ -54,7 +55,7 @@ export interface Plan {
   readonly computingShare: number;
 }
 
-/** `changes` replace parts of what the seed draws. */
+/** Draws a random plan. The fields of `changes` override the drawn values. */
 export function drawPlan(random: Random, seed: number, changes: Partial<Plan>): Plan {
   const plan = { ...draw(random, seed), ...changes };
   if (plan.leaves === 0) return plan;

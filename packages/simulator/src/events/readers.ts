@@ -1,4 +1,4 @@
-/** A named reader that moves from node to node, as in the manual, and the judge of its cursor. */
+/** Simulates a named reader that moves from node to node, as the manual describes, and checks its cursor. */
 import type { TopicEvents } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { MeshError } from "@meshwork/protocol";
@@ -36,7 +36,7 @@ export class Readers implements Workload {
     const reading = this.#read(node, most, running.stop.signal).catch((error: MeshError) => {
       // A `done` that waits for a keeper rejects after the program has aborted its loop.
       if (error === running.stop.signal.reason) return;
-      // A program has to expect errors of its own disk, and the end of its own node.
+      // The loop may fail if a disk is full or its own node is ending. Any other failure violates a guarantee.
       if (isUsable(node) && !world.history.since(world.nowMs).some(({ kind }) => kind === "full"))
         world.find("cursors/loop-failed", `the loop on ${node.name} has ended with ${error.message}`);
     });
@@ -73,8 +73,8 @@ export class Readers implements Workload {
   }
 
   /**
-   * Reports an event that is delivered again after `done`. With several keepers, a disturbance excuses the repeat,
-   * because the keeper with the newest cursor may be away.
+   * Reports an event that is delivered again after `done`. If there are several keepers, a recent fault excuses the
+   * repeat, because the keeper with the newest cursor may be unreachable.
    */
   #judgeRepeat(node: VirtualNode, serial: number): void {
     const { history, keepers } = this.#world;

@@ -1,6 +1,6 @@
 /**
- * Replaces a keeper as the manual says, in a small mesh of its own that has no signed rules. The old keeper has a limit,
- * and has deleted events that their writer still has.
+ * Tests the manual's procedure for replacing a keeper, in a separate small mesh without signed rules. The old keeper's
+ * retention has deleted events that the writer still has.
  */
 import { bytesOf, recordTraffic, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import type { World } from "./world.js";

@@ -28,18 +28,21 @@ import { Writers } from "./writers.js";
 
 const STEPS = 40;
 const MAX_RUN_MS = 4 * 3_600_000;
-/** One step may walk this many ranges of positions, which takes about 20 ms. */
+/**
+ * The most event ranges that operations on positions may visit in one synchronous step. Visiting this many takes about
+ * 20 ms.
+ */
 const MAX_RANGES_OF_STEP = 2_000_000;
 /** The largest weight that a position may reach in a schedule. Logs refuse positions that are ten times as heavy. */
 const MAX_WEIGHT = WEIGHT_MARGIN / 10;
 
 export interface EventsOptions {
   readonly seed: number;
-  /** Disables one rule of the real code, to prove that some judge notices. */
+  /** Plants a bug by disabling one safeguard of the real code, to prove that a check notices it. */
   readonly omit?: PlantedFault | undefined;
   /** If this is set to any string, the result includes a trace of everything that the programs and faults did. */
   readonly traced?: string | undefined;
-  /** Replaces parts of the plan that the seed draws. */
+  /** Overrides fields of the randomly drawn plan. */
   readonly plan?: Partial<Plan> | undefined;
 }
 
@@ -66,7 +69,8 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
   weighed.heaviest = 0;
   const onUncaught = (error: unknown) => world.find("ends/uncaught", stackOf(error));
   const restore = omit && PLANTED_FAULTS[omit]();
-  // Two of three schedules store cursors as increments, in short chains or in long ones.
+  // In two out of three runs, force cursors to be stored as deltas to the previous cursor, in either short or long
+  // chains of deltas.
   const restoreIncrements = forceIncrements([0, 3, 40][seed % 3]!);
   await catchingRejections(onUncaught, () =>
     clock
@@ -120,7 +124,7 @@ async function play(world: World, faults: Faults): Promise<void> {
   const faultChance = random.pick([0.05, 0.15, 0.4]);
   for (let step = 0; step < STEPS; step++) {
     for (const workload of workloads) workload.step();
-    // Faults and further steps often come while the programs are busy.
+    // Sleep only briefly, so that faults and further steps often hit the programs while they are busy.
     await mesh.sleep(random.length(300));
     if (random.chance(faultChance)) faults.step();
     await mesh.sleep(random.int(random.pick([1, 1, 100, 1_000, 3_000, 12_000])));

@@ -1,4 +1,4 @@
-/** Programs that open, change and close a table on any node, and the judge of the table's values. */
+/** Simulates programs that open, change and close a table on any node, and checks the table's values. */
 import type { TopicTable } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { Verdict } from "./findings.js";
@@ -14,7 +14,9 @@ export interface Price {
 interface Change {
   readonly key: string;
   readonly isDeletion: boolean;
-  /** The value that the table had when the program changed it. The change wins against that value. */
+  /**
+   * The serial number of the value that the program saw when it made this change. The change must supersede that value.
+   */
   readonly replaces: number | undefined;
   /** The time at which the program was told that a keeper has the change. */
   confirmedAtMs: number;
@@ -30,7 +32,7 @@ export class Tables implements Workload {
   /** Holds all changes by their serial numbers. */
   readonly #changes: Change[] = [];
   #handles: Handle[] = [];
-  /** Whether programs change the objects that they get from the table. */
+  /** Whether the programs mutate the objects that the table returns. */
   readonly #isCareless: boolean;
 
   constructor(world: World) {

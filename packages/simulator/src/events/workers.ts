@@ -1,4 +1,4 @@
-/** Programs that work in groups, with handlers that are slow, fail, block their process or end it. */
+/** Simulates the workers of groups. Their handlers may be slow, fail, block their process or crash it. */
 import type { GroupWork, TopicEvent, WorkEvent, WorkOptions } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import { FAILED_HEADER, failedTopicOf } from "@meshwork/protocol";
@@ -16,15 +16,17 @@ export class Workers implements Workload {
   readonly #writers: Writers;
   readonly #topic: string;
   readonly #options: WorkOptions;
-  /** Decides, with an event's serial number, how the handler treats that event. */
+  /**
+   * This salt is hashed with an event's serial number to decide whether the handler is slow or faulty for that event.
+   */
   readonly #salt: number;
-  /** The machines on which a worker starts with each process. */
+  /** The machines that start a worker whenever their process starts. */
   readonly #homes: readonly string[];
   readonly #works = new Map<Member, GroupWork>();
   #judge: GroupJudge;
   #isRepaired = false;
   #isForgetting = false;
-  /** The events that were done before a `forget` whose outcome is unknown. */
+  /** The events that the group had completed before a call of `forget` that may or may not have succeeded. */
   #doneBefore = new Set<string>();
   runs = 0;
 
@@ -79,7 +81,7 @@ export class Workers implements Workload {
         member,
         await world.call(node, "work", node.work(this.#topic, { ...this.#options, parallel }, handler)),
       );
-      // The first member that reaches a keeper decides where the group begins.
+      // With `from: "now"`, the group's starting point is set when its first worker reaches a keeper.
       if (this.#options.from === "now" && !node.isClosing && !(judge.hasRun && judge.firstSerial < Number.MAX_VALUE))
         judge.firstSerial = this.#writers.offered.length;
     });
@@ -123,7 +125,7 @@ export class Workers implements Workload {
     this.#world.mesh.clock.after(ms, this.#world.history.begin("computing", node.name));
   }
 
-  /** An operator stops all workers, and lets the group begin anew. */
+  /** Simulates an operator who stops all workers and deletes the group's progress, so that the group starts over. */
   async #forget(node: VirtualNode): Promise<void> {
     const world = this.#world;
     const isJoining = (member: Member) => !member.isClosing && member.node.life.isAlive && !this.#works.has(member);
@@ -143,7 +145,10 @@ export class Workers implements Workload {
     for (const each of world.nodes) this.onStart(each);
   }
 
-  /** If it is uncertain whether the group was forgotten, it may run earlier events again, but need not. */
+  /**
+   * Resets the checks after `forget`. If it is uncertain whether `forget` succeeded, the group may run earlier events
+   * again, but need not.
+   */
   #beginAnew(isCertain: boolean): void {
     const { offered } = this.#writers;
     const { group, from } = this.#options;
@@ -170,10 +175,11 @@ export class Workers implements Workload {
       this.#judge.judgeWaiting();
       const failed = new Set((await world.readAll(failedTopicOf(this.#topic, group))).map(failedIdOf));
       open = undone().filter(({ id }) => !failed.has(id));
-      // A forgotten group first runs events that the judge does not require. These runs also count as progress.
+      // After `forget`, the group may first rerun events that the check does not require. Treat these jobs as progress
+      // too, so that the wait does not time out.
       return open.length === 0 ? 0 : open.length + all.length - this.#judge.done.size;
     }, 150_000);
-    // The developers repair the handler, and the operator sends the failed events back.
+    // Simulate that the handler's bug is fixed, and that an operator then retries the failed events.
     this.#isRepaired = true;
     if (open.length > 0) return this.#find("handled/never-ended", open);
     await world.mesh.sleep(10_000);

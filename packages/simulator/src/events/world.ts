@@ -1,4 +1,4 @@
-/** The machines of one schedule with their programs, and what all judges share. */
+/** The state of one run of the events simulation: its machines and programs, and the helpers that all checks share. */
 import type { TopicEvent } from "@meshwork/events";
 import { type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import { MeshError, SITES_TOPIC } from "@meshwork/protocol";
@@ -16,13 +16,16 @@ export const TOPICS = { events: "sales", table: "prices", derived: "toys" } as c
  */
 export const RULED = { expiring: "logs", deleted: "trial", lookalike: "trial.payment.failed" } as const;
 
-/** In a healed mesh, a call of a judge ends within this time. */
+/** The timeout for a call that a check makes after the mesh has healed. */
 const CALL_MS = 120_000;
 
-/** How often a judge tries its call. Handlers that block their process can make a node unavailable for minutes. */
+/**
+ * How many times a check tries its call. The number is high because handlers that block their process can make a node
+ * unavailable for minutes.
+ */
 const JUDGE_ATTEMPTS = 100;
 
-/** A kind of program, with the judges of its promises. */
+/** Simulates one kind of program, such as writers or workers, and checks the guarantees that apply to it. */
 export interface Workload {
   /** Called when a process has started, so that the workload can start its programs there. */
   onStart?(node: VirtualNode): void;
@@ -41,10 +44,12 @@ export class World {
   readonly plan: Plan;
   readonly history: History;
   readonly workloads: Workload[] = [];
-  /** Holds the first finding with each verdict. */
+  /** The violations that the checks have found. Only the first violation of each kind is kept. */
   readonly findings: Finding[] = [];
   readonly trace: string[] | undefined;
-  /** After the faults, a service manager restarts every process that ends, until the schedule is over. */
+  /**
+   * The phase of the run. In the phase `healed`, every process that ends is restarted, as a service manager would do.
+   */
   phase: "faults" | "healed" | "over" = "faults";
   /** Holds the calls that have not settled, by process. */
   readonly #calls = new Map<VirtualNode, Set<{ readonly what: string }>>();
@@ -81,7 +86,7 @@ export class World {
     return this.mesh.machines.filter(({ name }) => isKeeper(name));
   }
 
-  /** The processes that can take calls now. */
+  /** The nodes that can accept calls now. */
   get nodes(): VirtualNode[] {
     return this.mesh.machines.flatMap(({ node }) => (node !== undefined && isUsable(node) ? [node] : []));
   }
@@ -138,7 +143,7 @@ export class World {
     this.mesh.clock.after(this.random.intBetween(200, isSoon ? 3_000 : 40_000), () => this.start(machine));
   }
 
-  /** Watches a call of a program, which has to settle before its node has closed. */
+  /** Tracks a program's call, so that `stop` can report it if it is still pending after its node has closed. */
   call<T>(node: VirtualNode, what: string, promise: Promise<T>): Promise<T> {
     const call = { what };
     const calls = this.#calls.get(node)!;
@@ -146,7 +151,10 @@ export class World {
     return promise.finally(() => calls.delete(call));
   }
 
-  /** Runs a program. It ends at the first error of meshwork, which a fault may have caused. */
+  /**
+   * Runs a simulated program. A `MeshError` or an abort just ends the program, because a fault may have caused it. Any
+   * other error is reported as a violation.
+   */
   run(node: VirtualNode, program: () => Promise<unknown>): Promise<void> {
     return program().then(
       () => {},
@@ -158,7 +166,7 @@ export class World {
     );
   }
 
-  /** Runs work of the judges on a node, and repeats it if that node ends or the work fails. */
+  /** Runs a check's `work` on a node, and retries if that node ends or the work fails. */
   async onNode<T>(work: (node: VirtualNode) => Promise<T>, machine?: VirtualMachine): Promise<T> {
     let failure: unknown;
     for (let attempt = 0; attempt < JUDGE_ATTEMPTS; attempt++) {
@@ -182,7 +190,10 @@ export class World {
     });
   }
 
-  /** Resolves with all events that the mesh has of a topic, or that the disk of one machine has. */
+  /**
+   * Resolves with all events of a topic in the mesh. If `machine` is given, only the events on that machine's disk are
+   * read.
+   */
   readAll<T>(topic: string, machine?: VirtualMachine): Promise<TopicEvent<T>[]> {
     return this.onNode(async (node) => {
       const events: TopicEvent<T>[] = [];

@@ -1,11 +1,17 @@
-/** Programs that append, and the judge that compares what they were told with what the mesh has in the end. */
+/**
+ * Simulates programs that append events. Checks that the results of their calls agree with the events that the mesh
+ * holds in the end.
+ */
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { MeshError } from "@meshwork/protocol";
 import { TOPICS, type Workload, type World } from "./world.js";
 
 const KEYS = 6;
 const TOO_LARGE_BYTES = 2 ** 20 + 1;
-/** An event of a stream is on its node's disk within this time, also if no further event follows. */
+/**
+ * An event that is streamed to `appendAll` must be on the writer's disk within this time, even if no further event
+ * follows.
+ */
 const STREAM_MS = 5_000;
 
 /** The body of every event. */
@@ -22,7 +28,7 @@ export interface Offered {
   storedAtMs?: number;
   /** What the writer was told about the event. After a crash or a timeout, the outcome stays "unknown". */
   outcome: "unknown" | "stored" | "refused";
-  /** The event belongs to a stream, and was not on its node's disk after `STREAM_MS`. */
+  /** True if the event was streamed to `appendAll` and was not on the writer's disk after `STREAM_MS`. */
   wasLate?: boolean;
 }
 
@@ -109,7 +115,8 @@ export class Writers implements Workload {
       const { serial } = sale as Sale;
       serials.push(serial);
       const { key } = this.offered[serial]!;
-      // Events without labels take another path, on which they are packed together.
+      // Return undefined for an event without a key. This exercises the separate code path in which `appendAll` packs
+      // such events together.
       return key === undefined ? undefined! : { key };
     };
     const told = (count: number, rest: Offered["outcome"]) => {

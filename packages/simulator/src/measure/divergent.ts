@@ -3,7 +3,7 @@ import { stepUntil } from "../core/times.js";
 import type { Cluster } from "../node/cluster.js";
 import { components, overlayOf } from "./overlay.js";
 
-/** Whether the overlay is one component and every directory is correct. */
+/** Whether the graph of gossip neighbours is connected and every node's directory is correct. */
 export function isWhole(cluster: Cluster): boolean {
   return components(overlayOf(cluster)).length === 1 && countDivergentDirectories(cluster) === 0;
 }

@@ -1,4 +1,7 @@
-/** A histogram of times in steps of 10 ms. A worker can send hundreds of thousands of times as a few hundred pairs. */
+/**
+ * A histogram of times in steps of 10 ms. It lets a worker thread send hundreds of thousands of measurements as a few
+ * hundred pairs of step and count.
+ */
 const STEP_MS = 10;
 
 export class Histogram {
@@ -22,7 +25,10 @@ export class Histogram {
     else this.#add(Math.ceil(ms / STEP_MS), 1);
   }
 
-  /** The time within which this share of all events happened. Missing events count as never. */
+  /**
+   * Returns the time within which the fraction `share` of all events happened. An event that never happened is treated
+   * as taking infinitely long.
+   */
   quantileMs(share: number): number {
     let left = Math.ceil(share * (this.count + this.missing));
     if (left > this.count) return Number.POSITIVE_INFINITY;

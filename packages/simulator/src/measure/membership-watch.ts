@@ -1,12 +1,12 @@
 /**
- * Compares the directories of a cluster with the truth. It records who was killed and when each node learned of it, how
- * many obituaries were broadcast, and which deaths were false.
+ * Compares the directories of a cluster with the true state of its nodes. It records which nodes were killed and when
+ * each survivor learned of it, how many obituaries were broadcast, and which deaths were false.
  *
- * A false death: a node marks a member as dead although, for the whole 4 s before, the member was running and reachable
- * from this node, directly or through a live member. A freeze of the node itself does not excuse it. A dead mark for a
- * node's previous process is never false.
+ * A death is false if a node declares a member dead although, for the whole 4 s before, the member was running and
+ * reachable from that node, directly or through a live member. The death is false even if the declaring node was frozen
+ * itself. Declaring a member's previous process dead is never false.
  *
- * Owner: the scenario; one per cluster. It replaces the cluster's `watch`.
+ * Owner: the scenario; one per cluster. This class overwrites the cluster's `watch`.
  */
 import type { DirectoryChange, DirectoryEntry, NodeRecord } from "@meshwork/protocol";
 import type { Cluster } from "../node/cluster.js";
@@ -14,7 +14,10 @@ import { bootNonceOf } from "../node/simulated-port.js";
 import { Histogram } from "./histogram.js";
 
 const FALSE_DEATH_MS = 4_000;
-/** Within this time every reachable member is heard of, through two refreshes of a small mesh or through the sync of each minute. */
+/**
+ * An expiry is false if the member was reachable for this long. In this time, a member of a small mesh refreshes its
+ * record twice, and every node synchronizes its directory once.
+ */
 const FALSE_EXPIRY_MS = 70_000;
 const STUCK_MS = 1_000;
 
@@ -36,10 +39,10 @@ export interface FalseDeath {
 
 export class MembershipWatch {
   readonly falseDeaths: FalseDeath[] = [];
-  /** Running members that were removed because no refresh came. */
+  /** How often a running member was removed from a directory because no refresh of its record arrived. */
   falseExpiries = 0;
   suspicions = 0;
-  /** All dead marks, true or false. */
+  /** How often a node has marked a member as dead, rightly or wrongly. */
   marks = 0;
   /** How long each node that had not been killed was missing from a directory after it was declared dead. */
   readonly absencesMs = new Histogram();
@@ -75,7 +78,7 @@ export class MembershipWatch {
     }
   }
 
-  /** The number of nodes that were declared dead without having been killed. Frozen nodes count too. */
+  /** The number of nodes that were declared dead without having been killed, including frozen nodes. */
   get mistakes(): number {
     return this.#mistakes.size;
   }
@@ -163,7 +166,7 @@ export class MembershipWatch {
     const sinceMs = world.nowMs - forMs;
     if (bootNonceOf(world.hosts[accused]!.life) !== bootNonce || !this.#ranSince(accused, sinceMs)) return false;
     if (!network.paths.wasFaultySince(sinceMs)) return true;
-    // Observers do not relay.
+    // An indirect path cannot lead through an observer.
     const mayHelp = (index: number) => !this.#cluster.observes(index) && this.#ranSince(index, sinceMs);
     const others = () => world.hosts.map(({ index }) => index).filter(mayHelp);
     return network.paths.wasReachableSince(node, accused, others, sinceMs);

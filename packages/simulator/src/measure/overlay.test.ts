@@ -3,8 +3,8 @@ import { BroadcastStat } from "../node/broadcast.js";
 import { components, isolated, meanView, type OverlayGraph, oneSidedLinks } from "./overlay.js";
 
 /**
- * 0, 1 and 2 form a triangle, and 3 is connected to 2. Node 4 takes 3 for a neighbour, but not the reverse. Node 5 has
- * only the dead node 9.
+ * Nodes 0, 1 and 2 form a triangle, and 3 is connected to 2. Node 4 lists 3 as a neighbour, but 3 does not list 4. The
+ * only neighbour of node 5 is the dead node 9.
  */
 const graph: OverlayGraph = {
   members: [0, 1, 2, 3, 4, 5],

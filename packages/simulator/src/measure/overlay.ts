@@ -15,7 +15,7 @@ export function overlayOf(cluster: Cluster): OverlayGraph {
   return { members: [...views.keys()], views };
 }
 
-/** Links between running members that both ends have in their views. */
+/** Returns, for each running member, the neighbours that also have that member in their own active views. */
 function mutualLinks<Member>({ members, views }: OverlayGraph<Member>): Map<Member, Member[]> {
   const isMutual = (member: Member, peer: Member) => views.get(peer)?.includes(member) === true;
   return new Map(members.map((member) => [member, views.get(member)!.filter((peer) => isMutual(member, peer))]));
@@ -28,7 +28,10 @@ export function components<Member>(graph: OverlayGraph<Member>): number[] {
     .sort((a, b) => b - a);
 }
 
-/** The members of each connected component. Only links that both ends know count. */
+/**
+ * Returns the members of each connected component. Two members are connected only if each lists the other as a
+ * neighbour.
+ */
 export function partsOf<Member>(graph: OverlayGraph<Member>): Member[][] {
   const links = mutualLinks(graph);
   const seen = new Set<Member>();
@@ -55,7 +58,7 @@ export function isolated(graph: OverlayGraph): number {
   return [...mutualLinks(graph).values()].filter(({ length }) => length === 0).length;
 }
 
-/** Links that only one end knows, as `from>to`. */
+/** Returns each pair `from>to` in which `from` lists `to` as a neighbour, but `to` does not list `from`. */
 export function oneSidedLinks({ members, views }: OverlayGraph): string[] {
   const found: string[] = [];
   for (const member of members) {
