@@ -2,11 +2,11 @@
  * A log stores the events of one topic on one disk. It holds the batches of all writers in the order of their arrival.
  *
  * 1. A confirmed event is on disk. The log never tells other nodes that it has more than what is on disk. On a
- *    leaf with `DeferredSyncs`, a power failure can take the last events back, as the restore of a backup would.
- * 2. Each process draws a random incarnation. Two events therefore never get the same name, even if the disk was
+ *    leaf with `DeferredSyncs`, a power failure can undo the last events, as the restore of a backup would.
+ * 2. Each process draws a random incarnation. Two events therefore never get the same id, even if the disk was
  *    restored from an old backup or was cloned.
- * 3. After a failed write, it is unknown which of its events are on this disk, and other disks may already have them.
- *    The names of these events are never used again.
+ * 3. After a failed write, it is unknown which of its events are on the local disk, and other nodes may already have
+ *    them. The ids of these events are never used again.
  *
  * Owner: the caller that opened the log, who ends it with `close`. The caller makes sure that no other process uses the
  * directory.
@@ -422,7 +422,7 @@ export class Log implements PositionGate {
 
   /**
    * Stores batches from other nodes. The caller must have checked their signatures. Resolves when the batches are on
-   * this disk, even if they were there already.
+   * the local disk, even if they were there already.
    *
    * `isUrgent` means that somebody waits for the batches. Otherwise the log delays the write to combine it with batches
    * that arrive soon.

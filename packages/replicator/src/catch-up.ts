@@ -1,13 +1,14 @@
 /**
- * Knows whether a keeper is complete, which means that it has pulled from all other keepers since it started or lost
- * events. Writers hold confirmed events back until then (`hold-back.ts`).
+ * Tracks whether this keeper has caught up (`isComplete`), which means that it has pulled from all other keepers since
+ * it started or lost events. Until then, writers do not send it events that other keepers have confirmed
+ * (`hold-back.ts`).
  *
- * - `adopt-deleted`: Before a keeper is complete, it counts as deleted what the other keepers have deleted, unless its
- *   own limits are wider. Otherwise writers would bring these events back.
- * - `complete-when-stalled`: A keeper also counts as complete if its pulls have brought nothing for `STALLED_MS`. The
- *   writers may have the only copies that it can reach.
+ * - `adopt-deleted`: While a keeper catches up, it marks as deleted the events that the other keepers have deleted,
+ *   unless its own retention limits are higher. Otherwise writers would bring these events back.
+ * - `complete-when-stalled`: A keeper also considers itself caught up if its pulls have delivered nothing for
+ *   `STALLED_MS`. The writers may have the only copies that it can reach.
  *
- * Owner: a replicator, which ends it with `stop`. Bound: one answer of each keeper until this keeper is complete, and
+ * Owner: a replicator, which ends it with `stop`. Bound: one answer of each keeper until this keeper has caught up, and
  * one listener for each push stream.
  */
 import type { Batch, Clock, Log } from "@meshwork/log";

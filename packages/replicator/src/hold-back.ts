@@ -1,16 +1,16 @@
 /**
  * Decides whether a writer holds its events back from a keeper that is still pulling from other keepers. A writer's
- * uplink may be metered, and the links between keepers rarely are.
+ * uplink may be metered, and the connections between keepers rarely are.
  *
  * The writer needs no memory of earlier confirmations, because it compares the answers of the keepers. It holds back
  * its new events together with the confirmed ones, so that the keeper stores them in order. The other keepers get the
  * new events as usual.
  *
- * - `hold-back-confirmed`: A writer pushes nothing to an incomplete keeper that lacks events which another keeper has
- *   confirmed. If no other keeper answers, the writer waits only for `ANSWERS_MS`.
+ * - `hold-back-confirmed`: A writer pushes nothing to a keeper that is catching up and lacks events which another
+ *   keeper has confirmed. If no other keeper answers, the writer waits only for `ANSWERS_MS`.
  * - `release-when-needed`: The writer pushes nevertheless if a program has waited for `AWAITED_MS`.
  *
- * A leaf has no answers to compare, so it holds its events back from every incomplete keeper.
+ * A leaf has no answers to compare, so it holds its events back from every keeper that is catching up.
  *
  * Owner: a TopicCore, which has one for each keeper and drops it when that keeper leaves or restarts.
  */
@@ -64,7 +64,9 @@ export class HoldBack {
     return this.isHolding || (this.isIncomplete && !this.#isReleased);
   }
 
-  /** Records an answer on the push lane. `hasLost` means that the keeper lacks events which it has reported before. */
+  /**
+   * Records an answer on the push stream. `hasLost` means that the keeper lacks events which it has reported before.
+   */
   answered(isCatchingUp: boolean, hasLost: boolean, nowMs: number): void {
     this.#sinceMs = isCatchingUp ? (this.#sinceMs ?? nowMs) : undefined;
     this.#isReleased = !isCatchingUp || (this.#isReleased && !hasLost);

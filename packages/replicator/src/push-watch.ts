@@ -1,5 +1,5 @@
 /**
- * The timers that end an idle or stuck push lane. They are not reset for each batch, because that would slow a fast
+ * The timers that end an idle or stuck push stream. They are not reset for each batch, because that would slow a fast
  * writer.
  */
 import type { Clock, Position } from "@meshwork/log";

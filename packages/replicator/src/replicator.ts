@@ -149,7 +149,7 @@ interface Lane {
   readonly end: AbortController;
   channel?: Channel;
   outbox?: Outbox;
-  /** Makes a leaf's push lane send all events that the log has now. */
+  /** Makes a leaf's push stream send all events that the log has now. */
   sendNow?: () => void;
 }
 
@@ -160,11 +160,11 @@ interface Answer {
 
 export interface AppendHooks {
   /**
-   * Called when the event is on this disk. From then on it will reach the keepers, even if too few copies are confirmed
-   * in time.
+   * Called when the event is on the local disk. From then on it will reach the keepers, even if too few copies are
+   * confirmed in time.
    */
   readonly onStored?: ((name: EventName) => void) | undefined;
-  /** If true, no keeper gets the event before it is on this disk. */
+  /** If true, no keeper gets the event before it is on the local disk. */
   readonly staysUntilStored?: boolean | undefined;
 }
 
@@ -480,7 +480,8 @@ export class Replicator {
         if (this.#core.holdsBack(keeper)) break;
         const offers = pushesAll ? batches : batches.filter((batch) => batch.id === id);
         if (offers.length === 0) continue;
-        // If the keeper refused events last time, this disk may have damaged a signature. So sign the batches again.
+        // If the keeper refused events last time, the local disk may have damaged a signature. So sign the batches
+        // again.
         const toPush = wasRefused ? offers.map((batch) => log.signedAgain(batch)) : offers;
         if (mustProbe) {
           mustProbe = false;
@@ -667,7 +668,7 @@ export class Replicator {
       for (const { outbox } of this.#lanes.values()) void outbox?.flush()?.catch(() => {});
   }
 
-  /** Resolves when the event is on this disk and `copies` keepers have confirmed it. */
+  /** Resolves when the event is on the local disk and `copies` keepers have confirmed it. */
   append(
     events: Uint8Array | PackedEvents,
     copies: number,

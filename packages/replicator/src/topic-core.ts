@@ -1,6 +1,7 @@
 /**
  * Decides what a node does for one topic: which keepers it queries, what it pushes, pulls and deletes, and which waits
- * are over. Events and the time go in, and decisions come out. Real nodes and the simulator run the same code.
+ * are over. It is a state machine without I/O, which turns `CoreEvent`s and the time into decisions. A lane is one
+ * query, push or pull with one keeper. Real nodes and the simulator run the same code.
  *
  * Writers, readers and keepers follow the same rules. They differ in what they offer to keepers, and in what they want
  * from keepers:
@@ -28,7 +29,7 @@
  * 5. `isolate-failures`: A failure delays only the lane that failed. The delay ends early if that lane's keeper
  *    restarts or appears again.
  * 6. `ask-before-deleting`: A node deletes its events only after it has queried a keeper for that purpose, and the
- *    keeper has confirmed them. Events that the keeper has already deleted because of its own limits go last.
+ *    keeper has confirmed them. Events that the keeper has already deleted because of its own limits are deleted last.
  * 7. `answer-at-once`: A wait ends as soon as its result is certain, even if the result is a failure. A wait for a
  *    handover or for space fails at once if there is no keeper.
  * 8. `ask-while-awaited`: While a program waits, each keeper has been asked to confirm the last event that was sent to
@@ -59,7 +60,7 @@ export interface KeeperHas {
   readonly seen: Position;
   /** The events that are on the keeper's disk now. */
   readonly held: Position;
-  /** Whether the keeper is still pulling from other keepers. The keeper reports this only on a push lane. */
+  /** Whether the keeper is still pulling from other keepers. The keeper reports this only on a push stream. */
   readonly isCatchingUp?: boolean | undefined;
 }
 
@@ -130,7 +131,7 @@ export interface OpenLane {
 export type Decision =
   | OpenLane
   | { readonly kind: "cancel"; readonly keeper: string; readonly lane: LaneKind }
-  /** Asks the keeper, on the open push lane, to confirm what it has by now. */
+  /** Asks the keeper, on the open push stream, to confirm what it has by now. */
   | { readonly kind: "ask"; readonly keeper: string }
   | { readonly kind: "trim"; readonly kept: KeeperHas }
   /** Searches the linked mesh for keepers. */
@@ -183,7 +184,7 @@ interface View {
   lastReported: Position | undefined;
   /** Whether `has` covers all writers. If false, `has` covers only this node's events. */
   knowsAll: boolean;
-  /** Whether the open push lane also sends events that other nodes wrote. */
+  /** Whether the open push stream also sends events that other nodes wrote. */
   pushesAll: boolean;
   /** This node has pulled from the keeper or is pulling now, and nothing has changed since that pull began. */
   isInSync: boolean;
@@ -227,7 +228,7 @@ const MAX_LEAF_PAUSE_MS = 300_000;
 const AWAITED_PAUSE_MS = 3_000;
 /** The delay between a change and the next comparison with other keepers. */
 const COMPARE_MS = 10_000;
-/** While no program waits, a push lane asks the keeper to confirm new events at most this often. */
+/** While no program waits, a push stream asks the keeper to confirm new events at most this often. */
 const ASK_MS = 10_000;
 /** A leaf adds a confirmation request to the events that it sends, if its last such request is at least this old. */
 const LEAF_ASK_MS = 55_000;
@@ -360,7 +361,7 @@ export class TopicCore {
     view.isMismatchKnown = true;
     compareAt(view, nowMs);
     if (this.#options.keeps) return;
-    // A keeper sends its digest to a writer only when it has lost events of that writer. An open push lane is already
+    // A keeper sends its digest to a writer only when it has lost events of that writer. An open push stream is already
     // past those events, so the push has to begin again.
     if (view.lanes.push.isOpen) this.#decisions.push({ kind: "cancel", keeper: view.keeper.id, lane: "push" });
     view.lanes.push.isOpen = false;
@@ -440,7 +441,7 @@ export class TopicCore {
       view.holdBack.answered(isCatchingUp, before !== undefined && !seen.contains(before), nowMs);
     }
     const known = view.has;
-    // On a push lane, the keeper reports only this node's events.
+    // On a push stream, the keeper reports only this node's events.
     const isPartial = lane === "push" && known !== undefined;
     view.has = isPartial ? withWriterReplaced(known, self, has) : has;
     view.lastReported = view.has.seen;
@@ -693,8 +694,8 @@ function newView(keeper: Keeper, nowMs: number): View {
 }
 
 /**
- * Schedules a comparison with the keeper for `atMs`, unless an earlier one is already scheduled. A pull lane that has
- * failed keeps its back-off.
+ * Schedules a comparison with the keeper for `atMs`, unless an earlier one is already scheduled. A pull that has failed
+ * keeps its back-off.
  */
 function compareAt(view: View, atMs: number): void {
   const lane = view.lanes.pull;

@@ -84,7 +84,7 @@ export interface Reading extends Pacing {
   readonly key?: string | undefined;
   /** The name of the client, if the node reads on behalf of a client. */
   readonly client?: string | undefined;
-  /** The offset on this disk at which an earlier read of the program ended. */
+  /** The offset on the local disk at which an earlier read of the program ended. */
   readonly offset?: ReadOffset | undefined;
   /** If true, the read also returns events that have expired. */
   readonly includeExpired?: boolean | undefined;
@@ -203,8 +203,8 @@ export class TopicReader<T> {
   }
 
   /**
-   * Pulls from the other keepers, then reads this disk. A part of the disk can turn out to be damaged during the read.
-   * Then the method pulls again, because other keepers may still have the lost events.
+   * Pulls from the other keepers, then reads the local disk. A part of the disk can turn out to be damaged during the
+   * read. Then the method pulls again, because other keepers may still have the lost events.
    */
   async *#readComplete(reading: Reading): AsyncGenerator<readonly T[]> {
     const log = this.#log;
@@ -351,7 +351,7 @@ export class TopicReader<T> {
 
   /**
    * Reads the last events from the keeper that has seen the most events. Events of this node that the keeper still
-   * lacks come from this disk.
+   * lacks come from the local disk.
    */
   async *#readLast(reading: Reading, last: number): AsyncGenerator<readonly T[]> {
     const own = this.#own;
@@ -602,8 +602,8 @@ export class TopicReader<T> {
   }
 
   /**
-   * Reads from this disk the events that this node has appended since the call. They may have reached the keeper before
-   * the read request did, and then the keeper has skipped them.
+   * Reads from the local disk the events that this node has appended since the call. They may have reached the keeper
+   * before the read request did, and then the keeper has skipped them.
    */
   async *#appendedSince(reading: Reading): AsyncGenerator<readonly T[]> {
     const since = this.#log.held.without(reading.seenBefore ?? new Position());

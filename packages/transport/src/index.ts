@@ -6,7 +6,7 @@
  * | folder | what it contains |
  * |---|---|
  * | `link` | the interface to a network library, and what its implementations share |
- * | `common` | public types, limits, clock and counters |
+ * | (top level) | `types.ts`, `limits.ts`, `clock.ts` and `counters.ts` |
  * | `streams` | reading and writing frames |
  * | `memory`, `iroh`, `native` | the implementations of `LinkEndpoint` |
  * | `admission` | hellos, guests, and who may connect |

@@ -468,8 +468,8 @@ export class Transport {
   }
 
   /**
-   * Whether a peer may take part in this topic (64 hex digits). Returns true for this node's id, and false for a peer
-   * without a connection.
+   * Whether a peer may take part in this gossip topic (64 hex digits). Returns true for this node's id, and false for a
+   * peer without a connection.
    */
   mayUse(peerId: string, topic: string): boolean {
     return peerId === this.id || this.#registry.connections(peerId).some((connection) => connection.mayUse(topic));

@@ -1,5 +1,5 @@
 /**
- * Tracks the events that were on this disk and are now gone. There are two kinds:
+ * Tracks the events that were on the local disk and are now gone. There are two kinds:
  *
  * 1. Deleted events were removed on purpose. They still count as seen, so that the node does not pull them again.
  * 2. Lost events disappeared with a part of the disk. They do not count as seen, so the node pulls them again.

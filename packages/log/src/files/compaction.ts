@@ -174,11 +174,11 @@ interface DroppedRange {
  * 2. The newest event of a key. As in tables, the latest time wins, and then the higher id.
  * 3. The last event in the log that has the same key and time as the newest event. Programs that simply read the log
  *    take this event for the current value.
- * 4. A result of `derive`, until a later event settles all results of its source. Without the results, the source
- *    events would be processed again.
+ * 4. A result of `derive`, until a later checkpoint marks its source events as processed. Without the results, the
+ *    source events would be processed again.
  *
  * Owner: a compaction. Bounds: `MAX_KEYS` keys, and `MAX_BATCHES` candidates, which are the batches in the files to be
- * replaced. Events with further keys stay.
+ * replaced. Events with keys beyond that limit are never dropped.
  */
 class NewestEvents {
   /** Maps each key to its winning event, and to the last event in the log that has the same key and time. */

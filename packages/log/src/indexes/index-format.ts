@@ -3,7 +3,7 @@
  * part ends with a checksum, which also covers the header.
  *
  *   header   marker | fingerprint of the log's file (16 bytes) | the numbers of `Header`, as doubles
- *   before   the position in the head of the log's file, without lineages
+ *   before   the position in the head of the log's file, without earlier incarnations
  *   authors  see `spans.ts`
  *   spans    the events of the whole file
  *   blocks   for each block: five doubles, the sizes of its spans and its keys (4 bytes each), its spans, its keys

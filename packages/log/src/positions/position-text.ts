@@ -1,11 +1,11 @@
 /**
  * Encodes positions as strings, which programs store together with their results, and as bytes for the files of a log.
  *
- * The format is the version, the number of ends, and then for each end:
+ * The format is the version, the number of branches, and then for each branch:
  *   writer (8 bytes) | last number | shape | gaps | incarnations (6 bytes each, latest first)
  *
  * Each incarnation except the last one listed is followed by the number of its first event. Numbers are varints.
- * `shape` is 4 × the number of listed incarnations, plus 2 if the lineage may have earlier incarnations than those,
+ * `shape` is 4 × the number of listed incarnations, plus 2 if the branch may have earlier incarnations than those,
  * plus 1 if there are gaps.
  *
  * A string names the last three incarnations of each branch. Two are not always enough to relate a reader's position to

@@ -1,5 +1,6 @@
 /**
- * The active view holds the neighbours of one topic. The node keeps a connection to each of them (HyParView §4.1).
+ * The active view holds the neighbours of one gossip topic. The node keeps a connection to each of them (HyParView
+ * §4.1).
  *
  * The view is symmetric: except while a Neighbor or Disconnect is on its way, each neighbour has this node in its own
  * active view. Owner: HyParView.
@@ -14,8 +15,8 @@
 import { PeerSet } from "./peer-set.js";
 
 /**
- * A connected peer's role in a topic: a member of its mesh, an observer from another mesh, or another implementation
- * without a directory.
+ * A connected peer's role in a gossip topic: a member of its mesh, an observer from another mesh, or another
+ * implementation without a directory.
  */
 export type NeighborRole = "member" | "observer" | "foreign";
 export type RoleOf = (peer: string) => NeighborRole;

@@ -5,7 +5,7 @@
  */
 import type { GossipScope, TopicMessage } from "../wire/gossip-codec.js";
 
-/** Timers of one topic. The driver stores them and returns each one when it is due. */
+/** Timers of one gossip topic. The driver stores them and returns each one when it is due. */
 export type GossipTimer =
   | { readonly kind: "shuffle" }
   | { readonly kind: "neighbor-request"; readonly peer: string }
@@ -18,14 +18,17 @@ export type GossipTimer =
    */
   | { readonly kind: "join-retry"; readonly token: number };
 
-/** Options of one topic. The first join of a topic sets them; later joins ignore them. */
+/** Options of one gossip topic. The first join of a topic sets them; later joins ignore them. */
 export interface TopicOptions {
   /** Overrides the configured number of neighbours. An observer uses 2. */
   readonly activeViewCapacity?: number;
 }
 
 export type GossipInput =
-  /** Joins the swarm through these peers, and keeps them as contacts for retries. The first join creates the topic, with `options`. */
+  /**
+   * Joins the swarm through these peers, and keeps them as contacts for retries. The first join creates the gossip
+   * topic, with `options`.
+   */
   | {
       readonly kind: "join";
       readonly peers: readonly string[];
@@ -77,7 +80,7 @@ export type GossipOutput =
     }
   | { readonly kind: "peer-data"; readonly peer: string; readonly data: Uint8Array };
 
-/** An output together with its topic (the 32-byte id as 64 hex digits). */
+/** An output together with its gossip topic (the 32-byte id as 64 hex digits). */
 export interface RoutedOutput {
   readonly topic: string;
   readonly output: GossipOutput;

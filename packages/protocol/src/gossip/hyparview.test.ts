@@ -137,7 +137,7 @@ describe("joining", () => {
 
   test("a peer that lost its state gets a Neighbor again", () => {
     const { from } = machine();
-    from(1, NEIGHBOR_HIGH); // our answer leaves a pending mark
+    from(1, NEIGHBOR_HIGH); // our answer is recorded as a pending request
     expect(from(1, { kind: "join", data: undefined })).toContain("neighbor high to 1");
   });
 
@@ -149,7 +149,7 @@ describe("joining", () => {
 
     const { swarm, from, up } = machine();
     up(1, 2, 3);
-    expect(from(1, forwardJoin(2, 5))).toEqual([]); // our answer to peer 2 left a pending mark
+    expect(from(1, forwardJoin(2, 5))).toEqual([]); // our answer to peer 2 is recorded as a pending request
     expect(from(1, forwardJoin(9, 0))).toEqual(["neighbor high to 9"]);
     expect(from(1, forwardJoin(8, 6))[0]).toMatch(/^forward-join 8 ttl 5 to [23]$/);
     expect(swarm.passive.has(peer(8))).toBe(false);
@@ -199,7 +199,7 @@ describe("leaving", () => {
     up(1, 2);
     from(1, { kind: "disconnect", alive: true });
     expect(feed({ kind: "peer-lost", peer: peer(1) })).toEqual([]);
-    expect(swarm.passive.has(peer(1))).toBe(true); // this used up the keep mark
+    expect(swarm.passive.has(peer(1))).toBe(true); // the peer is kept only this once
     feed({ kind: "peer-lost", peer: peer(1) });
     expect(swarm.passive.has(peer(1))).toBe(false);
     expect(feed({ kind: "peer-lost", peer: peer(2) }).slice(0, 2)).toEqual(["neighbor-down 2", "disconnect-peer 2"]);
@@ -260,7 +260,7 @@ describe("leaving", () => {
 
   test("pending marks of neighbours take no places", () => {
     const { swarm, up, passive } = machine();
-    up(1, 2, 3); // each answer left a pending mark
+    up(1, 2, 3); // each answer is recorded as a pending request
     passive(7);
     expect(swarm.isPending(peer(7))).toBe(true);
   });

@@ -1,12 +1,12 @@
 /**
- * HyParView chooses the neighbours of a topic (Leitão et al., DSN 2007; docs/gossip.md). This is a port of iroh-gossip
- * 0.101.0's `proto/hyparview.rs`. The comments below say where it differs from iroh-gossip.
+ * HyParView chooses the neighbours of a gossip topic (Leitão et al., DSN 2007; docs/gossip.md). This is a port of
+ * iroh-gossip 0.101.0's `proto/hyparview.rs`. The comments below say where it differs from iroh-gossip.
  *
  * All inputs go through `handle`, which asserts these invariants at its end:
  *   1. This node's id is in neither view.
  *   2. The views are disjoint.
  *   3. Neither view exceeds its capacity, and the active view has at most two observers on top.
- *   4. Pending requests, keep marks and peer data are within their bounds.
+ *   4. Pending requests, the set `#keep` and peer data are within their bounds.
  *
  * Owner: TopicState, one per joined topic; ends with the topic.
  */
@@ -475,7 +475,8 @@ class ProtectedContacts {
 const MAX_REFUSALS = 10;
 
 /**
- * Tracks this node's Neighbor requests in one topic: the peers that have not answered yet, and the number of refusals.
+ * Tracks this node's Neighbor requests in one gossip topic: the peers that have not answered yet, and the number of
+ * refusals.
  *
  * Owner: HyParView. A request is removed on the peer's Neighbor or Disconnect, on connection loss, or on timeout. If
  * the set is full, the oldest request is removed.

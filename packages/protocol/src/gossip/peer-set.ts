@@ -76,10 +76,10 @@ function randomIndex(random: () => number, length: number): number {
 }
 
 /**
- * The passive view: candidate neighbours of one topic. The node keeps no connections to them (HyParView §4.1).
+ * The passive view: candidate neighbours of one gossip topic. The node keeps no connections to them (HyParView §4.1).
  *
- * Nobody checks whether these peers are alive. An entry is removed when it becomes a neighbour, when a request to it fails or
- * times out, or when a newer peer replaces it at random. Owner: HyParView.
+ * Nobody checks whether these peers are alive. An entry is removed when it becomes a neighbour, when a request to it
+ * fails or times out, or when a newer peer replaces it at random. Owner: HyParView.
  */
 export class PassiveView extends PeerSet {
   readonly capacity: number;

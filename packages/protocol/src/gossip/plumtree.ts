@@ -291,7 +291,7 @@ export class Plumtree {
     if (this.#evictDueMs === undefined) this.#scheduleEviction(nowMs, out);
   }
 
-  /** Ignores a timer that fires early, because it was set before the node left and rejoined this topic. */
+  /** Ignores a timer that fires early, because it was set before the node left and rejoined this gossip topic. */
   #onEvictTimer(nowMs: number, out: GossipOutput[]): void {
     if (this.#evictDueMs === undefined || nowMs < this.#evictDueMs - TIMER_SLACK_MS) return;
     this.#cache.evict(nowMs);

@@ -1,5 +1,5 @@
 /**
- * The gossip router combines all topics of one node. It does no I/O: it turns inputs into
+ * The gossip router combines all gossip topics of one node. It does no I/O: it turns inputs into
  * outputs, and the driver owns connections, timers and the clock.
  *
  * Rules for the driver:
@@ -43,7 +43,7 @@ export interface GossipRouterOptions {
    * Estimates how long connecting to a peer takes. If this is not set, the timeouts of neighbour requests are fixed.
    */
   readonly connectMs?: ConnectMs;
-  /** Returns the role of a connected peer in a topic. If this is not set, all peers are members. */
+  /** Returns the role of a connected peer in a gossip topic. If this is not set, all peers are members. */
   readonly roleOf?: (peer: string, topic: string) => NeighborRole;
 }
 
@@ -75,7 +75,7 @@ export class GossipRouter {
   }
 
   /**
-   * Handles one input of one topic. If the topic is not joined, anything but `join` is ignored, and a broadcast
+   * Handles one input of one gossip topic. If the topic is not joined, anything but `join` is ignored, and a broadcast
    * reaches nobody. Throws `MESH_E_BROADCAST_TOO_LARGE`; the state is then unchanged.
    */
   handle(topic: string, input: GossipInput, nowMs: number): RoutedOutput[] {
@@ -140,7 +140,7 @@ export class GossipRouter {
     return [...(this.#topics.get(topic)?.tree.peers.lazy ?? NOBODY)];
   }
 
-  /** The number of entries in each collection, summed over the topics. Metrics and leak tests use it. */
+  /** The number of entries in each collection, summed over the gossip topics. Metrics and leak tests use it. */
   sizes(): Record<string, number> {
     const sizes: Record<string, number> = {
       topics: this.#topics.size,
@@ -186,7 +186,7 @@ export class GossipRouter {
     }
   }
 
-  /** Removes the topic from the peer's set. Returns true if the connection may be closed now. */
+  /** Removes the gossip topic from the peer's set. Returns true if the connection may be closed now. */
   #release(peer: string, topic: string): boolean {
     const topics = this.#peerTopics.get(peer);
     if (topics === undefined) return false;
@@ -198,7 +198,7 @@ export class GossipRouter {
     return true;
   }
 
-  /** Whether any topic other than `except` has the peer as a neighbour or awaits its answer. */
+  /** Whether any gossip topic other than `except` has the peer as a neighbour or awaits its answer. */
   #isNeededElsewhere(peer: string, except: string): boolean {
     for (const [topic, state] of this.#topics) {
       if (topic !== except && (state.swarm.active.has(peer) || state.swarm.isPending(peer))) return true;
@@ -207,8 +207,8 @@ export class GossipRouter {
   }
 
   /**
-   * Closes connections to peers that only used this topic without being its neighbours. This visits all peers, which is
-   * fine because quitting is rare.
+   * Closes connections to peers that only used this gossip topic without being its neighbours. This visits all peers,
+   * which is fine because quitting is rare.
    */
   #forgetTopic(topic: string, routed: RoutedOutput[]): void {
     for (const [peer, topics] of this.#peerTopics) {

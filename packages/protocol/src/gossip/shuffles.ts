@@ -1,6 +1,6 @@
 /**
- * Shuffles exchange candidate neighbours with distant nodes of the topic (HyParView §4.4). A timer sends a Shuffle to a
- * random neighbour, from where it is forwarded on a random walk.
+ * Shuffles exchange candidate neighbours with distant nodes of the gossip topic (HyParView §4.4). A timer sends a
+ * Shuffle to a random neighbour, from where it is forwarded on a random walk.
  *
  * Owner: HyParView, whose views this class reads.
  */
@@ -27,15 +27,15 @@ export class Shuffles {
     this.#views = views;
   }
 
-  /** Starts the timer if the topic has none yet. */
+  /** Starts the timer if the gossip topic has none yet. */
   begin(nowMs: number, out: GossipOutput[]): void {
     if (this.#dueMs === undefined) this.#schedule(nowMs, out);
   }
 
   /**
    * Sends some peers of both views, and this node itself, to a random neighbour. Returns false for a timer that fires
-   * early. Such a timer was set before the node left and rejoined this topic, and handling it would start a second
-   * series of timers.
+   * early. Such a timer was set before the node left and rejoined this gossip topic, and handling it would start a
+   * second series of timers.
    */
   onTimer(self: PeerInfo, nowMs: number, out: GossipOutput[]): boolean {
     if (this.#dueMs !== undefined && nowMs < this.#dueMs - TIMER_SLACK_MS) return false;

@@ -11,8 +11,8 @@
  *   other nodes rely on it to watch that member.
  * - This node has lost all neighbours. It examines eight members each second, because they may all have left without
  *   this node getting their leaves.
- * - A suspect answers after this node has found no witness for 5 s. That means that this node was cut off, or that the
- *   whole mesh has restarted. The node examines the other members, because it may have missed their leaves.
+ * - A suspect answers after 5 s in which no other member confirmed its death. That means that this node was cut off, or
+ *   that the whole mesh has restarted. The node examines the other members, because it may have missed their leaves.
  * - An obituary has arrived that is old, or whose signers this node does not know as members. The node verifies such an
  *   obituary by examining the accused.
  *

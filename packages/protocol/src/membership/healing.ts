@@ -7,8 +7,9 @@
  * 2. A node without neighbours dials every 5 s. It also dials members that have left, because the whole mesh may have
  *    restarted. It tries its targets in turn, because a random choice could miss the only live target for minutes.
  * 3. A lost member that answers becomes a neighbour that is protected from eviction, and the two nodes sync.
- * 4. If that sync transfers more than one new record, the node broadcasts a merged digest. Every node that receives the
- *    digest syncs with a neighbour within 3 s. Nodes that the digest lists as dead publish their records again.
+ * 4. If that sync transfers more than one new record, the node announces the merge with a `MergedDigest`. Every node
+ *    that receives the digest syncs with a neighbour within 3 s. Nodes that the digest lists as dead publish their
+ *    records again.
  *
  * The class does no I/O. Owner: Membership. Bounds: 1,024 lost members, each for 24 hours; 64 members that have left;
  * 64 seeds.

@@ -1,16 +1,16 @@
 /**
- * Watches the links to gossip neighbours. It checks that each neighbour is alive, and that both ends of a link consider
+ * Watches the connections to gossip neighbours. It checks that each neighbour is alive, and that both nodes consider
  * each other neighbours.
  *
- * 1. The node checks each link once a second. It reports a neighbour that has shown no sign of life since the last
- *    check.
+ * 1. The node checks each connection once a second. It reports a neighbour that has shown no sign of life since the
+ *    last check.
  * 2. The end with the smaller id pings the other end. If these pings are missing for 9 s, or come from a peer that is
- *    not a neighbour, the link is one-sided. Gossip is then asked to repair the link. If the link is still one-sided 9
- *    s later, the node drops it.
+ *    not a neighbour, only one end treats the other as a neighbour. Gossip is then asked to repair that. If the ends
+ *    still disagree 9 s later, the node drops the peer.
  * 3. A neighbour that gossip drops may have died just before. So the node keeps watching that peer until it hears from
  *    the peer once more.
  *
- * Owner: Membership. Bound: 64 links, to neighbours and to peers that consider this node their neighbour.
+ * Owner: Membership. Bound: 64 entries, for neighbours and for peers that consider this node their neighbour.
  */
 import { LOOK_MS, ONE_SIDED_AFTER_MS, PING_EVERY_MS, STALL_MS } from "../detection-times.js";
 import type { MembershipOutput } from "./membership-events.js";

@@ -52,8 +52,8 @@ export type MembershipEvent =
    */
   | { readonly kind: "tried"; readonly ask: number; readonly heardAgoMs?: number | undefined }
   /**
-   * A `dial` has succeeded. `shared` means that the peer has joined this mesh's topic. `observer` means that the peer
-   * is a member of another mesh.
+   * A `dial` has succeeded. `shared` means that the peer has joined this mesh's gossip topic. `observer` means that the
+   * peer is a member of another mesh.
    */
   | { readonly kind: "contacted"; readonly peer: string; readonly shared: boolean; readonly observer?: boolean }
   | { readonly kind: "dial-failed"; readonly peer: string }
@@ -85,7 +85,7 @@ export type MembershipOutput =
   /** Connect to the target, then report the event `contacted` or `dial-failed`. */
   | { readonly kind: "dial"; readonly target: HealingTarget }
   | Extract<GossipInput, { readonly kind: "replenish" | "repair" | "contacts" }>
-  /** Join the topic through this peer, and protect the peer from eviction for `protectMs`. */
+  /** Join the gossip topic through this peer, and protect the peer from eviction for `protectMs`. */
   | { readonly kind: "join"; readonly peer: string; readonly protectMs?: number }
   /**
    * Pass `drop` to gossip, which removes the peer as a neighbour. If `cut` is true, also close the peer's connections.

@@ -59,8 +59,8 @@ export interface MembershipOptions extends DirectoryOptions {
   /** Estimates from recent dials how long connecting to this peer takes. Returns 0 if the peer is connected. */
   readonly connectMs?: ((peer: string) => number) | undefined;
   /**
-   * Returns a neighbour's role in this topic, or undefined while it is still connecting. By default, all neighbours are
-   * members.
+   * Returns a neighbour's role in this gossip topic, or undefined while it is still connecting. By default, all
+   * neighbours are members.
    */
   readonly roleOf?: ((peer: string) => NeighborRole | undefined) | undefined;
   readonly gossipIntervalMs?: number | undefined;

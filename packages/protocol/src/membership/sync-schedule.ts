@@ -6,7 +6,7 @@
  * 2. A node syncs with a random neighbour every 40 s. A node that has just joined also syncs after 3 and 10 s, because
  *    it may have missed broadcasts while it was joining.
  * 3. If a sync delivers news whose broadcast this node has missed, the node syncs with all other neighbours within two
- *    seconds. The news thus crosses the mesh link by link.
+ *    seconds. The news thus crosses the mesh hop by hop.
  *
  * A failed sync is repeated after 0.5, 1, 2 and 4 s. The node opens one sync at a time, because each sync makes most of
  * the waiting syncs shorter or unnecessary. It opens a second sync only if the first is slow.

@@ -1,5 +1,6 @@
 /**
- * One sync: two nodes compare their directories of a mesh and exchange what differs, on a stream of its own (tag 0x03).
+ * Runs one sync, in which two nodes compare their directories of a mesh and exchange what differs, on a stream of its
+ * own (tag 0x03).
  *
  *   initiator                         responder
  *   root (live, digest)         →

@@ -1,10 +1,10 @@
 /**
  * Answers other members that ask whether this node can reach a suspect.
  *
- * - If this node heard from the suspect within the last 1.5 s, it says so.
+ * - If this node heard from the suspect within the last 1.5 s, it answers `reached`.
  * - If it knows that the suspect has died or left, it passes that on.
  * - Otherwise it pings the suspect for the time that the question allows. If the suspect does not answer, this node
- *   signs as a witness.
+ *   supplies the second signature for an obituary.
  * - This node declines if it stalled meanwhile, does not know the suspect, or gets too many questions.
  *
  * Owner: Membership. Bounds: 64 attempts of at most 5 s each, and 16 questions per second from each member.

@@ -1,6 +1,6 @@
 /**
- * A share tracks the resources that one connection, stream or request holds at a node. All shares of a user count
- * against that user's limits together.
+ * A share tracks the resources that one connection, stream or request holds at a node. Each share belongs to a user,
+ * which is a peer or a client. A user's limits apply to the sum of all its shares.
  *
  * 1. Everything that the node keeps for a user is reserved through a share. Reserve before the first `await`, or
  *    concurrent work would all pass the check for the same free room.

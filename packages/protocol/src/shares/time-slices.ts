@@ -1,10 +1,10 @@
 /**
- * Divides the time of a node's event loop among its users. Work for a user begins with `step`, and is charged to that
- * user until the next `step`, or until the running callback and its promises have ended.
+ * Divides the time of a node's event loop among its users, which are its peers and clients. Work for a user begins with
+ * `step`, and is charged to that user until the next `step`, or until the running callback and its promises have ended.
  *
  * 1. Each user has a token bucket of time. A user with time in its bucket runs at once.
- * 2. All time beyond the buckets comes from one slice in each turn of the event loop. A user that is alone gets every
- *    slice.
+ * 2. Users with an empty bucket share one time slice in each turn of the event loop. If only one user waits, it gets
+ *    every slice.
  * 3. The waiting user that has used the least time lately gets the next slice.
  * 4. If a slice runs too long, the next slice is shorter, because both slices can fall into the same turn.
  * 5. Node accepts only one connection in each turn. So after each slice, new connections get up to `HURRIED_TURNS`
@@ -12,7 +12,8 @@
  * 6. The work of a closed connection goes first in each slice. It only has to notice the end, and until then it holds
  *    memory that no pool counts.
  *
- * Owner: Shares. Bound: from `SWEEP_FROM` accounts on, each account with a full bucket and no waiting work is removed.
+ * Owner: Shares. Bound: once `SWEEP_FROM` users are tracked, each user with a full bucket and no waiting work is
+ * forgotten.
  */
 
 export interface ShareClock {

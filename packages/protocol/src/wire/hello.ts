@@ -1,7 +1,7 @@
 /**
  * The hello is the first frame that each end sends on a `/meshwork/1` connection. It identifies the process (boot
- * nonce) and names its mesh, its topics and its role. Hellos of later protocol versions stay readable, because unknown
- * fields are skipped.
+ * nonce) and names its mesh, its gossip topics and its role. Hellos of later protocol versions stay readable, because
+ * unknown fields are skipped.
  */
 import { DecodeError } from "../errors.js";
 import { isMeshName } from "../names.js";

@@ -1,11 +1,11 @@
 /**
  * Frames of probe streams (tag 0x02; docs/protocol/probe.proto). Each stream carries one request and its answer, or one
- * notice.
+ * obituary.
  *
  * The first byte repeats the tag and the second is the kind:
  * - 0 and 1 are ping and pong, which the transport handles itself;
- * - 2 asks a helper to reach the target;
- * - 3 is the helper's answer;
+ * - 2 asks another member to reach the target;
+ * - 3 is that member's answer;
  * - 4 delivers an obituary directly: to the accused, which can refute it, and to members that may be about to issue
  *   another.
  */

@@ -73,7 +73,7 @@ export class PeerConnection {
     this.turns = new Turns(longFrames, { shared: buffers.room, linkedMesh });
   }
 
-  /** The peer's hello without the topics in which it may not take part. */
+  /** The peer's hello without the gossip topics in which it may not take part. */
   get hello(): Hello | undefined {
     return this.#hello;
   }
@@ -113,7 +113,7 @@ export class PeerConnection {
     }
   }
 
-  /** Whether the peer may take part in this topic. */
+  /** Whether the peer may take part in this gossip topic. */
   mayUse(topic: string): boolean {
     return !this.#judgement.deniedTopics.has(topic);
   }

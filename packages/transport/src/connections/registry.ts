@@ -18,8 +18,8 @@
  * The two ends may measure the 2 s differently. So if the connections were dialled from opposite ends within 4 s, only
  * the node with the smaller id closes one of them.
  *
- * On `/iroh-gossip/1`, this node sends on the newest connection, and reads all connections until they are idle. A hold
- * on the peer keeps all of them open.
+ * On `/iroh-gossip/1`, this node sends on the newest connection, and reads all connections until they are idle. Calling
+ * `hold` for the peer keeps all of them open.
  */
 
 import { LINKED_MESH_SHARES } from "@meshwork/protocol";

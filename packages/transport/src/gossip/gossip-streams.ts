@@ -109,7 +109,7 @@ export class GossipStreams {
     return stream;
   }
 
-  /** Stops using a stream. A later frame for its topic opens a new stream. */
+  /** Stops using a stream. A later frame for its gossip topic opens a new stream. */
   #retire(stream: GossipSendStream): void {
     const streams = this.#sendStreams.get(stream.connection);
     if (streams?.get(stream.topic) === stream) streams.delete(stream.topic);
@@ -221,7 +221,9 @@ export class GossipStreams {
     }
   }
 
-  /** Returns the topic that a stream's header names, or undefined if the peer may not take part in that topic. */
+  /**
+   * Returns the gossip topic that a stream's header names, or undefined if the peer may not take part in that topic.
+   */
   #topicOf(connection: PeerConnection, header: Uint8Array): Uint8Array | undefined {
     try {
       const topic = decodeTopicHeader(header);

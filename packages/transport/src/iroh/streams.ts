@@ -1,5 +1,5 @@
 /**
- * Stream halves of the native binding. The binding has two restrictions:
+ * Wraps the sending and receiving halves of the streams of `@number0/iroh`. That binding has two restrictions:
  *
  * - Each half has a mutex that is held for a whole operation, and operations cannot be cancelled. `stop()` waits for a pending
  *   read and `reset()` for a blocked write. We therefore settle our own promises immediately and let the native call finish

@@ -41,7 +41,10 @@ export interface StreamWriterOptions {
   readonly maxBurstBytes?: number;
   /** Bytes per write; at most, and by default, 64 KiB. With a smaller value, progress on a slow path becomes visible sooner. */
   readonly maxWriteBytes?: number;
-  /** Sent before the first frame, if possible in the same write: the tag and the topic header. Does not count as a frame. */
+  /**
+   * Sent before the first frame, if possible in the same write: the tag and the gossip topic header. Does not count as
+   * a frame.
+   */
   readonly prefix?: Uint8Array | undefined;
   /** Called when the QUIC stream has accepted frames. `bytes` includes the length prefixes. */
   readonly onSent?: (frames: number, bytes: number) => void;
