@@ -2,7 +2,7 @@
  * `npm run sim -- COMMAND`: runs scenarios in the simulator (docs/simulation.md).
  *
  *   all          every simulated limit of docs/membership.md: membership, 200 swarms and an overloaded boot; and 100 meshes with a backbone
- *   quick        a sample of each of them
+ *   quick        a sample of each scenario of `all`
  *   list         prints the commands and faults
  *   gates        iroh-gossip's own limits and scenario file, and mass failures among 500 nodes
  *   boot         200 nodes boot at once on an overloaded machine, then a quarter of them die at once (--nodes N)
@@ -14,9 +14,9 @@
  *   backbone     1,000 closed meshes that call each other through a backbone, with churn, a split and removals; then 100
  *                (--meshes N, --seeds N)
  *   topics       machines that keep topics for each other while disks, links and processes fail (--seeds N, 10,000 by default;
- *                --omit RULE takes one invariant away, --trace MACHINE shows what one of them decides)
+ *                --omit RULE disables one invariant, --trace MACHINE prints the decisions of that machine)
  *   events       programs that append, read, work, use tables and derive, under the same faults (--seeds N, 1,000 by default;
- *                --omit RULE takes one rule away, --trace shows what the programs and faults do)
+ *                --omit RULE disables one rule, --trace shows what the programs and faults do)
  *   archive      keepers that fill one bucket while they, their disks and their uploads fail (--seeds N, 10,000 by default;
  *                --omit RULE and --trace as for events)
  *   swarm        random faults with seeds 1 to N (--first S starts at S); --safety checks only the invariants,

@@ -21,7 +21,7 @@ export const ZIG = join(TOOLS_DIR, "ziglang", "zig");
 /** Node.js loads a library for musl only if it is linked dynamically. */
 const DYNAMIC = "-Ctarget-feature=-crt-static";
 /**
- * Linux builds the libraries of these platforms. `glibc` is the oldest version on which a library runs.
+ * The platforms whose libraries can be built on Linux. `glibc` is the oldest version on which a library runs.
  * @type {Record<string, { triple: string, glibc?: string, flags?: string }>}
  */
 export const TARGETS = {

@@ -7,7 +7,7 @@ import { onTestFinished } from "vitest";
 import { type ClientName, FAILED, RECORDS, SECRET, type Shop, SLEEPER, textsOf, untilStored } from "./rights-mesh.js";
 
 export interface Attempt {
-  /** This name is unique for the cell. An attempt that writes puts it into its event. */
+  /** A name that is unique to this cell of the rights table. A write attempt puts the name into its event. */
   readonly mark: string;
   readonly shouldWork: boolean;
 }
@@ -18,10 +18,10 @@ export interface Attempt {
  */
 export type Ways = Readonly<Record<string, (attempt: Attempt) => Promise<unknown>>>;
 
-/** The product has refused an attempt in another way than with MESH_E_NOT_ADMITTED or MESH_E_FORBIDDEN. */
+/** Marks an error as a refusal, although its code is neither MESH_E_NOT_ADMITTED nor MESH_E_FORBIDDEN. */
 export class Refusal extends Error {}
 
-/** The topic that each way of writing aims at. */
+/** The topic to which each kind of write attempt writes. */
 export const TARGETS: Readonly<Record<string, string>> = {
   append: "sales",
   set: "sales",
@@ -155,7 +155,8 @@ export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: 
     },
     keep: async ({ shouldWork }) => {
       const writer = node === till ? clerk : till;
-      // The node confirms an event of a topic without a rule, so the writer knows it as a keeper and reaches it.
+      // First append to a topic without a rule. Its confirmation proves that the writer knows the node as a keeper and
+      // can reach it.
       await writer.append(`open.${name}`, "marker", { copies: 1 });
       await writer.append(`vault.${name}`, SECRET, confirmed(shouldWork)).catch(unconfirmed);
       return SECRET;

@@ -1,4 +1,4 @@
-/** Two tills with clocks that are two hours apart change a price list while the office is down. */
+/** Tests a table that two tills change while the keeper is down and their clocks are two hours apart. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

@@ -12,7 +12,7 @@ export function canMount(): boolean {
   return spawnSync("mount", ["-t", "tmpfs", "tmpfs", path]).status === 0 && spawnSync("umount", [path]).status === 0;
 }
 
-/** Owner: the running test, whose end removes the disk. */
+/** A small tmpfs. Owner: the running test, at whose end the disk is unmounted. */
 export class TinyDisk {
   readonly path: string;
 

@@ -1,4 +1,4 @@
-/** The alerts on topics work without telemetry, on the node that runs the console. */
+/** Tests that topic alerts work without telemetry for the node that runs the console. */
 import { startConsole } from "@meshwork/console";
 import { TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { startNode } from "meshwork";

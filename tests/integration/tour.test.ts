@@ -1,4 +1,4 @@
-/** Walks through docs/tour.md, with each command and the program as they stand there. */
+/** Runs the commands and the program of docs/tour.md exactly as they are written. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

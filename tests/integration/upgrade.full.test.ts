@@ -1,4 +1,7 @@
-/** docs/upgrade.md: a new package replaces an earlier one under a running mesh. Then its nodes restart, one after the other. */
+/**
+ * Tests the upgrade of docs/upgrade.md. A new package replaces an earlier one while the mesh runs, and the nodes then
+ * restart one after the other.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, rmSync, symlinkSync } from "node:fs";

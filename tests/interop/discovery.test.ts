@@ -1,6 +1,6 @@
 /**
- * Rust peers and nodes that find each other by a pkarr server, over HTTP and DNS, and by mDNS. The server runs in this process. mDNS needs two
- * hosts, which are network namespaces.
+ * Tests that Rust peers and nodes find each other through mDNS, and through a pkarr (address lookup) server over HTTP
+ * and DNS. The server runs in this process. The mDNS test uses two network namespaces as hosts.
  */
 import { blake3 } from "hash-wasm";
 import { afterEach, expect, test } from "vitest";

@@ -91,7 +91,8 @@ test("after we have left a topic, we drop what Rust peers still send, and keep n
   await Promise.all([untilNeighbor(ours, theirs), untilNeighbor(further, theirs)]);
   ours.command("leave");
   await untilNotNeighbor(theirs, ours);
-  // We are still in their passive views. After losing a neighbour they ask us, and nobody answers.
+  // The Rust peers still have our peer in their passive views. After losing a neighbour, they ask our peer to replace
+  // it, and get no answer.
   further.command("leave");
   await untilNotNeighbor(theirs, further);
   theirs.command(`broadcast ${hex("to nobody")}`);

@@ -1,4 +1,7 @@
-/** Peers that leave, stop or are killed, as seen by the other implementation. */
+/**
+ * Tests that the Rust and the TypeScript implementation each notice when a peer of the other implementation leaves,
+ * stops or is killed.
+ */
 import { afterEach, test } from "vitest";
 import {
   broadcastAndWait,

@@ -1,4 +1,7 @@
-/** Complete nodes with Rust peers in their mesh. Rust peers belong to the gossip swarm, but not to the directory. */
+/**
+ * Tests complete nodes that have Rust peers as gossip neighbours. The Rust peers forward gossip, but must not appear in
+ * the directory.
+ */
 import { blake3 } from "hash-wasm";
 import { afterEach, expect, test } from "vitest";
 import { type HostedNode, Hosts } from "../kit/node-hosts.mjs";

@@ -1,4 +1,7 @@
-/** A Rust peer without UDP sockets and a node exchange data through a node's relay, which therefore speaks iroh's protocol. */
+/**
+ * Tests that a node's relay speaks iroh's protocol: a Rust peer without UDP sockets exchanges data with a node through
+ * it.
+ */
 import { blake3 } from "hash-wasm";
 import { afterEach, expect, test } from "vitest";
 import { Hosts } from "../kit/node-hosts.mjs";

@@ -1,4 +1,7 @@
-/** One swarm of Rust and TypeScript peers: joining from either side, broadcasts, and the upkeep of the broadcast tree and the views. */
+/**
+ * Tests a gossip swarm of Rust and TypeScript peers: joining from either side, broadcasts, and the maintenance of the
+ * broadcast tree and the views.
+ */
 import { randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import {

@@ -65,7 +65,7 @@ const counts = { foreign: { sent: {}, received: {} }, own: { sent: {}, received:
 const violations = [];
 /** Timers that have not fired yet. They are cleared at the end. */
 const timers = new Set();
-/** A hold per neighbour, which keeps its connection open. */
+/** The functions that release each neighbour's connection. Until then, the transport keeps the connection open. */
 const holds = new Map();
 
 function count(peerId, direction, kind) {

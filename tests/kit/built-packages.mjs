@@ -21,8 +21,9 @@ function builtFileOf(path) {
 }
 
 /**
- * This plugin of Vite also gives each test the build of its own package, which `npm test` brings up to date first.
- * A test that mocks a module keeps the sources, because only rewritten files can see a mock.
+ * A Vite plugin that makes each test import the built files of its own package too. `npm test` updates that build
+ * first. A test that mocks a module still imports the sources, because mocks work only in files that Vitest has
+ * rewritten.
  */
 export const ownBuild = {
   name: "own-build",

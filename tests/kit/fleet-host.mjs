@@ -1,6 +1,7 @@
 /**
- * A process that runs trucks or their keepers for tests and benchmarks. `spawnFleetHost` (fleet-hosts.mjs) starts it. Unlike
- * node-host.mjs, it watches neither directories nor neighbours, because leaves have none.
+ * A process that runs leaves that simulate trucks, or their keepers, for tests and benchmarks. `spawnFleetHost`
+ * (fleet-hosts.mjs) starts it. Unlike node-host.mjs, it watches neither directories nor neighbours, because leaves do
+ * not gossip.
  */
 import { startNode } from "meshwork";
 import { KEPT_TOPIC_WORK } from "./kept-topic-work.mjs";
@@ -41,7 +42,7 @@ const WORK = {
     slot.timer = setInterval(() => appendReading(slot), everyMs);
     await appendReading(slot);
   },
-  /** Returns how many readings the truck has appended. */
+  /** Stops the periodic readings, and returns how many the truck has appended. */
   park(slot) {
     clearInterval(slot.timer);
     return slot.appended;

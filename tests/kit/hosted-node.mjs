@@ -151,7 +151,7 @@ export class HostedNode {
   }
 
   /**
-   * Resolves with the time just before the node had the charter.
+   * Publishes a charter, and resolves with the time just before it was published.
    * @param {{ bytes: Uint8Array }} charter
    * @returns {Promise<{ atMs: number }>}
    */
@@ -200,7 +200,8 @@ export class HostedNode {
 }
 
 /**
- * Counts the connected components that these nodes form. A link counts even if only one end reports it.
+ * Counts the connected components of these nodes' gossip graph. Two nodes count as neighbours even if only one of them
+ * reports it.
  * @param {readonly HostedNode[]} nodes
  * @returns {Promise<number>}
  */

@@ -12,7 +12,7 @@ export async function findListingError(nodes) {
   const directories = await Promise.all(
     nodes.map(async (node) => new Map((await node.directory()).map((entry) => [entry.id, entry]))),
   );
-  // Each node is the authority for its own generation.
+  // Take each node's current generation from that node's own directory.
   const generations = new Map(nodes.map(({ id }, at) => [id, directories[at]?.get(id)?.generation]));
   const names = new Map(nodes.map(({ id, name }) => [id, name]));
   for (const [at, node] of nodes.entries()) {

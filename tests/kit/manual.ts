@@ -1,4 +1,4 @@
-/** The commands and programs of the manual, as a user finds them on its pages. */
+/** Extracts the commands and programs from the pages of the manual. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 

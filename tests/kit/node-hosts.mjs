@@ -158,7 +158,7 @@ export class Hosts {
     return (await this.spawn(env)).start(options);
   }
 
-  /** Kills the processes, so their nodes do not say goodbye. */
+  /** Kills the processes, so their nodes do not announce that they are leaving. */
   async stop() {
     await Promise.all(this.#hosts.filter((host) => host.isAlive).map((host) => host.kill()));
   }

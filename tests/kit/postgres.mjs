@@ -14,7 +14,10 @@ export const PASSWORD = "s3cret p@ss/wörd";
 const NOBODY = 65_534;
 const execute = promisify(execFile);
 
-/** Without `isDurable`, the server survives its own crash, but does not wait for the disk. */
+/**
+ * Starts the server. Unless `isDurable` is set, it does not sync to disk, but its data still survives a crash of the
+ * server process.
+ */
 export async function startPostgres({ isDurable = false } = {}) {
   const directory = temporaryDirectory();
   const options = await processOptions(directory);
@@ -90,7 +93,10 @@ export async function startPostgres({ isDurable = false } = {}) {
   };
 }
 
-/** PostgreSQL refuses to run as root. Another user cannot read root's cache, and so gets a copy of the programs. */
+/**
+ * Returns the options for spawning the server. PostgreSQL refuses to run as root, so root runs it as the user `nobody`.
+ * That user cannot read root's cache, and therefore gets a copy of the programs.
+ */
 async function processOptions(cwd) {
   if (process.getuid() !== 0) return { cwd, env: postgresEnvironment(installPostgres()) };
   const copy = join(cwd, "programs");

@@ -1,4 +1,7 @@
-/** A running cluster in a lab (`mesh up --chaos --lab`): host and link faults through the console's API, and a complete clean-up. */
+/**
+ * Tests a running cluster in a lab (`mesh up --chaos --lab`). It injects host and network faults through the console's
+ * API, and checks that everything is removed afterwards.
+ */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -40,7 +43,7 @@ const labOf = ({ pid }: Cluster) => {
 const ip = (...args: string[]) => execFileSync("ip", args, { encoding: "utf8" });
 const netOf = (pid: number) => readlinkSync(`/proc/${pid}/ns/net`);
 const hubRules = (id: string) => ip("netns", "exec", `mwl${id}hub`, "nft", "list", "table", "bridge", "lab");
-/** Pairs of addresses that the hub cuts off from each other. */
+/** Returns the pairs of addresses between which the lab's central bridge drops packets. */
 const cuts = (id: string) => [...hubRules(id).matchAll(/10\.77\.\d+\.\d+ \. 10\.77\.\d+\.\d+/g)].map(([pair]) => pair);
 const addresses = (namespace: string) =>
   [...ip("-n", namespace, "-4", "addr", "show", "dev", "eth0").matchAll(/inet ([\d.]+)/g)].map(([, found]) => found);

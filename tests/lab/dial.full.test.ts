@@ -1,4 +1,7 @@
-/** The first connection to a peer over slow links. Its handshake takes long enough for the host's network to change meanwhile. */
+/**
+ * Tests the first connection to a peer over a slow network, when the host's network interfaces change during the
+ * handshake.
+ */
 import { type ChildProcess, execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Nodes on different hosts of one network find each other by mDNS, without seeds. */
+/** Tests that nodes on different hosts of one network find each other by mDNS, without seeds. */
 import { join } from "node:path";
 import { Authority } from "@meshwork/node";
 import { detectAbilities, Lab, type LabHost } from "meshwork/chaos";

@@ -1,4 +1,7 @@
-/** Chaos specs with the lab as a library. The jobs `chaos` and `chaos-blind` of test:full run every fault, with normal and with blind witnesses. */
+/**
+ * Tests chaos runs through the lab's library API. The suites `chaos` and `chaos-blind` of test:full run every fault,
+ * with the nodes' detection on and off.
+ */
 import { lab, type RunningLab } from "meshwork/chaos";
 import { afterAll, beforeAll, expect, test } from "vitest";
 

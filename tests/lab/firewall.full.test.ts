@@ -1,4 +1,4 @@
-/** A host's firewall, tested with plain UDP sockets on both sides. */
+/** Tests the firewall of a lab host, with plain UDP sockets on both sides. */
 import { Cluster, detectAbilities, Lab, type LabHost } from "meshwork/chaos";
 import { expect, test } from "vitest";
 import { UdpHost } from "./support/udp-host.js";

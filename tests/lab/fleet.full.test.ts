@@ -1,5 +1,6 @@
 /**
- * Ten sensors and two collectors, which are killed, frozen and cut off. Each time, both collectors must then have every reading once and in order.
+ * Tests ten sensors and two collectors that are killed, frozen and cut off. After each fault, both collectors must have
+ * every reading once and in order.
  */
 import { detectAbilities } from "meshwork/chaos";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";

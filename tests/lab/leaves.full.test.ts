@@ -1,6 +1,6 @@
 /**
- * Leaves behind NATs, on uplinks with a round trip of 600 ms that lose 2 % of the packets in each direction. Two of them append
- * throughout. The tests are the steps of one story, and run in their order.
+ * Tests leaves behind NATs, on uplinks with a round trip of 600 ms and 2 % packet loss in each direction. Two of the
+ * leaves append throughout. The tests build on each other, and must run in order.
  */
 import { Authority } from "@meshwork/node";
 import { detectAbilities, Lab, type LabHost, type LinkShape, type Nat, type NatKind } from "meshwork/chaos";
@@ -167,7 +167,8 @@ describe.skipIf(!isAble)("Leaves on bad mobile uplinks", () => {
   });
 
   test("the leaves move when their home is killed", async () => {
-    // The home confirms events that the other keeper cannot pull, so only the leaves can replace them.
+    // Cut off the other keeper, so that the home confirms events that no other keeper has. After the home is killed,
+    // only the leaves can resend these events.
     await lab.links.uplink(cloud[2]!, [cloud[0]!, cloud[1]!], { cut: true });
     await direct.delivers();
     await north.host.kill();

@@ -1,4 +1,7 @@
-/** What happens to calls between linked meshes when nodes of the called mesh die, and when the caller is removed. Each case is watched for two minutes. */
+/**
+ * Tests calls between linked meshes when nodes of the called mesh die, and when the caller is revoked. Each case is
+ * watched for two minutes.
+ */
 import { detectAbilities } from "meshwork/chaos";
 import { beforeEach, expect, test } from "vitest";
 import { hasCommit, hostOfCommit } from "../kit/earlier-version.mjs";

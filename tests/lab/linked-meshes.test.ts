@@ -1,4 +1,6 @@
-/** Calls between linked meshes whose nodes are behind NATs. The remaining cases are in linked-meshes.full.test.ts. */
+/**
+ * Tests calls between linked meshes whose nodes are behind NATs. The remaining cases are in linked-meshes.full.test.ts.
+ */
 import { detectAbilities } from "meshwork/chaos";
 import { expect, test } from "vitest";
 import { untilPathKind, withLinkedSites } from "../networks/linked-sites.mjs";

@@ -1,4 +1,4 @@
-/** How links treat datagrams: the sizes that pass, their order and their rate. */
+/** Tests how the lab's virtual network limits the size, the order and the rate of datagrams. */
 import { execFileSync } from "node:child_process";
 import { createInterface } from "node:readline";
 import { detectAbilities, Lab, type LabHost, type LinkShape } from "meshwork/chaos";
@@ -59,7 +59,8 @@ test("the MTU applies to packets on the wire, so a TCP stream passes although th
   const port = (await lines.next()).value;
   linesOf(lab, a, `require("node:net").connect(${port}, "${b.address}").end(Buffer.alloc(1_000_000))`);
   expect(await lines.next()).toMatchObject({ value: "1000000 bytes" });
-  // Merged packets would be dropped and then sent again one by one.
+  // Check that no oversized packet was dropped. If the kernel merged packets, they would be dropped and then resent one
+  // by one.
   const hub = ["netns", "exec", lab.hub.namespace, "nft", "list", "table", "bridge", "lab"];
   expect(execFileSync("ip", hub, { encoding: "utf8" })).toMatch(/ip length > 1300 counter packets 0 /);
 });

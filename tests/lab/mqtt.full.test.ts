@@ -1,8 +1,8 @@
 /**
- * Three sites, each with a hub and a hundred MQTT devices. Links are cut, hubs are killed, and clients sleep. In the end, nothing that was confirmed may be
- * missing anywhere.
+ * Tests three sites, each with a hub and a hundred MQTT devices, while uplinks are cut, hubs are killed and clients
+ * sleep. In the end, no confirmed message may be missing at any site.
  *
- * `MQTT_TEST_MINUTES=3` makes it shorter. `MQTT_TEST_SEED` repeats the faults of another run.
+ * `MQTT_TEST_MINUTES=3` shortens the run. `MQTT_TEST_SEED` repeats the faults of another run.
  */
 import { detectAbilities } from "meshwork/chaos";
 import { afterAll, expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** Nodes behind NATs in an open mesh, which uses no relay. A node behind a NAT can then only be reached by nodes that it has called. */
+/**
+ * Tests nodes behind NATs in an open mesh without a relay. Such a node can be reached only by nodes that it has
+ * contacted first.
+ */
 import { Cluster, type ClusterNode, detectAbilities, Lab, NAT_KINDS, type Nat, type NatKind } from "meshwork/chaos";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { eventually } from "../kit/wait.mjs";

@@ -1,4 +1,4 @@
-/** The lab's NATs, tested with plain UDP sockets on both sides. */
+/** Tests the lab's NATs, with plain UDP sockets on both sides. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";

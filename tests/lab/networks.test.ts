@@ -1,4 +1,7 @@
-/** Nodes on different networks form one mesh. The remaining scenarios are in networks.full.test.ts; `npm run bench -- networks` measures all. */
+/**
+ * Tests that nodes on different networks form one mesh. The remaining scenarios are in networks.full.test.ts, and `npm
+ * run bench -- networks` measures all of them.
+ */
 import { detectAbilities } from "meshwork/chaos";
 import { beforeEach, expect, test } from "vitest";
 import { directPathCut } from "../networks/faults.mjs";

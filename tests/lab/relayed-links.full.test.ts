@@ -1,4 +1,4 @@
-/** A node whose network lets no UDP out, and how the figures of its mesh show that. */
+/** Tests that the nodes' statistics show the relayed connections of a node whose network blocks outgoing UDP. */
 import { detectAbilities } from "meshwork/chaos";
 import { expect, test } from "vitest";
 import { eventually } from "../kit/wait.mjs";

@@ -1,8 +1,8 @@
 /**
- * Ten sensors and two collectors with disks of 50 MB, one of which has little room left. Programs are killed all the time. In the end, both collectors must
- * have every reading once.
+ * Tests ten sensors and two collectors with disks of 50 MB, while programs are killed repeatedly. One collector's disk
+ * is nearly full. In the end, both collectors must have every reading once.
  *
- * `MESH_FLEET_MINUTES=60` lets it run for an hour.
+ * `MESH_FLEET_MINUTES=60` runs the test for an hour.
  */
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** `mesh soak --lab` runs its cluster in a lab and always removes it. */
+/** Tests that `mesh soak --lab` runs its cluster in a lab, and always removes the lab afterwards. */
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { createInterface } from "node:readline";
@@ -44,7 +44,7 @@ async function expectNothing(lab: LedgerState, launcher: number): Promise<void> 
 
 test("an interrupted soak leaves nothing behind", async () => {
   const { child, exited, lab, launcher } = await startSoak();
-  // There is one namespace for each of the eighteen nodes, the console and the hub.
+  // There is one namespace for each of the eighteen nodes, one for the console, and one for the lab's central bridge.
   expect(namespacesOf(lab.id)).toHaveLength(20);
   child.kill("SIGINT");
   await exited;

@@ -1,4 +1,4 @@
-/** A chaos run that is interrupted reverts its fault and removes everything. */
+/** Tests that an interrupted chaos run reverts its fault and removes everything that it has created. */
 import { existsSync } from "node:fs";
 import { detectAbilities } from "meshwork/chaos";
 import { expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** Nodes on the npm package and on the native library in one mesh. scripts/test-native.mjs builds the library and names it in the environment. */
+/**
+ * Tests that nodes that use iroh's npm package and nodes that use the native library work together in one mesh.
+ * scripts/test-native.mjs builds the library and passes its path in MESH_IROH_BINDING.
+ */
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
 import { afterAll, expect, test } from "vitest";

@@ -102,13 +102,13 @@ test("most messages arrive although their connection is closed right after them"
     const bytes = await bytesIn(await inbound?.acceptUni()).catch(() => 0);
     if (bytes === 1_000) arrived++;
   }
-  // Some may be missing, because QUIC drops data that it has not sent yet.
+  // Allow for some losses, because QUIC discards data that it has not sent yet.
   expect(arrived).toBeGreaterThan(40);
 });
 
 test("streams that nobody reads do not block the others", async () => {
   const [client, server] = await pair();
-  // Only a peer that has a share gets a wider window.
+  // Give the peer a memory share, because the library widens the receive window only for peers that have one.
   server.countAgainst!(new Shares().open(peerUser(server.remoteId)));
   for (let i = 0; i < 40; i++) {
     const stream = await client.openUni();

@@ -10,7 +10,10 @@ import { LabMesh } from "./lab-mesh.mjs";
 const target = { mesh: "lima", type: "broker" };
 const call = (node) => node.call("reach", { target, options: { timeoutMs: 5_000 } });
 
-/** Kills the contact in the backbone once the first call got through, and returns its path and how many calls were lost in the time after that. */
+/**
+ * Waits until the first call succeeds, and then kills the backbone's contact node. Returns the network path of the
+ * call, and the number of calls that were lost afterwards.
+ */
 export async function callThroughBackbone(nat, { watchMs = TWO_MINUTES_MS } = {}) {
   const nats = [3, 4].map((host) => ({ kind: nat, hosts: [host] }));
   const backbone = new LabMesh((await LabMesh.up({ hosts: 5, nats })).lab, "backbone");

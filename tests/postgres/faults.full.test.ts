@@ -1,4 +1,4 @@
-/** Sinks in processes that are killed, and on connections that fall silent. */
+/** Tests sinks whose processes are killed, and sinks whose database connections stop responding. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { type MeshNode, startNode } from "meshwork";

@@ -1,4 +1,4 @@
-/** Programs that keep running while a test watches their output. */
+/** Starts long-running programs, and lets a test wait for their output. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { killOnExit } from "../kit/leftovers.mjs";

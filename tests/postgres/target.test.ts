@@ -1,4 +1,4 @@
-/** The sink's SQL and its connections, without the loop that packages/events/src/sinks tests. */
+/** Tests the sink's SQL and its database connections. The sink's read loop is tested in packages/events/src/sinks. */
 import type { ReadEvent } from "@meshwork/events";
 import { VirtualMesh } from "@meshwork/events/testing";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** Writes the table of limits in docs/security.md: all pools, and the limits that apply before a user has a share. */
+/**
+ * Writes the table of limits in docs/security.md. It lists all pools, and the limits that apply before a peer or client
+ * has its own share.
+ */
 import { limitsFor, POOLS, type PoolLimits, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/protocol";
 import { MAX_STRANGERS } from "../../packages/clients/src/http/connections.js";
 import { MAX_CONNECTIONS } from "../../packages/console/src/http/server.js";

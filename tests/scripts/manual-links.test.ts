@@ -1,4 +1,4 @@
-/** Every page and heading that the manual or the source names exists. */
+/** Tests that every page and heading to which the manual or the source refers exists. */
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";

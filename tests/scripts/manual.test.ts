@@ -1,4 +1,4 @@
-/** The commands of the manual exist. `tests/integration/manual.full.test.ts` runs them. */
+/** Tests that the commands in the manual exist. `tests/integration/manual.full.test.ts` runs them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";

@@ -1,4 +1,4 @@
-/** A suite that fails in any way must not count as passed: `.ci/run` and `npm run test:full` rest on it. */
+/** Tests that a suite that fails in any way never counts as passed. `.ci/run` and `npm run test:full` rely on this. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { countsOf, excerpt, runSuite } from "../../scripts/lib/run-suite.mjs";

@@ -1,4 +1,7 @@
-/** Each promise of docs/security.md, and the tests that keep it: path and title, or a part of the title. */
+/**
+ * Maps each promise of docs/security.md to the tests that check it. A test is given by its path and its title, or a
+ * part of its title.
+ */
 export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path: string, title: string])[]>> = {
   "Strangers learn nothing": [
     ["packages/node/src/admission/every-way-in.test.ts", "a stranger and a revoked node find every way closed"],

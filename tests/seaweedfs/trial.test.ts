@@ -1,8 +1,9 @@
 /**
- * 10 GiB pass through two keepers with 256 MiB of disk each, while they and the store are killed.
+ * Tests that two keepers with 256 MiB of disk each can archive 10 GiB, while the keepers and the S3 server are killed.
  *
- * Events are large and mostly zeros, so that signatures, Brotli and the store cost little. Logs are not compressed, so
- * the keepers' disks get every byte. Only root can mount small disks; for other users, only `bytes` limits them.
+ * Events are large and mostly zeros, so that signatures, Brotli and the S3 server cost little. Logs are not compressed,
+ * so every byte is written to the keepers' disks. Only root can mount small disks. For other users, only the option
+ * `bytes` limits the keepers.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";

@@ -1,10 +1,12 @@
 /**
- * Sends the inputs of a row to a node in every way, and reports which of the four checks fail:
+ * Floods a node with the inputs of one test case (`Row`), using each pattern in `FLOODS`. The sender is one greedy peer
+ * or client. It reports which of these four checks fail:
  *
  * 1. `time`: one turn of the event loop takes over 50 ms of processor time.
- * 2. `memory`: heap and buffers grow by more than the user's share and a tenth.
- * 3. `others`: another user's ordinary request is refused, or not answered.
- * 4. `leftovers`: after the user has gone, the node's sizes or its memory have not returned to their start.
+ * 2. `memory`: heap and buffers grow by more than the sender's share plus 10 %.
+ * 3. `others`: an ordinary request of another peer or client is refused, or not answered.
+ * 4. `leftovers`: after the sender has disconnected, the node's collections or its memory do not return to their
+ * initial size.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { limitsFor, POOLS, type PoolName, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/protocol";
@@ -25,10 +27,13 @@ const RETURN_MS = 10_000;
  * are empty.
  */
 const BACKLOGS = ["pool.time", "pool.diskQueue", "pool.mqttDeliveries", "pool.passwordChecks"];
-/** The caches of Node and of the node may grow by this much. */
+/** The allowed memory growth for the caches of Node.js and of meshwork. */
 const CACHES_BYTES = 10 * MIB;
 
-/** Besides `memory`, a user has shares of these pools of bytes. It may use only as much as the node counts there. */
+/**
+ * The pools other than `memory` that are measured in bytes. The memory check also allows for the bytes that the node
+ * has charged to these pools.
+ */
 const OTHER_BYTES: readonly PoolName[] = [
   "overhead",
   "stored",
@@ -39,30 +44,39 @@ const OTHER_BYTES: readonly PoolName[] = [
   "mqttMailboxes",
 ];
 /**
- * The number of entries about departed users that a collection may keep. Pools must return exactly to their initial
- * size.
+ * The number of entries about departed peers and clients that a collection may keep. Pools must return exactly to their
+ * initial size.
  */
 const REMEMBERED = 3;
-/** These sizes count refusals, the roster, or the last broadcasts, users, clients, groups and indexes, each up to a cap. */
+/**
+ * Matches the sizes that may stay higher after a flood. They are counters of refusals, the roster, and bounded caches
+ * of recent broadcasts, peers, clients, groups and indexes.
+ */
 const COUNTS =
   /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|httpAppended|groupsKnown|topicIndexBytes|timeAccounts|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
 
 interface RowBasis {
   /**
-   * The name of the entrance, such as `stream sync`, `broadcast obituary`, `mesh.ping`, `GET /tables/{topic}` or `MQTT
-   * subscribe`.
+   * The stream, operation, route or packet type under test, such as `stream sync`, `broadcast obituary`, `mesh.ping`,
+   * `GET /tables/{topic}` or `MQTT subscribe`.
    */
   readonly entrance: string;
   readonly needs?: readonly Parameters<Stand["prepare"]>[0][];
-  /** Matches the sizes that may stay higher after the user has gone, because the user has stored something. */
+  /** Matches the sizes that may stay higher after the greedy sender has disconnected, because it has stored data. */
   readonly lasts?: RegExp;
   /** Runs once, before a peer sends its inputs. */
   readonly prepare?: (peer: GreedyPeer, stand: Stand) => Promise<void>;
-  /** Makes further requests of another user after each input, and resolves with their refusals. */
+  /**
+   * Makes additional requests as a well-behaved peer or client after each input, and resolves with those that were
+   * refused.
+   */
   readonly refusals?: (stand: Stand) => Promise<string[]>;
 }
 
-/** `right` is the weakest right that can use the entrance. A stranger has no rights. */
+/**
+ * A test case, with the costly inputs for one interface of a node. `right` is the weakest right that gives access to
+ * the interface. A stranger has no rights.
+ */
 export type Row = RowBasis &
   (
     | { readonly right: "member" | "guest"; readonly inputs: (peer: GreedyPeer, stand: Stand) => readonly Input[] }
@@ -80,7 +94,7 @@ export interface Failure {
 const mib = (bytes: number) => `${(bytes / MIB).toFixed(1)} MiB`;
 const smallShareOf = (pool: PoolName) => shareOf(limitsFor(POOLS[pool], SMALL_MACHINE_BYTES));
 
-/** Returns the bytes that the node has counted besides `memory` since the start, as far as they fit into the shares. */
+/** Returns how much the pools in `OTHER_BYTES` have grown since `start`. Each pool's growth is capped at one share. */
 function otherBytes({ sizes }: Measurement, start: Measurement): number {
   const grown = (pool: PoolName) => Math.max(0, sizes[`pool.${pool}`]! - start.sizes[`pool.${pool}`]!);
   return OTHER_BYTES.reduce((sum, pool) => sum + Math.min(grown(pool), smallShareOf(pool)), 0);
@@ -120,8 +134,8 @@ export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
 }
 
 /**
- * Waits until the node has processed most of the last input. While that backlog fills the user's share, the next input
- * would only be refused.
+ * Waits until the node has processed most of the last input. While that backlog fills the sender's share, the next
+ * input would only be refused.
  */
 async function workedOff(stand: Stand): Promise<void> {
   for (const endMs = performance.now() + RETURN_MS; performance.now() < endMs; await sleep(50))
@@ -177,7 +191,7 @@ async function leftovers(stand: Stand, start: Measurement, lasts: RegExp | undef
     if (grownIn(sizes).length === 0) break;
     if (BACKLOGS.some((name) => sizes[name]! > 0)) endMs = performance.now() + RETURN_MS;
   }
-  // The node's own readers hold the last events that they have got.
+  // Make ordinary requests before measuring, because the node's own readers keep their most recent events in memory.
   const refusals = await stand.ordinary.refusals();
   for (let left = 20; left > 0 && grownIn(await stand.call("sizes")).length > 0; left--) await sleep(50);
   const end = await stand.measure();

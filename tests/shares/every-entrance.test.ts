@@ -1,6 +1,7 @@
 /**
- * No user can stop a node for the others, at any entrance (docs/security.md, "Limits"). The entrances come from the
- * running code, so a new one fails this test until it has a row. `checks.ts` says what is checked for each row.
+ * Tests that no peer or client can make a node unavailable to others (docs/security.md, "Limits"). It covers every
+ * "entrance": each kind of stream, broadcast, operation, HTTP route and MQTT packet. The entrances are read from the
+ * running code, so a new one fails this test until it has a test case (`Row`). `checks.ts` describes the checks.
  *
  * `SHARES_TRACE=1` prints the figures of each flood, and `SHARES_ONLY` is a pattern for the floods that run.
  */
@@ -23,7 +24,7 @@ const ROWS = [...PEER_ROWS, ...LEAF_ROWS, ...FRAME_ROWS, ...RECORD_ROWS, ...HTTP
 let current: Stand | undefined;
 afterAll(() => current?.stop());
 
-/** Rows share a node, until one of them leaves something behind. */
+/** Runs `use` on a node that the test cases share. If a case leaves state behind, the next case gets a new node. */
 async function onStand<T>(use: (stand: Stand) => Promise<T>, isClean: (result: T) => boolean): Promise<T> {
   const stand = current ?? (await Stand.start());
   current = undefined;
@@ -45,7 +46,8 @@ async function entrancesOf(stand: Stand): Promise<string[]> {
   const routes = Object.entries<object>(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
   );
-  // A record is the broadcast without a leading byte. The leading byte of probes belongs to their stream.
+  // Find the kinds of broadcasts by the constants for their first byte. A member's record has no such byte, and probes
+  // are covered by their stream.
   const leads = Object.keys(protocol).flatMap((name) => /^(?!PROBE)(\w+)_LEAD$/.exec(name)?.[1]?.toLowerCase() ?? []);
   return [
     ...Object.keys(StreamTag).map((tag) => `stream ${tag}`),
@@ -58,7 +60,7 @@ async function entrancesOf(stand: Stand): Promise<string[]> {
 
 const sorted = (names: readonly string[]) => [...new Set(names)].sort();
 
-// Only Linux tells the processor time of one thread.
+// Only Linux reports the CPU time of a single thread.
 describe.runIf(existsSync("/proc/self/schedstat"))("every entrance", () => {
   test("has a row, and every row has an entrance", async () => {
     expect(sorted(ROWS.map(({ entrance }) => entrance))).toEqual(sorted(await onStand(entrancesOf, () => true)));
@@ -68,7 +70,7 @@ describe.runIf(existsSync("/proc/self/schedstat"))("every entrance", () => {
     "%s, as %s",
     async (_, __, row) => {
       let failures = await check(row);
-      // Like a flood, the end of a row gets a second attempt if only a turn was too long.
+      // Retry the test case once if its only failure was a slow turn of the event loop after the sender disconnected.
       if (failures.length > 0 && failures.every(({ what }) => what.startsWith("after the user has gone, a turn")))
         failures = await check(row);
       if (process.env.SHARES_TRACE) for (const { check, what } of failures) console.log(`FAILS ${check}: ${what}`);

@@ -1,4 +1,7 @@
-/** The ways in which a greedy user sends an input. Each leaves its connections open, and returns them. */
+/**
+ * Defines the patterns in which a greedy peer or client floods a node with an input. Each pattern leaves its
+ * connections open, and returns them.
+ */
 import { setImmediate, setTimeout } from "node:timers/promises";
 import type { Open, Wire } from "./wires.js";
 
@@ -85,7 +88,7 @@ class Flood {
   }
 }
 
-/** The numbers go on from one flood of an input to the next, so that names do not repeat. */
+/** The counters of each input. They continue from one flood to the next, so that generated names do not repeat. */
 const counts = new WeakMap<Input, { connections: number; units: number }>();
 
 export const FLOODS: Readonly<Record<string, (input: Input, effort: Effort) => Promise<Wire[]>>> = {

@@ -1,4 +1,7 @@
-/** A member pushes compressed frames, which cost the keeper far more memory and time than their bytes. */
+/**
+ * Defines the flood tests in which a member pushes compressed frames. Such frames cost the keeper far more memory and
+ * time than their size suggests.
+ */
 import { randomBytes } from "node:crypto";
 import { encodeBatch, encodePosition, NO_HASH, Position, QUESTION } from "@meshwork/log";
 import { encodeTopicGive, FRAMES, TOPIC_OPERATIONS as TOPIC } from "@meshwork/protocol";

@@ -1,4 +1,7 @@
-/** The entrances for HTTP clients: the routes of `/openapi.json`, and what the server does before it finds a route. */
+/**
+ * Defines the flood tests for HTTP clients. They cover each route of `/openapi.json`, and the server's work before it
+ * finds a route.
+ */
 import { gzipSync } from "node:zlib";
 import type { Row } from "./checks.js";
 import type { Input } from "./floods.js";
@@ -222,7 +225,8 @@ export const HTTP_ROWS: readonly Row[] = [
     (name) => ({ "new keys": (n) => [`DELETE /tables/greedy.${name}/${n}${"k".repeat(1_000)}`] }),
     { lasts: either(TABLES, TOPICS) },
   ),
-  // For a handler of this node, a client counts as the node itself. The rows of requests show what that can hold.
+  // If a client calls a handler of its own node, the call is charged to the node itself. The flood tests for requests
+  // cover how much memory such calls can use.
   route("POST /call/{target}/{operation}", "call", (_, node) => ({
     "slow handlers": [`POST /call/${node}/slow`, "{}"],
     "the largest bodies": ["POST /call/till/slow", Buffer.alloc(MIB)],

@@ -1,4 +1,4 @@
-/** The entrances for leaves, for their homes, and for members that call leaves. */
+/** Defines the flood tests for the operations of leaves, of their homes, and of members that call leaves. */
 import { randomBytes } from "node:crypto";
 import * as wire from "@meshwork/protocol";
 import { LEAF_LIMITS, LEAF_OPERATIONS } from "@meshwork/protocol";
@@ -8,7 +8,10 @@ import type { GreedyPeer, Stand } from "./stand.js";
 
 const TOPICS = Array.from({ length: LEAF_LIMITS.topics }, (_, n) => `${n}`.padStart(63, "t"));
 
-/** Each presence differs from the last one, as after a restart with another label. */
+/**
+ * Returns the signed record with which a leaf announces itself to its home. Each record differs from the previous one,
+ * as after a restart with a new label.
+ */
 function presenceOf({ id, pass, sign }: GreedyPeer, home: string, n: number): wire.LeafPresence {
   const changing = { bootNonce: randomBytes(8).toString("hex"), tags: { label: `${n}` } };
   const record = wire.encodeRecord(

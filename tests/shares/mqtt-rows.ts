@@ -1,4 +1,4 @@
-/** The entrances for MQTT clients: each type of packet, and the WebSocket. */
+/** Defines the flood tests for MQTT clients. They cover each type of packet, and the WebSocket. */
 import { encodePacket } from "../../packages/mqtt/src/packets/encode.js";
 import type { Connect, Packet, Publish, Qos } from "../../packages/mqtt/src/packets/packet.js";
 import type { Row } from "./checks.js";
@@ -84,7 +84,10 @@ const answer = (type: "puback" | "pubrec" | "pubrel" | "pubcomp") =>
     { "unknown ids": { connect: { properties: LASTING }, unit: (n) => ({ type, packetId: idOf(n), reason: 0 }) } },
     { lasts: SESSIONS },
   );
-/** No client may send such a packet. It can still have the largest size. */
+/**
+ * Builds the test case for a packet type that only servers may send. A client can still send a very large packet of
+ * that type.
+ */
 const ofServer = (entrance: string, type: number) =>
   packets(entrance, {
     "a large packet": () => Buffer.concat([Uint8Array.of(type << 4, 0x80, 0x80, 0x80, 0x01), Buffer.alloc(2 * MIB)]),
@@ -139,7 +142,7 @@ export const MQTT_ROWS: readonly Row[] = [
         "one session with 10,000 subscriptions": oneSession("same", (n) => `greedy/sensor/${n}/state`),
         "one session with 10,000 subscriptions with wildcards": oneSession("wild", (n) => `greedy/${n}/+/state`),
         "sessions with the largest will": (n) => bytesOf(connectOf(client, `w${n}`, { will, properties: LASTING })),
-        // Each login ends the connection before it, whose messages then cannot wait for their time.
+        // Each login takes over the previous connection, so the hub cannot postpone that connection's pending messages.
         "takeovers behind many messages": (n) =>
           n % 8 === 0 ? Buffer.concat([bytesOf(connectOf(client, `s${n}`)), matching]) : takeover,
         "wills that all its connections get": (n) =>
@@ -172,7 +175,8 @@ export const MQTT_ROWS: readonly Row[] = [
       },
       "filters that almost match": {
         first: [subscribeOf(ALMOST_MATCHING)],
-        // The hub works off all that has arrived, so an endless flood of such messages would keep it busy for minutes.
+        // Send only 300 of the expensive messages. The hub processes everything that has arrived, so an endless flood
+        // would keep it busy for minutes.
         unit: (n) =>
           n < 300 ? publishOf(n, `a${"/a".repeat(21)}`, 1) : publishOf(n, "x", 0, { payload: Buffer.alloc(8_000) }),
       },

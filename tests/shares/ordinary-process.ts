@@ -1,6 +1,6 @@
 /**
- * An ordinary user in a process of its own. Twenty greedy users block the test's event loop for many seconds, so a user
- * beside them would miss its deadlines although the node has answered.
+ * Runs the well-behaved `OrdinaryUser` in a separate process. Twenty greedy senders block the test's event loop for
+ * many seconds, so in that process its requests would time out although the node has answered.
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,7 @@
-/** A user that asks for little, at each door of the node. Whatever the others do, it has to be served. */
+/**
+ * Simulates a well-behaved user, who makes small requests over HTTP, over MQTT and from another node. The node must
+ * serve these requests during every flood.
+ */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";

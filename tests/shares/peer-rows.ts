@@ -1,4 +1,7 @@
-/** The entrances for other nodes: the tags of streams, the kinds of broadcasts, and the operations of the mesh. */
+/**
+ * Defines the flood tests for input from other nodes. They cover each stream tag, each kind of broadcast, and each
+ * operation of the mesh.
+ */
 import { randomBytes } from "node:crypto";
 import {
   decodePosition,
@@ -29,10 +32,16 @@ const hexOf = (bytes: number) => randomBytes(bytes).toString("hex");
 
 /** Matches the sizes that stay higher after a peer has created a topic. */
 export const TOPICS = /^(topicLogs|topicTenants|pool\.(topics|companionTopics|stored)|topicReaders|topicHandOvers)$/;
-/** A keeper leads a few groups for a minute after their last member has left, and remembers all of them. */
+/**
+ * Matches the sizes that stay higher after a peer has used groups. A keeper leads a few groups for a minute after their
+ * last worker has left, and remembers all groups.
+ */
 export const GROUPS = /^(groups(Led|Known)|group(Events|Bytes)|pool\.(groups|groupJobs|overhead)|topicReadings)$/;
 export const either = (...patterns: RegExp[]) => new RegExp(patterns.map(({ source }) => source).join("|"));
-/** The membership remembers the messages of the last minute, and the members that it has heard of. */
+/**
+ * Matches the sizes that stay higher after gossip, because a node remembers the last minute's messages and the members
+ * that it has heard of.
+ */
 const GOSSIP =
   /^(gossip|plumtree|received|cache|lazy|missing|directory|passive|tombstones|seen|sync|obituar|audit|witness|examin|member|testimon|heal|topicMessages|verified|callers|remote|departed)/i;
 
@@ -139,7 +148,10 @@ function endOf({ id }: GreedyPeer, gapCount: number): string {
 
 const INVENTED = Array.from({ length: 7 }, (_, at) => `invented${at}`);
 
-/** The roster takes last watermarks only from a site, and only for topics that have a keeper. */
+/**
+ * Makes the peer a listed site and a keeper. The roster accepts final watermarks only from a site, and only for topics
+ * that have a keeper.
+ */
 async function joinAsKeeper(peer: GreedyPeer, { ordinary }: Stand): Promise<void> {
   const { open, opening, unit } = gossip(peer, "its record", (n) => gossipOf(recordOf(peer, n, INVENTED)));
   await (await open(false))!.write(Buffer.concat([opening!(0), unit(0)]));

@@ -1,4 +1,4 @@
-/** Positions that are as heavy as the node admits, and heavier. */
+/** Builds very large positions, both within and beyond the limits that a node accepts. */
 import { encodePosition, Gaps, Position } from "@meshwork/log";
 
 const hex = (n: number, digits: number) => n.toString(16).padStart(digits, "0");

@@ -1,4 +1,7 @@
-/** A member pushes records of groups and readers. The keeper decodes them when somebody asks for the topic's status. */
+/**
+ * Defines the flood tests in which a member pushes the progress records of groups and readers. The keeper decodes these
+ * records when it is asked for the topic's status.
+ */
 import { randomBytes } from "node:crypto";
 import { encodeBatch, encodePosition, NO_HASH, Position, positionToText } from "@meshwork/log";
 import { encodeEvent, encodeTopicGive, TOPIC_OPERATIONS as TOPIC } from "@meshwork/protocol";
@@ -6,10 +9,15 @@ import type { Row } from "./checks.js";
 import { either, GROUPS, request, stream, TOPICS } from "./peer-rows.js";
 
 const RECORDS = "mesh.groups.history";
-/** The keeper works off all records before it answers, so later events of a flood are not records. */
+/**
+ * Only this many events of a flood are real progress records, because the keeper processes all of them before it
+ * answers.
+ */
 const RECORDS_OF_A_KIND = 40;
 
-/** With a position in `starts`, the request would ask only for the end of the log. */
+/**
+ * A request for the topic's full status. If `starts` contained a position, it would ask only for the end of the log.
+ */
 const STATUS = encodeTopicGive({ topic: "history", starts: new Uint8Array(0) });
 const GIVE = encodeTopicGive({ topic: RECORDS, starts: encodePosition(new Position()) });
 const bodyOf = (record: object) => Buffer.from(JSON.stringify({ begun: 1, done: "", ...record }));

@@ -1,7 +1,8 @@
 /**
- * Twenty greedy users flood a node that the system ends if it takes more than 512 MB.
+ * Tests that a node survives floods from twenty greedy peers and clients, while the kernel limits it to 512 MB.
  *
- * `SHARES_CAP_MB` and `SHARES_SECONDS` change the run, and `SHARES_ONLY` is a pattern for the kinds of users.
+ * `SHARES_CAP_MB` sets the limit, `SHARES_SECONDS` sets the duration, and `SHARES_ONLY` is a pattern that selects the
+ * kinds of senders.
  */
 import { mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -75,7 +76,7 @@ test("a node with 512 MB serves an ordinary user while greedy users of all kinds
             .slice(1)
             .map((flood) => () => flood(input, EFFORT)),
         );
-        // The users begin at different places, so that together they try every flood.
+        // Each sender starts at a different index of the list, so that together they try every flood.
         for (let at = Math.floor((n * floods.length) / USERS_OF_A_KIND); !isOver; at++) {
           for (const wire of await floods[at % floods.length]!()) wire.close();
           await sleep(10);

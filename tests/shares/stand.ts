@@ -1,4 +1,7 @@
-/** A watched node of a closed mesh with a linked mesh, and the greedy and the ordinary users that it can have. */
+/**
+ * Sets up the flood tests: a monitored node in a closed mesh, a linked mesh, and the greedy and well-behaved peers and
+ * clients that use the node.
+ */
 
 import { type ChildProcess, fork } from "node:child_process";
 import { randomBytes, sign } from "node:crypto";
@@ -174,7 +177,7 @@ export class Stand {
     return this.call("measure");
   }
 
-  /** Gives the node data that a row needs, once. */
+  /** Stores data that a test case needs on the node, unless it is already there. */
   async prepare(data: "history" | "prices" | "retained" | "elsewhere"): Promise<void> {
     if (this.#prepared.has(data)) return;
     this.#prepared.add(data);
@@ -196,7 +199,8 @@ export class Stand {
     const { mesh, charter } = authority;
     const pass = authority.issuePass(id, "member", ["greedy"]);
     let link: LinkConnection;
-    // The transport greets the node. The test then writes to the streams of its connection by itself.
+    // Capture the connection. The transport performs the handshake, and the test then writes directly to the
+    // connection's streams.
     const connect = endpoint.connect.bind(endpoint);
     endpoint.connect = async (...dial) => (link = await connect(...dial));
     const hello = {
@@ -221,7 +225,8 @@ export class Stand {
   }
 
   async stop(): Promise<void> {
-    // A node that ends by itself writes the profile that `SHARES_NODE_FLAGS` may ask for.
+    // Let the process exit normally instead of killing it, so that it writes any profile that `SHARES_NODE_FLAGS` asks
+    // for.
     if (this.child.connected) {
       this.child.disconnect();
       await once(this.child, "exit");

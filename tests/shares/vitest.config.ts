@@ -2,7 +2,10 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BUILT_PACKAGES, ownBuild } from "../kit/built-packages.mjs";
 
-/** With `MESH_TEST_FULL=1`, all rows run, and greedy users of all kinds meet a node with little memory. */
+/**
+ * Configures the flood tests. With `MESH_TEST_FULL=1`, all test cases run, and all kinds of greedy senders also flood a
+ * node with little memory.
+ */
 export default defineConfig({
   root: join(import.meta.dirname, "..", ".."),
   plugins: [ownBuild],

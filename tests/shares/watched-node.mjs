@@ -1,5 +1,6 @@
 /**
- * A node in a process of its own, which measures what its users cost it. `stand.ts` controls it over IPC.
+ * Runs a node in a separate process, and measures the CPU time and memory that its peers and clients cost. `stand.ts`
+ * controls the process over IPC.
  *
  * A turn of the event loop is measured in processor time of the main thread, so a busy machine does not inflate it.
  * Pauses of the garbage collector are left out, because they depend on the whole heap and not on the last request.
@@ -20,7 +21,10 @@ const cpuMs = () => Number.parseInt(line.toString("latin1", 0, readSync(schedsta
 
 /** @type {{ fromMs: number, toMs: number, cpuMs: number }[]} */
 let turns = [];
-/** Holds the start and the duration of each collection. An entry itself takes 4 kB. */
+/**
+ * The start and the duration of each garbage collection. The performance entries themselves are not kept, because each
+ * takes 4 kB.
+ */
 let collections = [];
 new PerformanceObserver((list) => {
   for (const { startTime, duration } of list.getEntries()) collections.push({ startTime, duration });
@@ -49,7 +53,7 @@ function calibrate() {
   return process.cpuUsage(before).user / 1_000;
 }
 
-/** Each of these handlers breaks one check. */
+/** Registers deliberately faulty handlers for the self-test. Each of them must make one check fail. */
 function plantFaults(node) {
   const hoard = [];
   const leaked = [];
@@ -61,7 +65,8 @@ function plantFaults(node) {
     frozenAtMs = performance.now();
   });
   node.handleStream("planted.hoard", (stream) => {
-    // One stream is enough, however few a busy machine opens. Memory that is not filled takes no time.
+    // Allocate 100 MiB for the first stream, because a busy machine may open only a few streams. The buffer is left
+    // uninitialised, so the allocation takes no time.
     hoard.push(hoard[0] ?? Buffer.allocUnsafeSlow(100 * MIB));
     stream.on("close", () => hoard.pop()).resume();
   });
@@ -106,7 +111,7 @@ const WORK = {
 
   publish: ({ document }) => node.admission.publish(Buffer.from(document, "base64")),
 
-  /** Appends what readers of the rows need: very small, ordinary and very large events. */
+  /** Appends the events that the flood tests read: very small, ordinary and very large ones. */
   async history() {
     await node.appendAll("history", Array(150_000).fill("1"));
     await node.appendAll("history", Array(10_000).fill("x".repeat(200)), { labels: () => ({ key: "a/b" }) });

@@ -1,4 +1,4 @@
-/** Connections on which a greedy user sends whatever bytes it likes: TCP sockets, and raw streams of QUIC. */
+/** Opens TCP sockets and raw QUIC streams, on which a test can send arbitrary bytes to a node. */
 import { once } from "node:events";
 import { connect } from "node:net";
 import type { LinkConnection } from "@meshwork/transport";
@@ -16,7 +16,7 @@ export interface Wire {
  */
 export type Open = (isRead: boolean) => Promise<Wire | undefined>;
 
-/** Each greedy user has an address of its own, as it would have on a network. */
+/** Connects over TCP from `localAddress`, so that each greedy client has its own IP address, as on a real network. */
 export const overTcp =
   (port: number, localAddress: string): Open =>
   async (isRead) => {

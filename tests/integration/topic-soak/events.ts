@@ -1,7 +1,7 @@
 /** Sets of events. "w2.5/17" is the 17th event that the fifth process of the writer w2 has appended; "w2.5" is called the writer's life. */
 import { countOf, RangeSet, type Ranges, subtract, unite } from "@meshwork/log";
 
-/** The numbers of the events, by life. */
+/** The event numbers, keyed by the writer's process, such as "w2.5" for the fifth process of the writer w2. */
 export type Events = ReadonlyMap<string, Ranges>;
 
 export function united(all: Iterable<Events>): Events {

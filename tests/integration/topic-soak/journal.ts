@@ -1,4 +1,4 @@
-/** What has happened in a run, and what has gone wrong. `faults.txt` in the run's directory has the same lines. */
+/** Records the faults and problems of a soak run. The same lines are written to `faults.txt` in the run's directory. */
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Events } from "./events.js";

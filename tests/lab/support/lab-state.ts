@@ -1,11 +1,11 @@
-/** What a lab has created on this machine, and helpers that start chaos runs. */
+/** Helpers that inspect a lab's namespaces and connectivity, and that start chaos runs. */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { createInterface } from "node:readline";
 import { type LabHost, type LedgerState, readLedgers } from "meshwork/chaos";
 import { killOnExit, temporaryDirectory } from "../../kit/leftovers.mjs";
 import { MESH_BIN } from "../../kit/mesh-command.mjs";
 
-/** Names of the lab's namespaces for hosts, routers and the hub. */
+/** Returns the names of the lab's namespaces for hosts, routers and the central bridge. */
 export const namespacesOf = (id: string): string[] =>
   execFileSync("ip", ["netns", "list"], { encoding: "utf8" })
     .split("\n")

@@ -39,7 +39,7 @@ export class Machine {
     return existsSync(file) ? readFileSync(file, "utf8") : "";
   }
 
-  /** Whenever the program ends by itself, it starts again, as with a service manager. */
+  /** Starts the program, and restarts it whenever it exits by itself, as a service manager would. */
   start(env: NodeJS.ProcessEnv = {}): void {
     const log = openSync(join(this.home, "log"), "a");
     const child = this.#spawn(this.#program, env, log);

@@ -36,8 +36,9 @@ function connect(clientId, options) {
 }
 
 /**
- * Publishes until the hub confirms it. After an interruption, `mqtt` first sends again what was unconfirmed. If the connection breaks meanwhile, `mqtt` gives up
- * what was published in that time: it rejects the promise, and the hub never gets the message. A message without any answer stays open, and the test fails.
+ * Publishes a message until the hub confirms it. After a reconnect, the `mqtt` package first resends its unconfirmed
+ * messages. If the connection breaks again during that phase, the package rejects the messages that were published
+ * meanwhile, so they need a retry. A message that never gets an answer makes the test fail.
  */
 async function publish(client, message, payload, retain) {
   const { id, topic } = message;
