@@ -310,7 +310,7 @@ export interface WorkOptions {
    * it if a handler can block the process. Default: until the mesh declares the node dead, after about 8 s.
    */
   readonly graceMs?: number | undefined;
-  /** The mesh of the topic. Groups refuse the topics of observed and linked meshes. Default: this node's mesh. */
+  /** The mesh of the topic, which can be an observed mesh, but not a linked mesh. Default: this node's mesh. */
   readonly mesh?: string | undefined;
 }
 
