@@ -33,7 +33,7 @@ export interface NodeDiscoveryOptions extends NodeKey {
   /** Name of the node, for its log. */
   readonly node: string;
   readonly settings: readonly DiscoverySetting[];
-  /** Where the node listens, as in its options. */
+  /** The node's option `bind`: the addresses on which it listens. */
   readonly bind: string | undefined;
   /** The node's own mesh, followed by the meshes that it observes. */
   readonly meshes: readonly TokenKey[];
@@ -76,7 +76,10 @@ export class NodeDiscovery {
     this.#timer = setInterval(() => this.#publish(reach()), LOOK_MS).unref();
   }
 
-  /** Addresses and relays of the peer other than the `known` ones. Empty if there are none. Never rejects. */
+  /**
+   * Looks up the addresses and the relay of a peer. Resolves with an empty list if discovery finds nothing beyond
+   * `known`. Never rejects.
+   */
   lookUp(id: string, known: readonly string[]): Promise<readonly string[]> {
     const running = this.#lookUps.get(id);
     if (running !== undefined) return running;

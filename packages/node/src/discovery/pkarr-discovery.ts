@@ -1,5 +1,6 @@
 /**
- * Discovery by a pkarr server over HTTP: the node puts its signed packet there, and gets those of others. iroh programs use the same servers.
+ * Discovery through a pkarr server. The node uploads a signed packet with its addresses over HTTP, and downloads the
+ * packets of other nodes. iroh programs use the same servers.
  *
  * Owner: NodeDiscovery. Each request ends after `REQUEST_MS` or with `close`.
  */
@@ -41,7 +42,8 @@ export class PkarrDiscovery implements Discovery {
 
   async publish(reach: Reach): Promise<void> {
     const { id, sign } = this.#options;
-    // A server ignores a packet that is not newer than the one before.
+    // Keep the timestamps strictly increasing, because a server ignores a packet that is not newer than the previous
+    // one.
     this.#lastTime = Math.max(Date.now() * 1_000, this.#lastTime + 1);
     const body = payloadOf(signPacket(id, reach, this.#lastTime, sign));
     const answer = await this.#request(id, { body });

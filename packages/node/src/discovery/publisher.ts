@@ -1,6 +1,6 @@
 /**
- * Keeps what one discovery has published up to date: publishes again when the addresses change, before the old ones expire, and after a
- * failure.
+ * Publishes the node's addresses with one discovery method. It publishes them again when they change, before they
+ * expire, and after a failure.
  *
  * Owner: NodeDiscovery. Bounds: one publication at a time, and one timer. Ends with `stop`.
  */
@@ -23,7 +23,7 @@ export class Publisher {
     this.#onFailed = onFailed;
   }
 
-  /** Does nothing if this is already published. */
+  /** Publishes the addresses in the background, unless they are the same as in the previous call. */
   publish(reach: Reach): void {
     if (JSON.stringify(reach) === JSON.stringify(this.#wanted)) return;
     this.#wanted = reach;

@@ -1,6 +1,6 @@
 /**
- * Signed packets of pkarr: a DNS message with TXT records of `_iroh.<id>`, signed with the node's key as BEP 44 wants it. The same bytes
- * travel over HTTP and through the mainline DHT.
+ * Encodes and verifies pkarr packets. A packet is a DNS message with TXT records for `_iroh.<id>`, signed with the
+ * node's key as BEP 44 specifies. The same bytes are sent over HTTP and through the mainline DHT.
  */
 import type { Verify } from "@meshwork/protocol";
 import * as dns from "dns-packet";
@@ -16,12 +16,12 @@ const ANSWER_COUNT_AT = 6;
 
 export interface SignedPacket {
   readonly signature: Uint8Array;
-  /** Microseconds since 1970. The newer packet wins. */
+  /** The packet's timestamp, in microseconds since 1970. A newer packet replaces an older one. */
   readonly time: number;
   readonly message: Uint8Array;
 }
 
-/** Signs with the key of the node, and verifies with the key that an id stands for. */
+/** This node's id, with functions that sign with its key and verify the signatures of other nodes. */
 export interface NodeKey {
   readonly id: string;
   readonly sign: (message: Uint8Array) => Uint8Array;

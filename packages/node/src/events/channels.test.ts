@@ -74,7 +74,8 @@ test("a writer has its confirmation when its keeper has closed", async () => {
   }
 });
 
-// The following tests limit what a keeper holds in memory for peers that finish no event and read nothing.
+// The following tests check that a keeper's memory stays bounded when peers send incomplete events, or never read what
+// the keeper sends.
 
 const MIB = 2 ** 20;
 const BYTES_PER_PEER = 64 * MIB;

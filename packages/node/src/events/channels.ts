@@ -1,4 +1,4 @@
-/** Wraps the streams between nodes as the channels that events use. */
+/** Adapts a byte stream between two nodes to the `Channel` interface of the events package. */
 import type { Duplex } from "node:stream";
 import { finished } from "node:stream/promises";
 import { MeshError } from "@meshwork/protocol";
@@ -19,7 +19,7 @@ export function channelOf(stream: Duplex): Channel {
 
 const lost = () => new MeshError("MESH_E_PEER_LOST", "the stream has closed");
 
-/** All writes that wait for a stream share one promise. */
+/** All writes that wait for the same stream to drain share one promise. */
 const drains = new WeakMap<Duplex, Promise<void>>();
 
 function write(stream: Duplex, bytes: Uint8Array): Promise<void> | undefined {

@@ -1,4 +1,4 @@
-/** A program reads a topic at a keeper whose real file is damaged. */
+/** Tests reading a topic from a keeper whose log file on disk is damaged. */
 
 import { openSync, readdirSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";

@@ -19,8 +19,8 @@ export function dataFolder(dataDir: string, directory: string, syncEveryMs: numb
 }
 
 /**
- * Syncs the log of a table before the table's file changes. Otherwise a power cut could leave a value in that file whose
- * event is lost, and this node would keep a value that no other node ever gets.
+ * A folder that syncs a table's event log to disk before it writes the table's own file. Otherwise a power cut could
+ * leave a value in the table's file whose event is lost, and no other node would ever receive that value.
  */
 class TablesFolder extends NodeFolder {
   readonly #topicsPath: string;

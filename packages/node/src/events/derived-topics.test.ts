@@ -1,4 +1,4 @@
-/** Derived topics on real nodes. Their detailed rules are tested in packages/events, on virtual time. */
+/** Tests derived topics on real nodes. packages/events tests their detailed behaviour with a virtual clock. */
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 

@@ -1,4 +1,6 @@
-/** Groups and named readers on real nodes. Their detailed rules are tested in packages/events, on virtual time. */
+/**
+ * Tests groups and named readers on real nodes. packages/events tests their detailed behaviour with a virtual clock.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { MeshNode } from "../api/types.js";

@@ -16,7 +16,10 @@ import type { ServerResponse } from "node:http";
 const responses = new AsyncLocalStorage<WeakRef<ServerResponse>>();
 /** The callbacks of each response, so that it needs only one `close` listener however many topics it streams. */
 const waiting = new WeakMap<ServerResponse, Set<() => void>>();
-/** The HTTP servers that are not watched, because their routes end their own reads and watching slows each request. */
+/**
+ * meshwork's own HTTP servers. Their responses are not tracked, because their routes end their reads themselves, and
+ * tracking slows each request.
+ */
 export const ownServers = new WeakSet<object>();
 let isWatching = false;
 

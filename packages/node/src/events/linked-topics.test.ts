@@ -1,4 +1,4 @@
-/** A closed mesh can offer topics to a linked mesh, which may then read them. */
+/** Tests that a closed mesh can offer topics to a linked mesh, which may then read them. */
 import { join } from "node:path";
 import { encodePosition, Position } from "@meshwork/log";
 import { encodeTopicGive, encodeTopicRead, nodeIdToBytes, parseSeed, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -138,7 +138,7 @@ test("a name that the linked mesh already uses for events of its own keeps its m
   const other = await nodes.start("desk", { mesh: "partner", ticket: partner.admission.invite(), seeds: [] });
   await listEachOther([partner, other]);
   for (const node of [partner, other]) expect(await textsOf(node, "toys", inChain)).toEqual(["own"]);
-  // A new name also means a topic of the reading mesh.
+  // A name that the link does not offer also refers to the reading mesh's own topic, which is empty here.
   expect(await textsOf(other, "orders", inChain)).toEqual([]);
 });
 
@@ -151,7 +151,7 @@ test("a reader notices that the keeper in the linked mesh was killed", async () 
   const watched = () => partner.stats().sizes.leavers;
   expect(watched()).toBe(1);
   nodes.network.kill(chain.id);
-  // QUIC itself would have kept the connection for 30 s.
+  // The reader must notice within 20 s. QUIC's own idle timeout would take 30 s.
   await vi.waitFor(() => expect(watched()).toBe(0), 20_000);
   await partner.close();
   await next;

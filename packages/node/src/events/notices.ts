@@ -1,4 +1,6 @@
-/** Turns the notices of the events package into warnings and log lines. */
+/**
+ * The events package reports problems as `Notice` objects. This file turns them into process warnings and log entries.
+ */
 import type { Notice } from "@meshwork/events";
 import { textOf } from "@meshwork/events/values";
 import { MeshError, parseTopicKey } from "@meshwork/protocol";

@@ -1,4 +1,4 @@
-/** A reader at another node asks for some keys of a writer that has restarted often. */
+/** Tests a remote read that filters by key, in a topic whose writer has restarted many times. */
 import { positionFromText } from "@meshwork/log";
 import { afterAll, expect, test } from "vitest";
 import type { ReadTopicOptions } from "../index.js";

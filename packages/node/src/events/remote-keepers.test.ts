@@ -1,4 +1,4 @@
-/** A writer has no directory of a linked mesh, so it has to search for the keepers there. */
+/** Tests that a writer finds the keepers of a linked mesh, although its own directory does not list that mesh. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { parseSeed } from "@meshwork/protocol";

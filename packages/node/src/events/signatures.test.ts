@@ -1,4 +1,7 @@
-/** Signatures prove who has written an event. A writer that signs wrongly harms nobody else. */
+/**
+ * Tests that signatures prove who wrote an event, and that a writer with invalid signatures does not affect other
+ * writers.
+ */
 import { sign as signWith } from "node:crypto";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -30,7 +33,7 @@ beforeEach(async () => {
 });
 afterEach(() => nodes.close());
 
-/** Returns the first event of an incarnation of the till. */
+/** Builds a batch with the first event of one incarnation of the writer `till`. */
 function batchOf(text: string, { incarnation = "a1", signer = sign, id = till.id } = {}): Batch {
   const origin = { from: 1, previous: undefined };
   const events = [Buffer.from(text)];
@@ -85,7 +88,8 @@ test("events that their writer stops signing are left out elsewhere, and hide no
   const page = await nodes.start("page");
   expect(await provenTextsOf(page, "sales")).toEqual(["a", "c"]);
   const second = await nodes.start("branch", { keep });
-  // The office pushes its own event while the branch pulls the till's event.
+  // Sort the events, because their order is not fixed: `office` pushes its own event while `second` pulls the till's
+  // event.
   await expect.poll(async () => (await provenTextsOf(second, "sales")).sort()).toEqual(["a", "c"]);
   expect(warned.mock.calls.some(([, , { message }]) => message.includes(`${till.id} and no signature`))).toBe(true);
   warned.mockRestore();

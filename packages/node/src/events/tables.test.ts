@@ -1,4 +1,4 @@
-/** Tables on real nodes. Their detailed rules are tested in packages/events, on virtual time. */
+/** Tests tables on real nodes. packages/events tests their detailed behaviour with a virtual clock. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";

@@ -1,4 +1,4 @@
-/** A tenant is a linked mesh that stores its own topics at the keepers of another mesh. */
+/** Tests tenants, which are linked meshes that store their own topics at the keepers of another mesh. */
 import { sign as signWith } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
@@ -62,7 +62,7 @@ test("a linked mesh has topics of its own, which members of the keeper's mesh ca
   await expect.poll(() => textsOf(second, "@acme/orders")).toEqual(["tea"]);
 });
 
-/** Returns the answer or the error code that a node of acme gets when it names any topic. */
+/** Sends a raw topic operation from the mesh `acme`, and returns the answer or the error code. */
 async function attempt(operation: string, topic: string): Promise<string> {
   const nothing = new Uint8Array(0);
   const isRead = operation === TOPIC_OPERATIONS.read;
@@ -134,7 +134,7 @@ test("topics that a linked mesh only queries leave no trace at its keepers", asy
 });
 
 test("a linked mesh does not learn the paths of a keeper whose disk fails", async () => {
-  // A file stands where the log's directory should be.
+  // Make the log fail to open, by creating a file at the path of its directory.
   writeFileSync(join(keeper.dataDir!, "topics/shop/@acme/broken"), "");
   const body = encodeTopicRead({ topic: "broken", after: new Uint8Array(0), live: false, isKeeper: false });
   const stream = await acme.openStream(keeper.id, TOPIC_OPERATIONS.read, { body });
@@ -144,7 +144,7 @@ test("a linked mesh does not learn the paths of a keeper whose disk fails", asyn
 });
 
 test("a linked mesh has at most as many topics as its limit says", async () => {
-  // These are more topics than both keepers take together.
+  // Six topics exceed the limits of both keepers together.
   const topics = ["a", "b", "c", "d", "e", "f"];
   const copies = { ...shop, copies: 1, timeoutMs: 3_000 };
   const outcomes = await Promise.all(topics.map((topic) => acme.append(topic, "x", copies).catch(({ code }) => code)));

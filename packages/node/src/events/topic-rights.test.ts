@@ -1,4 +1,4 @@
-/** In a closed mesh, a keeper can say which types write and read a topic. */
+/** Tests that a keeper in a closed mesh can restrict which node types may write and read a topic. */
 import { encodeEvent, encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
@@ -41,7 +41,7 @@ test("only the named types write and read", async () => {
   await expect(till.table("sales")).rejects.toMatchObject(refused());
   expect(await textsOf(keeper, "sales")).toEqual(["tea", "milk"]);
   expect(await textsOf(keeper, "sales")).toEqual(["tea", "milk"]);
-  // A member without a disk lets the keeper append.
+  // The restriction also applies when a member without a disk asks the keeper to append for it.
   const event = encodeTopicGive({ topic: "sales", starts: encodeEvent({ body: Buffer.from("x") }) });
   await expect(office.request(keeper.id, TOPIC_OPERATIONS.append, event)).rejects.toMatchObject(refused("writers"));
   await till.request(keeper.id, TOPIC_OPERATIONS.append, event);
@@ -124,7 +124,7 @@ test("keepers copy from each other what the writers' passes allow", async () => 
   await desk.append("sales", "not allowed", { copies: 1 });
   const archive = await join(open, "archive", { keep: { sales: { writers: ["till"], readers: ["issuer"] } } });
   await expect.poll(() => textsOf(archive, "sales", { from: "disk" })).toEqual(["tea"]);
-  // A node that says that it keeps the topic gets nothing either.
+  // A node of a forbidden type cannot obtain the events by claiming to keep the topic.
   const spy = await join(open, "spy", { keep: ["sales"] });
   await open.close();
   await expect(textsOf(spy, "sales")).rejects.toMatchObject(refused("the type spy"));

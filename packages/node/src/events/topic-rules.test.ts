@@ -1,4 +1,4 @@
-/** Every node enforces the signed rules of its mesh, also while they change. */
+/** Tests that every node enforces the signed rules of its mesh, even while the rules change. */
 import { changeConsumer } from "@meshwork/events";
 import { encodeEvent, encodeTopicGive, type Rule, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -59,7 +59,10 @@ const changeFraud = (node: MeshNode, action: "retry" | "forget") =>
     { action, kind: "group" },
   );
 
-/** Starts a group whose handler fails for each new text. Returns the texts that the handler got. */
+/**
+ * Starts a group whose handler throws the first time that it sees each event body. Returns the bodies that the handler
+ * received.
+ */
 async function failingGroup(worker: MeshNode): Promise<string[]> {
   const got: string[] = [];
   await worker.work("sales", { group: "fraud", retries: 0 }, ({ text }) => {

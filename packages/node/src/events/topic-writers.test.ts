@@ -1,4 +1,7 @@
-/** In a closed mesh, keepers tell writers what has arrived, and tell the authority which types have written. */
+/**
+ * Tests that keepers in a closed mesh confirm events to their writers, and report to the authority which node types
+ * have written to a topic.
+ */
 import { NodeFolder } from "@meshwork/log";
 import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";

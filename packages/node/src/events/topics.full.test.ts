@@ -1,6 +1,7 @@
 /**
- * Two writers, two keepers and a reader restart, lose disks and get old backups back, in random order. Their files are
- * real. After each step, both keepers must have all events. In the end the reader must have each event once.
+ * A randomised test with two writers, two keepers and a reader on real files. Each step restarts a node, wipes its
+ * disk, or restores an old backup. After each step, both keepers must have all events. In the end, the reader must have
+ * received each event once.
  */
 import { cpSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";

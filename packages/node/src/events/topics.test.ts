@@ -1,4 +1,7 @@
-/** These tests need a real node's options, files, warnings or steps of closing. packages/events tests the rest. */
+/**
+ * Tests the behaviour of topics that depends on a real node: its options, files, warnings and shutdown. packages/events
+ * tests the rest.
+ */
 import { Readable } from "node:stream";
 import { NodeFolder } from "@meshwork/log";
 import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";

@@ -1,6 +1,6 @@
 /**
- * The trace in which an event was appended continues at its reader. The calls that replicate events are not part of the
- * trace.
+ * Tests that the trace in which an event was appended continues at its reader, and does not include the calls that
+ * replicate the event.
  */
 import { context, ROOT_CONTEXT, type Span, type SpanOptions, trace } from "@opentelemetry/api";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** In a closed mesh, readers and keepers accept only events of writers that had a pass. */
+/** Tests that readers and keepers in a closed mesh accept only events from writers that had a pass. */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { encodePosition, Log, NodeDisk, Position } from "@meshwork/log";

@@ -52,7 +52,8 @@ function create(dataDir: string, text: string): void {
     writeFileSync(path, text, { flag: "wx", mode: 0o600 });
   } catch (error) {
     if (!isNoSpace(error)) throw error;
-    // Earlier versions leave no spare file. The last resort is then the sockets file, which a node does not need.
+    // The disk is full, so reuse an existing file as the lock. Earlier versions leave no `lock.spare`, so the last
+    // resort is the sockets file, which a node can do without.
     const spare = [SPARE_FILE, ...strandedIn(dataDir), SOCKETS_FILE]
       .map((name) => join(dataDir, name))
       .find((file) => existsSync(file));
@@ -61,7 +62,8 @@ function create(dataDir: string, text: string): void {
     if (spare === undefined || !tryRename(spare, own)) throw error;
     try {
       overwrite(own, Buffer.from(text));
-      // The failed write may have left an empty lock.
+      // Check for a live owner instead of an existing file, because the failed write above may have left an empty lock
+      // file.
       const owner = ownerIn(readIfThere(path) ?? "");
       if (owner !== undefined) throw inUse(dataDir, owner);
       renameSync(own, path);
@@ -74,7 +76,7 @@ function create(dataDir: string, text: string): void {
   }
 }
 
-/** Returns the spare files that processes had claimed when they were killed. */
+/** Returns the `lock.<pid>` files left by processes that were killed while they took the lock on a full disk. */
 function strandedIn(dataDir: string): string[] {
   return readdirSync(dataDir).filter((name) => {
     const pid = Number(/^lock\.(\d+)$/.exec(name)?.[1] ?? 0);
@@ -91,7 +93,10 @@ function tryRename(from: string, to: string): boolean {
   }
 }
 
-/** Turns the lock into the spare file. An empty lock is deleted instead, because it has no disk block to reuse. */
+/**
+ * Renames the lock to `lock.spare`, so that the next start can reuse its disk block if the disk is full. An empty lock
+ * has no block, and is deleted instead.
+ */
 function retire(dataDir: string): void {
   const path = pathOf(dataDir);
   try {

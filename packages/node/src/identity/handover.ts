@@ -32,7 +32,7 @@ export async function awaitHandover(
   const isHeld = () => (untilExit ? isRunning(owner) : otherOwner(dataDir) !== undefined);
   const deadlineMs = performance.now() + limitMs;
   while (isHeld() && performance.now() < deadlineMs) await sleep(POLL_MS);
-  // A killed process is dead a moment before the system has closed all its sockets.
+  // Wait a little longer, because the system closes a killed process's sockets shortly after the process has ended.
   await sleep(POLL_MS);
   const last = otherOwner(dataDir);
   if (last !== undefined) throw inUse(dataDir, last);

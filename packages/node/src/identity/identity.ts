@@ -57,7 +57,8 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
     } catch (error) {
       if (minted || !isNoSpace(error)) throw error;
       try {
-        // The file is smaller than a sector and its key stays the same, so a crash cannot damage the key.
+        // Overwrite the file in place. A crash cannot damage the key, because the file is smaller than a sector and the
+        // key's bytes do not change.
         overwrite(path, Buffer.from(`${JSON.stringify(stored.contentOf(generation))}\n`));
       } catch {
         later.run();
@@ -71,7 +72,7 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
         warnOfDisk(`files were missing in ${dataDir}`, "the node has written them again");
     }, LOOK_MS).unref();
     return {
-      /** 64 lower-case hex digits. */
+      /** The node's id, as 64 lower-case hex digits. */
       id: publicIdOf(privateKeyOf(secretKey)),
       secretKey,
       get generation(): number {
@@ -81,7 +82,8 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
       path,
       sign: signerOf(secretKey),
       /**
-       * Increases the generation, at least to `atLeast`. Needed when the node meets its own record from another process. Does not throw if the disk is full.
+       * Increases the generation, at least to `atLeast`. The node calls this when it receives a record with its own id
+       * from another process. Does not throw if the disk is full.
        */
       nextGeneration: (atLeast = 0): number => {
         generation = Math.max(generation + 1, atLeast);

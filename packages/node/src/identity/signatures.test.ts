@@ -1,6 +1,7 @@
 /**
- * The native library and Node's own functions must agree on each signature, or some keepers would refuse events that
- * others have accepted. If the library is missing, both sides of the comparison use Node's functions.
+ * Tests that the native library and Node's crypto module accept the same signatures. Otherwise some keepers would
+ * refuse events that other keepers have accepted. If the library is missing, both sides of the comparison use Node's
+ * crypto module.
  */
 import { generateKeyPairSync } from "node:crypto";
 import { afterEach, expect, test, vi } from "vitest";

@@ -1,13 +1,14 @@
 /**
- * Where a node's key and generation come from, and what each start writes back.
+ * Loads a node's secret key and generation, and defines the file that each start writes back.
  *
  * | key | files in the data directory |
  * |---|---|
  * | the node's own | `identity.json`: key and generation |
- * | in a mounted file (MESH_SECRET_KEY_FILE) | `generation.json`: the id and its generation. `identity.json` is neither read nor written |
+ * | in a mounted file (MESH_SECRET_KEY_FILE) | `generation.json`: the id and its generation. `identity.json` is neither
+ * read nor written |
  *
- * A container may get an empty data directory at each start. The first generation of a mounted key is therefore the time in seconds, which
- * is higher than that of the last start.
+ * A container may get an empty data directory at each start. A mounted key's first generation is therefore the Unix
+ * time in seconds, so that it exceeds the generation of the previous start.
  */
 import { statSync } from "node:fs";
 import { join } from "node:path";
@@ -43,7 +44,7 @@ export function storedIdentity(dataDir: string, keyFile: string | undefined): St
  */
 export function storedNodeId(dataDir: string): string | undefined {
   const writtenAtMs = (name: string) => statSync(join(dataDir, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  // Each start writes the file of the key that it uses.
+  // The newer of the two files shows which key the last run used, because each start rewrites the file of its key.
   if (writtenAtMs("generation.json") > writtenAtMs("identity.json")) {
     const { id } = readMounted(dataDir);
     return typeof id === "string" && isNodeId(id) ? id : undefined;

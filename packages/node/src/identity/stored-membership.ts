@@ -1,8 +1,10 @@
 /**
- * `membership.json` in a node's data directory: what the node knows of the authorities of its meshes. With it, later starts need neither
- * a ticket nor a seed. The file exists only if the node follows an authority.
+ * Reads and writes `membership.json` in a node's data directory, which holds the authority, pass, charter and seeds of
+ * each of its meshes. With this file, later starts need neither a ticket nor a seed. It exists only if one of the
+ * node's meshes has an authority.
  *
- * `mesh`, `type`, `addresses` and `relay` are those of the node itself. `mesh invite` reads them to find an issuer on this machine.
+ * `mesh`, `type`, `addresses` and `relay` describe the node itself. `mesh invite` reads them to find an issuer on this
+ * machine.
  */
 import { join } from "node:path";
 import { isMeshName, isNodeType, relayUrl } from "@meshwork/protocol";

@@ -1,6 +1,6 @@
 /**
- * How often a leaf cross-checks its home by asking another member. A revoked home could otherwise hide its own
- * revocation.
+ * How often a leaf fetches the charter from a member other than its home (a cross-check). A revoked home could
+ * otherwise hide its own revocation from the leaf.
  */
 export const CROSS_CHECK_MS = 24 * 3_600_000;
 /** The delay after a cross-check that nobody has answered, and before the first cross-check of a new leaf. */

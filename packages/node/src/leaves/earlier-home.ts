@@ -1,6 +1,6 @@
 /**
- * Keepers of earlier versions cannot answer a leaf's visit. As a last resort, the leaf builds the answer from such a
- * keeper's directory.
+ * Lets a leaf use a keeper of an earlier version as a last resort. Such a keeper cannot answer the leaf's request for a
+ * home (`mesh.leaf.visit`), so the leaf builds the answer itself from the keeper's directory.
  */
 import { LEAF_LIMITS, type LeafWelcome, type NodeRecord, stableRecord } from "@meshwork/protocol";
 import { decodeRemoteDirectory } from "../directory/remote-directory.js";
@@ -9,7 +9,10 @@ import { ask, type LeafParts } from "./leaf-parts.js";
 
 const UNKNOWN_BOOT = "0".repeat(16);
 
-/** `isEarlier` tells which keepers have turned out to be earlier versions. The leaf tries all other keepers first. */
+/**
+ * Builds the list of keepers from the directory of the node `asked`. `isEarlier` returns whether a keeper is known to
+ * run an earlier version. The leaf tries such keepers last.
+ */
 export async function welcomeOfEarlier(
   parts: LeafParts,
   asked: string,

@@ -27,14 +27,17 @@ import { provenLeaf } from "./proofs.js";
 
 /** How often a home checks whether its leaves must be notified of a change. */
 const CHECK_MS = 1_000;
-/** Each check looks at this many leaves, so that their next visits do not all arrive at once. */
+/**
+ * The most leaves that a home checks for outdated information per second. The limit keeps the notified leaves from all
+ * requesting an update at once.
+ */
 const LEAVES_PER_CHECK = 200;
-/** A visit takes about this much memory, with its connection and without its streams. */
+/** The approximate memory that a home needs for one leaf, including its connection but not its streams. */
 const VISIT_BYTES = 32 * 1024;
 
 interface Visit extends LeafVisit {
   readonly share: Share;
-  /** The version of the answer that the leaf has received, or was told to request. */
+  /** The version of the keeper list and documents that the leaf has received, or has been told to fetch. */
   version: string;
   readonly release: () => void;
   readonly depart: (departure: Departure) => void;
@@ -43,9 +46,9 @@ interface Visit extends LeafVisit {
 }
 
 export class Home {
-  /** Called when a leaf comes or goes. */
+  /** Called when a leaf connects to this home or leaves it. */
   onReport: (report: LeafReport) => void = () => {};
-  /** Called at each check. */
+  /** Called every `CHECK_MS`, when the home checks its leaves. */
   onCheck: () => void = () => {};
   readonly #parts: LeafParts;
   readonly #known: KnownLeaves;
@@ -91,7 +94,7 @@ export class Home {
     };
   };
 
-  /** Call this when a member that keeps topics has come, changed or gone. */
+  /** Call this when a keeper has joined, changed its record, or departed. */
   keepersChanged(): void {
     this.#keepers = undefined;
   }
@@ -131,7 +134,8 @@ export class Home {
   }
 
   onTransportEvent(event: TransportEvent): void {
-    // A new connection ends the old visit, because a restarted leaf connects before its old connection has timed out.
+    // When a leaf opens a new connection, end its old registration. A restarted leaf connects before its old connection
+    // has timed out.
     if (event.kind === "peer-connected") this.#end(event.peer.id, false);
     else if (event.kind === "peer-lost") this.#end(event.peerId, event.reason === "shutdown");
   }

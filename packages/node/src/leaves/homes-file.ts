@@ -5,7 +5,7 @@ import { listField, readPrivateJson } from "../identity/private-json.js";
 import { writePrivateFile } from "../identity/write-private-file.js";
 
 export class HomesFile {
-  /** The Unix time of the last cross-check that a member has answered. */
+  /** The Unix time at which the leaf last fetched the charter from a member other than its home. */
   crossCheckedAtMs: number | undefined;
   readonly #path: string;
   #written = "";

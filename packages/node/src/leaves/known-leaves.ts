@@ -1,8 +1,9 @@
 /**
- * The leaves that a member knows. A home knows its own leaves, and a keeper of the roster also knows the leaves that
- * other homes report. If two homes list a leaf, the later contact counts.
+ * Tracks the leaves that a member knows. A home knows its own leaves, and a keeper of the roster also knows the leaves
+ * that other homes report. If two homes list a leaf, the more recent entry is used.
  *
- * Owner: MemberLeaves. An entry is removed when its visit ends, or when its home's stream of reports ends.
+ * Owner: MemberLeaves. An entry is removed when the leaf disconnects from its home, or when that home's stream of
+ * reports ends.
  */
 import { type DirectoryChange, type DirectoryEntry, type LeafReport, NameIndex } from "@meshwork/protocol";
 

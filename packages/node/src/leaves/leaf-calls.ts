@@ -1,6 +1,7 @@
 /**
- * Lets a member call a leaf. The member asks the homes who has the leaf, and that home tells the leaf to dial the member.
- * Requests and streams then use that connection, so no home can read them or forge their sender.
+ * Lets a member call a leaf, although leaves accept no connections. The member asks the keepers for the leaf's home,
+ * and that home tells the leaf to dial the member. Requests and streams then use this direct connection, so no home can
+ * read them or forge their sender.
  *
  * Owner: MemberLeaves. Bounds: `MAX_CALLED` remembered names, and one search for each name that is being called.
  */
@@ -30,7 +31,10 @@ import { isWitness } from "./leaf-reports.js";
 import { statusMessage } from "./proofs.js";
 
 const MAX_CALLED = 4_096;
-/** A search asks this many homes. The keepers of the roster go first, because they know the leaves of all homes. */
+/**
+ * The most homes that are queried to locate a leaf. Keepers of the roster are queried first, because they know the
+ * leaves of all homes.
+ */
 const MAX_ASKED = 16;
 const MAX_NAME_BYTES = 256;
 

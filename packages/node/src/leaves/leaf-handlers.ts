@@ -18,7 +18,8 @@ export function leafHandlers(
     [LEAF_OPERATIONS.news]: () => leaf.visitAgain(),
     [LEAF_OPERATIONS.dial]: async ({ body }) => {
       const { id, addresses, relayUrl } = LEAF_DIAL.decode(body);
-      // The caller asks because it has no connection, so an existing connection may lead to its previous process.
+      // Drop a dead connection first. The member requests this dial because it has no connection to the leaf, so an
+      // existing connection may lead to the member's previous process.
       if (transport.isConnected(id) && !(await liveness.isAlive(id))) transport.disconnect(id, CloseCode.probeTimeout);
       await leaf.dialer.connect({ id, addresses: addresses.filter(isSocketAddress), relayUrl });
     },

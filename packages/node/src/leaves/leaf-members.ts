@@ -14,7 +14,7 @@ import { entryOfRecord } from "./proofs.js";
 type Members = EventsHost["members"];
 
 export class LeafMembers implements Members {
-  /** The home is the first keeper. */
+  /** The keepers that the leaf may use, starting with its home. */
   keepers: readonly DirectoryEntry[] = [];
   readonly #parts: LeafParts;
   readonly #listeners = new Set<(change: DirectoryChange) => void>();

@@ -1,6 +1,7 @@
 /**
- * A home tells each keeper of the roster which leaves come and go. A stream begins with all present leaves, and the
- * leaves count as gone when it ends. So the roster lists a leaf even if its home may not write the roster.
+ * Implements the stream on which a home reports its leaves to each keeper of the roster. The stream first lists all
+ * connected leaves, and then each arrival and departure. When it ends, all its leaves count as gone. With these
+ * reports, the roster can list a leaf even if the leaf's home may not write the roster.
  */
 import type { Duplex } from "node:stream";
 import {
@@ -37,12 +38,15 @@ const LEAF_BYTES = 2_048;
 export const isWitness = ({ record }: DirectoryEntry): boolean =>
   record.takesLeaves === true && keepsTopic(record.keeps, SITES_TOPIC);
 
-/** Owner: MemberLeaves, which ends it with `stop`. Bound: `MAX_WITNESSES` streams. */
+/**
+ * Streams a home's reports about its leaves to the keepers of the roster. Owner: MemberLeaves, which ends it with
+ * `stop`. Bound: `MAX_WITNESSES` streams.
+ */
 export class LeafReporter {
   readonly #parts: LeafParts;
   readonly #streams: ByteStreams;
   readonly #home: Home;
-  /** Holds the stream to each witness, or undefined while it opens. */
+  /** The stream to each keeper of the roster, or undefined while the stream is being opened. */
   readonly #open = new Map<string, Duplex | undefined>();
   #notBeforeMs = 0;
   #isStopped = false;

@@ -1,6 +1,7 @@
 /**
- * Keeps a leaf at a home. `HomeChoice` decides whom to visit, and this class makes the visits, one at a time. Each visit
- * brings the keepers, the charter and the rules. The home asks for another visit when any of these has changed.
+ * Keeps a leaf connected to a home. A visit is the request with which a leaf asks a member to be its home, and the
+ * answer contains the keepers, the charter and the rules. `HomeChoice` decides which member to visit, and this class
+ * sends the visits, one at a time. When the answer would change, the home tells the leaf to repeat its visit.
  *
  * Owner: NodeRuntime, which ends it with `stop`. Bounds: those of `HomeChoice`.
  */
@@ -33,8 +34,8 @@ import { Uplink } from "./uplink.js";
 
 const HOUR_MS = 3_600_000;
 /**
- * The leaf warns after its connection has been replaced this often. A single replacement can be harmless, e.g. after a
- * pass has changed.
+ * The leaf warns after its connection has been replaced this many times. A single replacement can be harmless, e.g.
+ * after a pass has changed.
  */
 const SUSPICIOUS_REPLACEMENTS = 3;
 
@@ -151,7 +152,7 @@ export class Leaf {
     if (!choice.ids.some((each) => choice.isListed(each))) this.#lastFailure = "no running member keeps a topic";
   }
 
-  /** Asks a member, and applies the charter and the rules in its answer. */
+  /** Requests the list of keepers from a member, and applies the charter and the rules that come with the answer. */
   async #welcomeOf(id: string, wantsHome: boolean): Promise<LeafWelcome> {
     const [parts, choice] = [this.#parts, this.#choice];
     const { admissions, transport, options } = parts;
@@ -201,7 +202,7 @@ export class Leaf {
   #visitFailed(id: string, error: unknown): void {
     this.#lastFailure = textOf(error);
     this.#choice.failed(id, performance.now());
-    // Disconnect, because the node may consider itself the home although its answer never arrived.
+    // Disconnect, because the member may consider itself this leaf's home although its answer never arrived.
     this.#parts.transport.disconnect(id, CloseCode.probeTimeout);
     this.#lost(id, false);
   }
@@ -255,8 +256,8 @@ export class Leaf {
   }
 
   /**
-   * Turns errors of the homes file into a warning, because a leaf must also run on a full or damaged disk. The next
-   * visit writes the file again.
+   * Turns errors of `homes.json` into a warning, because a leaf must also run on a full or damaged disk. The write is
+   * retried after the next answer from a home.
    */
   #withFile(work: () => void): void {
     try {

@@ -1,4 +1,4 @@
-/** Leaves, their homes and other members, on a network inside this process. */
+/** Tests how leaves work with their homes and with other members, on an in-process network. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -41,7 +41,9 @@ async function member(type: string, options: NodeOptions = {}): Promise<MeshNode
   return node;
 }
 
-/** Starts a leaf that appends one reading, and so moves to a keeper of the readings. */
+/**
+ * Starts a leaf and appends one event to `readings`, which makes the leaf choose a keeper of that topic as its home.
+ */
 async function truckAt(home: MeshNode, options: NodeOptions = {}): Promise<MeshNode> {
   const truck = await start("truck", { leaf: true, ...options });
   await truck.append("readings", "first", WITH_COPY);

@@ -1,5 +1,6 @@
 /**
- * All that a full member does for leaves: it names keepers, is their home, reports them to the roster, and calls them.
+ * Serves leaves on a full member. The member sends leaves the list of keepers, acts as their home, reports them to the
+ * roster, and calls them.
  *
  * Owner: NodeRuntime, which ends it with `stop`.
  */
@@ -43,7 +44,10 @@ export class MemberLeaves {
     });
   }
 
-  /** Adds the leaves to the members. A node that has just become a leaf, or has stopped being one, can be in both lists. */
+  /**
+   * Returns a view of `members` that also contains the known leaves. A node that has just become a leaf, or has stopped
+   * being one, can be in both lists.
+   */
   among(members: Members): Members {
     const known = this.#known;
     const isOnlyLeaf = (id: string) => members.byId(id) === undefined;

@@ -1,4 +1,7 @@
-/** A leaf signs what its home passes on. So a home can neither claim a leaf that never came, nor answer in its name. */
+/**
+ * A leaf signs the presence and status messages that its home forwards. A home can therefore neither report a leaf that
+ * never connected to it, nor forge a leaf's answer.
+ */
 import {
   type DirectoryEntry,
   decodeRecord,
@@ -28,7 +31,10 @@ export function presenceAt({ identity, directories, labels }: LeafParts, home: s
   return { record, signature: identity.sign(presenceMessage(home, record)) };
 }
 
-/** Returns the leaf as an entry. Throws unless it has signed its presence at this home, and has a valid pass. */
+/**
+ * Returns a directory entry for the leaf. Throws unless the leaf has a valid pass, and has signed that it is connected
+ * to this home.
+ */
 export function provenLeaf(
   { options, admissions, verifier }: LeafParts,
   id: string,

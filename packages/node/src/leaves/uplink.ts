@@ -9,8 +9,8 @@ import type { LeafParts } from "./leaf-parts.js";
 
 const MONTH_MS = 30 * 86_400_000;
 /**
- * The traffic rate leaves out this time after startup, because the first connection takes as many bytes as an idle
- * hour.
+ * The traffic estimate excludes this period after startup, because setting up the first connection uses as many bytes
+ * as an idle hour.
  */
 const START_MS = 30_000;
 /** The shortest time over which the traffic rate is computed. */

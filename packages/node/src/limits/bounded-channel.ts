@@ -37,7 +37,7 @@ export class BoundedChannel<T> implements AsyncIterableIterator<T> {
     this.#queue.push(value);
   }
 
-  /** Takes no further values. The reader still gets what is queued. */
+  /** Stops accepting values. The reader still receives the queued values. */
   end(): void {
     if (this.#ended) return;
     this.#ended = true;

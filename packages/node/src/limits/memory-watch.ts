@@ -24,9 +24,15 @@ const TRIM_MS = 250;
  */
 const MARGIN = 1 / 4;
 const MAX_MARGIN_BYTES = 512 * MIB;
-/** The pools shrink in this many steps, so that a connection's window does not change with each check. */
+/**
+ * The pools shrink in this many discrete steps, so that the connections' flow-control windows do not change with each
+ * check.
+ */
 const STEPS = 8;
-/** Within the margin, garbage is collected whenever the process has grown by this part of the margin. */
+/**
+ * While less than the safety margin is free, garbage is collected whenever the process has grown by this fraction of
+ * the margin.
+ */
 const COLLECT_AFTER = 1 / 8;
 /**
  * The pause after a garbage collection lasts up to this multiple of the collection's duration. It gets shorter as free
@@ -47,7 +53,7 @@ export function scaleFor(usedBytes: number, limitBytes: number): number {
 }
 
 export interface MemoryWatchOptions {
-  /** The system ends the process above this size. */
+  /** The memory limit above which the operating system kills the process. */
   readonly limitBytes: number;
   readonly usedBytes: () => number;
   /** Gives freed memory back to the system. */

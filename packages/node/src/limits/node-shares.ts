@@ -1,4 +1,7 @@
-/** Connects the shares of a node to its event loop and to the memory of its process. */
+/**
+ * Creates the node's `Shares`, which divides its resources among peers and clients, and connects it to the event loop
+ * and to the process's memory use.
+ */
 import { performance } from "node:perf_hooks";
 import { memoryUsage, nextTick } from "node:process";
 import { setImmediate } from "node:timers";
@@ -14,7 +17,7 @@ export function createShares(budgetBytes: number, limitBytes: number): Shares {
     limitBytes,
     usedBytes: residentBytes,
     trim: trimNativeMemory,
-    // Pass no options, because Node 20 would then collect only young objects.
+    // Call `gc` without options. With options, Node 20 collects only the young generation.
     collect: () => void findCollector()(),
     nowMs: () => performance.now(),
     onScale: (scale) => {

@@ -20,7 +20,7 @@ export class OpenConnections {
   readonly #strangers = new Map<Socket, string>();
   readonly #onDrop: (socket: Socket) => void;
 
-  /** `onDrop` is called before a connection gives way to a new one. */
+  /** `onDrop` is called before a connection is evicted to make room for a new one. */
   constructor({ total, strangers = total }: ConnectionLimits, onDrop: (socket: Socket) => void = () => {}) {
     this.#onDrop = onDrop;
     this.#limits = { total, strangers };

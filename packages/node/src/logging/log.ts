@@ -29,7 +29,7 @@ export function logTo(logger: Logger, node: string): () => void {
   return () => void unsubscribe(LOG_CHANNEL, pass);
 }
 
-/** `message` is built only if somebody listens. */
+/** Publishes a log entry. `message` is called only if the log has a subscriber. */
 export function log(level: LogLevel, node: string, message: () => string): void {
   if (entries.hasSubscribers) entries.publish({ level, node, message: message() } satisfies LogEntry);
 }

@@ -1,6 +1,8 @@
 import type { MeshError } from "@meshwork/protocol";
 
-/** The most distinct mistakes that are reported per kind, because a program could make a new one in every call. */
+/**
+ * The maximum number of distinct warnings per kind, because a faulty program could cause a new warning with every call.
+ */
 const MAX_MISTAKES = 100;
 /** Holds the reported keys of each kind. */
 const reported = new Map<string, Set<string>>();

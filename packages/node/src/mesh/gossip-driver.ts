@@ -35,15 +35,15 @@ export interface GossipEvents {
 
 export interface GossipDriverOptions {
   readonly transport: Transport;
-  /** How others reach this node now. */
+  /** This node's current addresses and relay. */
   readonly reach: { readonly addresses: readonly string[]; readonly relayUrl: string | undefined };
   readonly topics: readonly Swarm[];
   readonly hash: Hash;
   readonly events: GossipEvents;
   readonly config: Partial<GossipConfig>;
   /**
-   * Returns true if the node knows that the peer died or left. Its addresses are then not learned again from peers that
-   * have not heard of it yet.
+   * Returns true if this node knows that the peer has died or left. Its addresses are then ignored when other nodes
+   * still gossip them.
    */
   readonly isDeparted: (peerId: string) => boolean;
 }
@@ -53,9 +53,15 @@ export class GossipDriver {
   readonly #router: GossipRouter;
   readonly #timers = new SharedTimer(true);
   readonly #swarms: Map<string, Swarm>;
-  /** The boot nonce of each connected peer. An entry is removed when the peer is lost, so the number of connections limits the map. */
+  /**
+   * The boot nonce (a random id of one process run) of each connected peer. An entry is removed when the peer is lost,
+   * so the number of connections limits the map.
+   */
   readonly #bootNonces = new Map<string, string>();
-  /** Functions that release the connections to neighbours, by topic and peer. Without a hold, these would be closed as idle. */
+  /**
+   * Connections to neighbours are pinned with `transport.hold`, so that they are not closed as idle. This map has the
+   * functions that unpin them, by gossip topic and peer.
+   */
   readonly #holds = new Map<string, () => void>();
   #stopped = false;
   #malformed = 0;
@@ -83,7 +89,7 @@ export class GossipDriver {
     this.#apply(this.#router.setOwnData(encodeAddrInfo({ relayUrl, directAddresses }), performance.now()));
   }
 
-  /** Joins all topics, at first without peers. Peers are added as contacts once their hello has arrived. */
+  /** Joins the gossip swarms of all meshes, at first without peers. A peer is added once its hello has arrived. */
   start(): void {
     this.publishAddresses();
     for (const swarm of this.#swarms.values()) {
@@ -92,7 +98,7 @@ export class GossipDriver {
     }
   }
 
-  /** Joins a further topic without peers. The caller adds peers through `handle`. */
+  /** Joins one more gossip swarm, at first without peers. The caller adds peers through `handle`. */
   join(swarm: Swarm): void {
     if (this.#swarms.size === 0) this.publishAddresses();
     this.#swarms.set(swarm.topic, swarm);
@@ -102,7 +108,7 @@ export class GossipDriver {
   leave(swarm: Swarm): void {
     const neighbors = [...this.neighborsIn(swarm)];
     this.#handle(swarm.topic, { kind: "quit" });
-    // The router emits no neighbor-down events when it quits a topic, so report them here.
+    // The router emits no neighbor-down events when it quits a swarm, so report them here.
     for (const peer of neighbors) this.#neighborDown(swarm, peer);
     this.#swarms.delete(swarm.topic);
   }
@@ -129,7 +135,7 @@ export class GossipDriver {
     if (event.kind === "peer-connected") this.#detectRestart(event.peer);
     else if (event.kind === "peer-lost") this.#bootNonces.delete(event.peerId);
     if (event.kind === "gossip") this.#onFrame(event.peerId, event.topic, event.frame);
-    // An idle connection was closed on purpose. The peer therefore stays in the passive view.
+    // An idle connection was closed on purpose, so keep the peer in the passive view (the list of backup neighbours).
     else if (event.kind === "peer-lost" && event.reason === "idle") this.#router.peerIdle(event.peerId);
     else if (event.kind === "dial-failed" || event.kind === "peer-lost") {
       this.#apply(this.#router.peerLost(event.peerId, performance.now()));
@@ -168,7 +174,10 @@ export class GossipDriver {
     };
   }
 
-  /** A peer with a new boot nonce has restarted and no longer knows the link. The router therefore drops its own state of the link too. */
+  /**
+   * Detects a peer's restart from its new boot nonce. The restarted peer has forgotten that it was a neighbour, so the
+   * router must forget that too.
+   */
   #detectRestart(peer: PeerInfo): void {
     const nonce = peer.hello?.bootNonce;
     const before = this.#bootNonces.get(peer.id);
@@ -209,7 +218,8 @@ export class GossipDriver {
           this.#timers.start(output.afterMs, () => this.#handle(topic, { kind: "timer", timer: output.timer }));
           break;
         case "disconnect-peer":
-          // The connection may still carry messages. It is closed as idle once nothing holds it any more.
+          // Do not close the connection, because it may still carry requests. The transport closes it once it is idle
+          // and no longer pinned.
           break;
         case "neighbor-up":
           this.#neighborUp(swarm, output.peer);

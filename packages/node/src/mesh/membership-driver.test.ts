@@ -22,7 +22,9 @@ const topics = [topic("mesh1", "member"), topic("mesh2", "observer")];
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
 
-/** Simulates the return of a seed that both topics try to reconnect to. The seed is a member of `mesh`. */
+/**
+ * Simulates the return of a seed that both of the node's meshes try to reconnect to. The seed is a member of `mesh`.
+ */
 async function healed(mesh: string, prepare: (directory: Directory) => void = () => {}) {
   const peer = { id: SEED.id, hello: { mesh, topics: [topic(mesh, "member").topic] } } as unknown as PeerInfo;
   const transport = {

@@ -1,5 +1,6 @@
 /**
- * Runs a `MeshPeer` for each topic of the node. It tells them what happens on the transport and passes their reports on.
+ * Runs the membership protocol, with one `MeshPeer` for each of the node's meshes. It feeds transport events to the
+ * `MeshPeer`s, and forwards their reports to the rest of the node.
  *
  * Owner: MeshMember. Ends with `leave` and `stop`.
  */
@@ -26,7 +27,7 @@ import { PingLimit } from "./ping-limit.js";
 import type { SeedAddresses } from "./seed-addresses.js";
 import { TransportPort } from "./transport-port.js";
 
-/** Records of a sync that are applied in one turn of the event loop. Verifying one takes 40 µs. */
+/** How many records of a directory sync are applied in one turn of the event loop. Verifying one record takes 40 µs. */
 const RECORDS_AT_ONCE = 64;
 
 export interface MembershipDriverOptions {
@@ -125,7 +126,7 @@ export class MembershipDriver {
     return sizes;
   }
 
-  /** Accepts streams from now on. */
+  /** Starts accepting the membership protocol's incoming streams. */
   open(): void {
     this.#streams.start();
   }
@@ -143,7 +144,7 @@ export class MembershipDriver {
     this.#pings.clear();
   }
 
-  /** Remembers where a mesh may be found when all neighbours are gone. */
+  /** Stores a seed through which the node can rejoin the mesh if it loses all its neighbours. */
   remember({ mesh }: Swarm, { id, address, relay }: Seed): void {
     const addresses = relay === undefined ? [address] : [address, relay];
     this.tell(mesh, { kind: "seeds", targets: [{ id, addresses }] });
@@ -196,9 +197,9 @@ export class MembershipDriver {
   }
 
   /**
-   * Passes a ping to the topics that it concerns. A ping means that the peer considers this node a neighbour, but names
-   * no topic. It goes to the topics in which the peer is a neighbour. If there are none, it goes to all shared topics,
-   * which may have missed a link.
+   * Passes a peer's ping to the membership protocols that it concerns. A ping means that the peer considers this node a
+   * neighbour, but does not say in which mesh. It is passed to the meshes in which the peer is a neighbour. If there
+   * are none, it is passed to all shared meshes, because this node may have missed that the peer became its neighbour.
    */
   #probed(peer: string): void {
     const { gossip, transport } = this.#options;
@@ -234,8 +235,9 @@ export class MembershipDriver {
   }
 
   /**
-   * Whether the peer is just a seed of another of this node's meshes, and so not a mismatch. A seed that never answered
-   * is remembered for all meshes, because its mesh is unknown. A former member of this mesh does count as a mismatch.
+   * Whether a peer that is not in this mesh is merely a seed of another of this node's meshes, so that no warning is
+   * needed. This happens because a seed that never answered is remembered for all meshes. Returns false for a former
+   * member of this mesh.
    */
   #isSeedOfAnother({ mesh }: Swarm, peer: string): boolean {
     const { topics, transport } = this.#options;

@@ -6,7 +6,7 @@ describe("peers that have left", () => {
   beforeEach(() => vi.useFakeTimers());
   afterEach(() => vi.useRealTimers());
 
-  /** A peer whose sign of life is always `ageMs` old. */
+  /** Creates a `PeerLiveness` with one peer, whose last packet arrived `ageMs()` ago. */
   function start(ageMs: () => number | undefined) {
     const disconnect = vi.fn();
     const watch = new PeerLiveness({

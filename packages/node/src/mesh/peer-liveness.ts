@@ -31,8 +31,9 @@ const PROBES = 2;
 const ANSWER_WITHIN_MS = 1_000;
 const LOOK_MS = 1_000;
 /**
- * An unlisted peer is disconnected after this many silent checks, which is as long as the mesh takes to declare a
- * member dead. Counting checks instead of time keeps a stall of this node from looking like silence.
+ * A peer that no directory lists is disconnected after this many checks without a packet from it. That takes as long as
+ * the mesh needs to declare a member dead. Counting checks instead of time keeps a stall of this node from looking like
+ * silence.
  */
 const SILENT_LOOKS = 4;
 
@@ -57,8 +58,8 @@ export class PeerLiveness {
   }
 
   /**
-   * Silence before `sinceMs` does not count. A caller uses this if it has just begun to wait, or if its process has
-   * stalled.
+   * Whether the peer has sent nothing for `SILENT_MS`. Time before `sinceMs` is not counted, which is useful if the
+   * caller has just begun to wait, or if this process has stalled.
    */
   isSilent(id: string, sinceMs: number = Number.NEGATIVE_INFINITY): boolean {
     // A node can call itself, without a connection.

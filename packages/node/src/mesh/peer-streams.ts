@@ -107,7 +107,7 @@ export class PeerStreams {
     if (!lane.isFinished) lane.written.then((send) => send.reset(0)).catch(() => {});
   }
 
-  /** Drops a peer's lanes after its last connection has closed, without notifying their owners. */
+  /** Drops all exchanges with a peer after its last connection has closed, without notifying their `MeshPeer`s. */
   peerLost(peerId: string): void {
     for (const lane of [...this.#lanes.values()]) if (lane.peerId === peerId) this.#lanes.delete(lane.number);
   }
@@ -143,8 +143,8 @@ export class PeerStreams {
       lane.isRead = true;
       if (lane.hasEnded) return;
       if (kind === "sync") owner.onFrame(peerId, number, { kind: "sync-end" });
-      // If the peer asked, the lane stays open for this node's answer. If this node has already finished, nothing more
-      // can happen on the lane.
+      // The peer has finished sending. If this node has finished too, the exchange is over. Otherwise the stream stays
+      // open for this node's answer.
       else if (lane.isFinished) this.#lost(lane);
     } catch {
       this.#lost(lane);
@@ -154,13 +154,13 @@ export class PeerStreams {
   #write(lane: Lane, frame: LaneFrame): void {
     const bytes =
       frame.kind === "sync" ? frame.frame : frame.kind === "probe" ? encodeProbeFrame(frame.frame) : undefined;
-    // A question, its answer and a notice are one frame each.
+    // Only a sync has several frames. Any other frame is this node's last on the stream.
     const isLast = frame.kind !== "sync";
     if (isLast) lane.isFinished = true;
     lane.written = lane.written.then(async (send) => {
       if (bytes !== undefined) await send.write(bytes);
       if (isLast) await send.finish();
-      // End the lane if this was the answer, and the peer has already finished sending.
+      // End the exchange if this frame was the answer, and the peer has already finished sending.
       if (isLast && lane.kind === "probe" && lane.isRead) this.end(lane.number);
       return send;
     });

@@ -1,6 +1,7 @@
 /**
- * Pings connected peers. Topics share connections, so a peer that was just pinged for one of them is not pinged for
- * another. Owner: MembershipDriver. An entry is removed with the peer's last connection.
+ * Pings connected peers, and suppresses duplicate pings. The node's meshes share connections, so a peer that was just
+ * pinged for one mesh is not pinged again for another. Owner: MembershipDriver. An entry is removed with the peer's
+ * last connection.
  */
 import type { Transport } from "@meshwork/transport";
 

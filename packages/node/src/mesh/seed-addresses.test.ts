@@ -119,7 +119,7 @@ test("a seed that moved is dialled only where its name leads now", async () => {
 
 test("a seed whose name leads to its new address is reached at once, whatever was stored", async () => {
   const { addresses, answersAt } = setUp({ "broker-0.mesh": ["10.0.0.7"] }, () => "10.0.0.7:4711");
-  // The other check never ends.
+  // Only 10.0.0.7 answers. The check of the other address hangs for ever.
   answersAt.mockImplementation(async (_id, address) => address === "10.0.0.7:4711" || new Promise(() => {}));
   addresses.add({ id: ID, address: "broker-0.mesh:4711" });
   addresses.add({ id: ID, address: "10.0.0.5:4711" });

@@ -28,7 +28,10 @@ export class SeedAddresses {
   readonly #names = new Map<string, Set<string>>();
   /** URL of the relay by seed id. */
   readonly #relays = new Map<string, string>();
-  /** `ip:port` by seed id, as they were given. The transport forgets the addresses of nodes that left. */
+  /**
+   * The configured `ip:port` addresses of each seed, by its id. They are stored here because the transport forgets the
+   * addresses of nodes that have left.
+   */
   readonly #fixed = new Map<string, Set<string>>();
   #stopped = false;
 
@@ -106,7 +109,10 @@ export class SeedAddresses {
     return undefined;
   }
 
-  /** Resolves with the first address that answers. The other checks may take 3 s. */
+  /**
+   * Resolves with the first address at which the node `id` answers. It does not wait for the checks of the other
+   * addresses, which may take 3 s.
+   */
   #findOwn(id: string, addresses: readonly string[], hasRelay: boolean): Promise<string | undefined> {
     const rest = sample(addresses, MAX_CHECKED, Math.random).values();
     return new Promise((resolve, reject) => {

@@ -1,6 +1,6 @@
 /**
- * Dials the seeds at boot, with up to ten attempts each. A seed has answered once its hello names a topic of this node.
- * After the last attempt the seed is given up, but it stays a contact for healing.
+ * Dials the seeds at boot, with up to ten attempts each. A dial succeeds if the seed's hello lists one of this node's
+ * meshes. After the last attempt, only the membership protocol still dials the seed now and then, to heal a split mesh.
  * Owner: the node. Dialling a seed ends with success, with the last attempt or with `stop`.
  */
 import { formatSeed, MeshError, type Seed } from "@meshwork/protocol";
@@ -80,7 +80,7 @@ export class SeedDialer {
       const shared = sharedTopics(topics, peer);
       if (shared.length > 0) this.#found(seed, peer, shared);
       else {
-        // Another attempt would not help.
+        // The seed belongs to a different mesh, so report that and do not retry.
         const ours = topics.map((topic) => topic.mesh).join(", ");
         const detail = `seed ${formatSeed(seed)} belongs to mesh "${peer.hello?.mesh}", but this node takes part in "${ours}"`;
         reports.seedMismatch(seed, new MeshError("MESH_E_MESH_MISMATCH", detail));
@@ -91,7 +91,8 @@ export class SeedDialer {
       if (attempt >= SEED_MAX_ATTEMPTS) {
         this.#dialling.delete(seed.id);
         reports.seedGivenUp(seed, attempt, reason);
-        // Healing still dials this seed from time to time. It is remembered for every mesh, because only its answer will tell which mesh it belongs to.
+        // Hand the seed to the membership protocol, which still dials it from time to time. Do so for every mesh,
+        // because the seed's mesh is unknown until it answers.
         for (const topic of topics) membership.remember(topic, seed);
         return;
       }
@@ -101,12 +102,13 @@ export class SeedDialer {
     }
   }
 
-  /** Joins the topics that this node shares with a seed that has answered. */
+  /** Joins the gossip of each mesh that this node shares with a seed that has answered. */
   #found(seed: Seed, peer: PeerInfo, shared: readonly Swarm[]): void {
     const { reports, membership, gossip } = this.#options;
     reports.seedFound(peer);
     for (const topic of shared) {
-      // An observer of the mesh can introduce this node, but it is not remembered as a contact for later healing.
+      // Remember the seed for later reconnects only if it is a member of the mesh. An observer serves only for this
+      // join.
       if (peer.hello === undefined || peer.hello.mesh === topic.mesh) membership.remember(topic, seed);
       gossip.handle(topic, { kind: "join", peers: [peer.id] });
     }
@@ -114,7 +116,7 @@ export class SeedDialer {
 }
 
 /**
- * Returns the topics that this node shares with a peer. A peer on `/iroh-gossip/1` sends no hello, and is assumed to be
+ * Returns the meshes that this node shares with a peer. A peer on `/iroh-gossip/1` sends no hello, and is assumed to be
  * a member of this node's own mesh.
  */
 function sharedTopics(topics: readonly Swarm[], peer: PeerInfo): Swarm[] {

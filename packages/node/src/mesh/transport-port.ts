@@ -1,6 +1,6 @@
 /**
- * Implements a `MeshPeer`'s network interface on top of the transport. Each topic has one port. Owner:
- * MembershipDriver; ends with `stop`.
+ * Implements a `MeshPeer`'s network interface on top of the transport. Each of the node's meshes has one
+ * `TransportPort`. Owner: MembershipDriver; ends with `stop`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { GossipInput, LaneFrame, MeshPeer, PeerPort, PeerTimer } from "@meshwork/protocol";
@@ -21,7 +21,9 @@ export interface TransportPortOptions {
   readonly pings: PingLimit;
   readonly addresses: SeedAddresses;
   readonly gossip: (topic: Swarm, input: GossipInput) => void;
-  /** The port of the node's first topic. This port aligns its periodic checks with that port's checks. */
+  /**
+   * The `TransportPort` of the node's first mesh. Further meshes align their periodic checks with it, to save wake-ups.
+   */
   readonly first: TransportPort | undefined;
   /** Called when a peer that is known to be gone could not be reached. */
   readonly onUnreachable: (peerId: string) => void;
@@ -102,7 +104,10 @@ export class TransportPort implements PeerPort {
     );
   }
 
-  /** Asks the transport, because QUIC acknowledgements count as signs of life but cause no event. */
+  /**
+   * Whether a packet from the peer has arrived since `ms`. This queries the transport, because QUIC acknowledgements
+   * are signs of life but cause no event.
+   */
   wasHeardSince(peerId: string, ms: number): boolean {
     return (this.#options.transport.lastHeardMs(peerId) ?? Number.NEGATIVE_INFINITY) > ms;
   }
@@ -154,9 +159,9 @@ const MEET_STEP_MS = 100;
 const TOGETHER_MS = 5;
 
 /**
- * The single timer of a topic. Each topic checks its neighbours once a second, and every wake-up costs CPU time. A
- * node's further topics therefore delay each check by up to 100 ms, until their checks coincide with those of the first
- * topic. Owner: TransportPort; ends with `stop`.
+ * The single timer of one mesh's membership protocol. Each mesh checks its neighbours once a second, and every wake-up
+ * costs CPU time. A node's further meshes therefore delay each check by up to 100 ms, until their checks coincide with
+ * those of the first mesh. Owner: TransportPort; ends with `stop`.
  */
 export class WakeTimer {
   readonly #wake: () => void;
@@ -169,7 +174,7 @@ export class WakeTimer {
   #askedForMs = Number.POSITIVE_INFINITY;
   #isStopped = false;
 
-  /** `first` is the timer of the node's first topic, with which this timer aligns its checks. */
+  /** `first` is the timer of the node's first mesh, with which this timer aligns its checks. */
   constructor(wake: () => void, first?: WakeTimer) {
     this.#wake = wake;
     this.#first = first;
@@ -194,8 +199,8 @@ export class WakeTimer {
   }
 
   /**
-   * Moves a routine check towards the first topic's next check. Only routine checks are a whole second away, and all
-   * other times stay unchanged.
+   * Delays a routine check towards the first mesh's next check. A time that is a whole second away is assumed to be a
+   * routine check. All other times are returned unchanged.
    */
   #meeting(atMs: number, nowMs: number): number {
     const firstMs = this.#first === undefined ? Number.POSITIVE_INFINITY : this.#first.#armedForMs;

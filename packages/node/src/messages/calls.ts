@@ -36,7 +36,7 @@ export class Calls {
   readonly #onRequest: (operation: string, outcome: string, durationMs: number) => void;
   readonly #requests: RequestClient;
   readonly #messages: MessageClient;
-  /** Called with the id of a node that did not answer, or refused this one. */
+  /** Called with the id of a node that did not answer a call, or refused it. */
   onFailed: (id: string) => void = () => {};
 
   /** `onRequest` is called once for each request, so that its duration can be recorded. */
@@ -173,8 +173,8 @@ function nameTarget(span: Span, { id, name }: Callee): void {
 }
 
 /**
- * What a request resolves with. The network path is looked up when the program reads it, because the call into the binding takes 12 µs.
- * For the shared getter see `IncomingCall`.
+ * The reply with which a request resolves. `path` is looked up only when the program reads it, because the call into
+ * the QUIC library takes 12 µs. All replies share one getter, for the reason given at `IncomingCall`.
  */
 class ReceivedReply implements Reply {
   readonly body: Uint8Array;

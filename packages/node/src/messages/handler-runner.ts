@@ -162,10 +162,11 @@ export class HandlerRunner {
 }
 
 /**
- * What a handler gets. Its signal is created when the handler reads it, because that takes longer than all other fields together.
+ * The request object that a handler receives. Its `signal` is created only when the handler reads it, because creating
+ * a signal takes longer than all other fields together.
  *
- * All objects share one getter, as a getter in an object literal would take a tenth of the time of a request. It is a property of
- * the object itself, so that a copy such as `{ ...request }` has a signal, too.
+ * All requests share one getter function, because a getter in an object literal would take a tenth of a request's time.
+ * The getter is an own property, so that a copy such as `{ ...request }` has a signal too.
  */
 class IncomingCall implements IncomingRequest {
   readonly operation: string;
@@ -256,8 +257,9 @@ function abortedOutcome(reason: MeshError | undefined): ReplyOutcome {
 }
 
 /**
- * A handler can throw MESH_E_REFUSED or MESH_E_OVERLOADED to tell the caller why it did not answer. Any other error is reported as a
- * failure of the handler. The code decides, not the class: a program can contain two copies of the library.
+ * Converts a handler's error into the reply's outcome. A handler can throw MESH_E_REFUSED or MESH_E_OVERLOADED to tell
+ * the caller why it did not answer. Any other error is reported as a failure of the handler. The check uses the error's
+ * code instead of `instanceof`, because a program can contain two copies of the library.
  */
 function failureOf(thrown: unknown): ReplyOutcome {
   if (thrown instanceof NotOffered) return notOffered(thrown.detail ?? "");

@@ -23,7 +23,10 @@ export class MessageClient {
     this.#streams.delete(peerId);
   }
 
-  /** Resolves when QUIC has taken the frame. A frame that waits longer than the deadline may still arrive. */
+  /**
+   * Sends a message, and resolves when QUIC has accepted it for sending. If the call times out, the message may still
+   * arrive.
+   */
   async send(peerId: string, frame: Uint8Array, deadline: Deadline): Promise<void> {
     const stream = this.#stream(peerId);
     const writer = isThenable(stream) ? await within(deadline, stream, "no connection") : stream;

@@ -1,4 +1,7 @@
-/** Calls between nodes, and of a node to itself, with all that programs in plain JavaScript pass, return and throw. */
+/**
+ * Tests calls between nodes, and from a node to itself, with all kinds of values that untyped JavaScript can pass,
+ * return and throw.
+ */
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { Handler, MeshNode, RequestOptions, Target } from "../api/types.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";

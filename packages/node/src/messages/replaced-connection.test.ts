@@ -1,4 +1,7 @@
-/** Requests and messages go on while one connection replaces another: after a simultaneous dial, and after a crash of the peer. */
+/**
+ * Tests that requests and messages keep working while one connection replaces another, after a simultaneous dial or a
+ * crash of the peer.
+ */
 import { idOf } from "@meshwork/protocol/testing";
 import { createMemoryTransport, MemoryNetwork, StreamTag, type Transport } from "@meshwork/transport";
 import { expect, test } from "vitest";
@@ -13,7 +16,7 @@ const helloOf = (bootNonce: number) => ({
 const send = (messages: MessageClient, to: Transport, text: string) =>
   messages.send(to.id, Buffer.from(text), deadlineOf({ operation: "note", timeoutMs: 100_000, signal: undefined }));
 
-/** A node that keeps the messages that it gets. */
+/** Starts a minimal node that records the messages that it receives. */
 function start(network: MemoryNetwork, id: string, bootNonce: number) {
   const transport = createMemoryTransport(network, { id, hello: helloOf(bootNonce) });
   const got: string[] = [];

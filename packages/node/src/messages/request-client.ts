@@ -26,8 +26,8 @@ import { ShortLived } from "./short-lived.js";
 
 const MAX_PENDING_PER_PEER = 4_096;
 /**
- * The most bytes of long requests in flight to one peer, beyond which requests wait. It is half of this node's memory
- * share at the peer, which also needs room for replies.
+ * The most bytes of large requests that may be in flight to one peer. Further requests wait. The limit is half of the
+ * memory that a peer allows this node to use, which leaves the peer room for the replies.
  */
 const MAX_UPLOAD_BYTES = shareOf(POOLS.memory) / 2;
 /**
@@ -116,7 +116,10 @@ export class RequestClient {
   readonly #shared = new Map<string, RequestStream | Promise<RequestStream>>();
   /** Shared streams are opened in this context, so that they do not retain the first caller's AsyncLocalStorage. */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
-  /** Requests that wait for their stream, and those that wait for a reply. */
+  /**
+   * `#opening` counts the requests that wait for their stream to open, and `#pending` counts those that wait for a
+   * reply.
+   */
   #opening = 0;
   #pending = 0;
   readonly #uploads = new Uploads();
@@ -180,7 +183,7 @@ export class RequestClient {
       // When the connection is being replaced, running requests finish on the old stream. The next request opens a new one.
       stream.channel.onRetired(() => {
         forget();
-        // The request for which the stream was opened may not have been sent yet.
+        // Retire the stream in the next turn, because the request for which it was opened may not have been sent yet.
         setImmediate(() => stream.retire());
       });
     }, forget);
@@ -218,7 +221,7 @@ export class RequestClient {
       () => {
         this.#pending--;
         release?.();
-        // The request is still pending only if the caller gave up.
+        // If the request is still pending, the caller has timed out or aborted, so tell the peer to cancel it.
         if (stream.pending.take(requestId) !== undefined) stream.channel.send.tryWrite(encodeCancel(requestId));
         stream.settled();
       },
@@ -243,10 +246,10 @@ interface Peer {
 }
 
 /**
- * Holds long requests back while many bytes for the same peer are under way. The peer would refuse more than it has
- * room for (running-handlers.ts).
+ * Queues large requests while many bytes are already in flight to the same peer. The peer would otherwise refuse
+ * requests that exceed its memory limit (running-handlers.ts).
  *
- * Owner: RequestClient. An entry is removed when its request ends, whether or not its turn came.
+ * Owner: RequestClient. An entry is removed when its request ends, whether or not it was sent.
  */
 class Uploads {
   readonly #peers = new Map<string, Peer>();

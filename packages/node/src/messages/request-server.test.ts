@@ -12,7 +12,7 @@ test("a peer that reads no replies leaves room for those of the others", () => {
   } as Pick<HandlerRunner, "run"> as HandlerRunner;
   const server = new RequestServer(runner);
   const shares = new Shares();
-  /** Sends requests, and reads nothing. */
+  /** Simulates a peer that sends requests but never reads the replies. */
   const ask = (peerId: string, count: number) => {
     const send = { tryWrite: () => false, drained: () => new Promise(() => {}), ended: false };
     const each = async (onFrame: (frame: Uint8Array) => unknown) => {

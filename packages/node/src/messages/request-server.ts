@@ -20,13 +20,13 @@ const MAX_DEADLINE_MS = 3_600_000;
  */
 const STARTED_AT_ONCE = 256;
 
-/** A stream of requests. */
+/** The server's state for one incoming stream of requests. */
 interface Served {
   readonly peer: InboundStream;
   readonly send: FramedWriter;
   /** The handlers that run, by the number of their request. */
   readonly runs: ShortLived<HandlerRun>;
-  /** No further requests will come. */
+  /** True once the peer has finished sending requests on this stream. */
   ended: boolean;
 }
 
@@ -34,7 +34,9 @@ export class RequestServer {
   readonly #runner: HandlerRunner;
   readonly #running = new RunningHandlers("requests");
   #replyBytes = 0;
-  /** How many requests found no handler slot, and how many replies found no memory. */
+  /**
+   * How many requests were refused for lack of a handler slot, and how many replies were dropped for lack of memory.
+   */
   readonly overflows = { requests: 0, replies: 0 };
 
   constructor(runner: HandlerRunner) {
@@ -117,7 +119,8 @@ export class RequestServer {
     };
     this.#runner.run({ peerId, message, run, deadlineAtMs, expectsReply: true }, (outcome) => {
       const frame = run.abortReason === undefined ? encodeReply({ requestId, ...outcome }) : undefined;
-      // The request's body is released in a moment, so only the reply's bytes beyond that size count.
+      // The request's body is about to be freed, so the reply needs additional memory only for its bytes beyond the
+      // body's size.
       const isLong = frame !== undefined && frame.length - bodyBytes > SHARED_STREAM_MAX_BODY_BYTES;
       if (frame === undefined || (!isLong && send.tryWrite(frame))) done();
       else void this.#replyLater(served, frame, bodyBytes, reply).then(done);

@@ -55,13 +55,16 @@ export class RunningHandlers {
     return !this.#closing && this.lackingPool(share, bodyBytes) === undefined;
   }
 
-  /** Returns the pool in which the peer has no room for a further handler. */
+  /**
+   * Returns the resource whose limit keeps the peer from starting another handler, or undefined if the handler can
+   * start.
+   */
   lackingPool(share: Share, bodyBytes: number): "memory" | "requests" | "messages" | undefined {
     if (bodyBytes > SHORT_BODY_BYTES && !share.hasRoom("memory", bodyBytes)) return "memory";
     return share.hasRoom(this.#pool) ? undefined : this.#pool;
   }
 
-  /** Starts a run as soon as a slot is free. Resolves with undefined if the node closes first. */
+  /** Reserves a slot for a handler as soon as one is free. Resolves with undefined if the node closes first. */
   async startLater(peer: Share, deadlineMs: number | undefined, bodyBytes = 0): Promise<HandlerRun | undefined> {
     while (!this.#closing && !this.hasPlace(peer, bodyBytes)) {
       await new Promise<void>((resolve) => {
@@ -79,7 +82,8 @@ export class RunningHandlers {
    * wait.
    */
   start(peer: Share, deadlineMs: number | undefined, bodyBytes = 0): HandlerRun {
-    // A handler can outlive its stream, so the peer's account holds its slot.
+    // Charge the slot to the peer as a whole (`account`) instead of the stream, because a handler can outlive its
+    // stream.
     const { account } = peer;
     const body = bodyBytes > SHORT_BODY_BYTES ? account.count("memory", bodyBytes) : undefined;
     const slot = account.count(this.#pool, 1);
@@ -141,7 +145,7 @@ interface RunOwner {
 
 /** One run of a handler, from its start until it settles or is abandoned. */
 export class HandlerRun implements Linked<HandlerRun> {
-  /** The links of the list of all runs. */
+  /** The neighbouring entries in the linked list of all running handlers. */
   older: HandlerRun | undefined;
   newer: HandlerRun | undefined;
   readonly #owner: RunOwner;

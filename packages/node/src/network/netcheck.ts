@@ -43,12 +43,12 @@ export interface RelayCheck {
 }
 
 /**
- * | value | what the machine's router does | direct connections |
- * |---|---|---|
- * | `none` | there is none between this machine and the members, or it does not translate addresses | to everybody there |
- * | `same-port` | it uses one public port for all destinations | to most others |
- * | `port-per-destination` | it uses another port for each destination | not to others behind such a router |
- * | `unknown` | too few members said where they see this machine: it takes two on two other machines | |
+ * The kind of NAT between this machine and the members:
+ * - `none`: addresses are not translated, so direct connections to the members work.
+ * - `same-port`: the router uses one public port for all destinations, so direct connections to most nodes work.
+ * - `port-per-destination`: the router uses another port for each destination, so direct connections fail if the other
+ *   node is behind such a router too.
+ * - `unknown`: too few members reported this machine's address. The check needs two members on two other machines.
  */
 export type AddressTranslation = "none" | "same-port" | "port-per-destination" | "unknown";
 

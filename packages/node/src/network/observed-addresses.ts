@@ -1,10 +1,13 @@
 /**
- * The public addresses of a node behind a router. Only peers can see them, so the node asks those to which it has a direct path.
+ * Learns the public addresses of a node behind a NAT router. Only peers can see these addresses, so the node asks the
+ * peers to which it has a direct path.
  *
- * 1. An address counts after a seed or two other peers have reported it. One peer alone could send others to a foreign address.
+ * 1. An address is accepted once a seed or two other peers have reported it. A single lying peer could otherwise make
+ * the node publish a foreign address.
  * 2. When the node's own addresses change, it forgets all reports and asks again.
  *
- * Owner: NodeNetwork. Bounds: `MAX_PEERS` reports and `MAX_OBSERVED` addresses; each peer is asked at most every `ASK_AGAIN_MS`.
+ * Owner: NodeNetwork. Bounds: `MAX_PEERS` reports and `MAX_OBSERVED` addresses; each peer is asked at most every
+ * `ASK_AGAIN_MS`.
  */
 import { isSocketAddress } from "@meshwork/protocol";
 

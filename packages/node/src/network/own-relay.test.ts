@@ -1,4 +1,7 @@
-/** The node of the relay belongs to the closed mesh `m` and observes an open one. Only `m` decides whom the relay serves. */
+/**
+ * Tests that only a node's own mesh decides whom its relay serves. The node belongs to the closed mesh `m`, and also
+ * observes an open mesh.
+ */
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { afterEach, expect, test } from "vitest";

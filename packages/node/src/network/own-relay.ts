@@ -28,7 +28,7 @@ export async function startOwnRelay(
   const { host, port } = splitAddress(network.relay);
   // The relay is imported lazily, because nodes without one need no HTTP server.
   const { startRelay } = await import("../relay/relay-server.js");
-  // Only this node's own mesh decides, because a node that it has revoked may still belong to an observed mesh.
+  // Consult only this node's own mesh, because a peer that is revoked there may still belong to an observed mesh.
   const standingOf = (id: string): RelayStanding => {
     const admission = admissions.of(mesh);
     if (admission?.isRevoked(id) === true) return "refused";

@@ -22,13 +22,13 @@ export interface RelayChoiceOptions {
   /** Maps the published URL of each relay on this machine to the URL that this node uses for it. */
   readonly own: () => ReadonlyMap<string, string>;
   readonly ofSeeds: () => readonly string[];
-  /** Relays that the records of live members name, one for each member. */
+  /** Returns the relay in each live member's record. A relay appears once for each member that uses it. */
   readonly ofMembers: () => readonly string[];
-  /** Relays between this node and its peers, also those that only a peer has chosen. */
+  /** Returns the relays that carry this node's current connections, including relays that the peer has chosen. */
   readonly ofPeers: () => readonly string[];
-  /** Whether the node may use relays now: its mesh is closed. */
+  /** Whether the node may use relays now, which normally requires a closed mesh. */
   readonly isAllowed: () => boolean;
-  /** Asks a relay for a sign of life. */
+  /** Pings a relay, and resolves with whether it answered. */
   readonly answers: (url: string) => Promise<boolean>;
   /** Called with the relays that do not answer, after each round of pings that finds any. */
   readonly onSilent: (urls: ReadonlySet<string>) => void;

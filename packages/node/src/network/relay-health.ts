@@ -1,10 +1,11 @@
 /**
- * Which relays are silent. iroh leaves a dead home relay only after 20 to 45 s. This class therefore asks the relays itself as soon as a
- * member is suspected or dead, and asks the silent ones again until they answer.
+ * Detects relays that have stopped answering. iroh needs 20 to 45 s to abandon a dead relay. This class therefore pings
+ * the relays as soon as a member is suspected or dead, and keeps pinging silent relays until they answer.
  *
- * If no relay answers, the fault is probably in this node's own network. It then keeps its relays: `isSilent` is false for all.
+ * If no relay answers, the fault is probably in this node's own network. `isSilent` is then false for all relays, so
+ * that the node keeps them.
  *
- * Owner: RelayChoice. One round of questions at a time, to at most `MAX_ASKED` relays.
+ * Owner: RelayChoice. Bounds: one round of pings at a time, to at most `MAX_ASKED` relays.
  */
 const MAX_ASKED = 16;
 
@@ -27,7 +28,7 @@ export class RelayHealth {
     return this.#unanswered;
   }
 
-  /** Asks these relays, and those that were silent before. */
+  /** Pings the relays in `used`, and the relays that did not answer last time. */
   async check(used: readonly string[]): Promise<void> {
     if (this.#isAsking) return;
     this.#isAsking = true;

@@ -10,7 +10,7 @@ export interface WebRequest {
   readonly signal: AbortSignal;
   /** CA certificates (PEM) to trust in addition to those that Node.js trusts. */
   readonly certificates: readonly string[];
-  /** The request rejects if the answer is longer. */
+  /** The maximum size of the response body. The request rejects if the body is larger. */
   readonly maxBytes: number;
   /** A request with a body is a PUT, and any other is a GET. */
   readonly body?: Uint8Array;

@@ -59,7 +59,7 @@ test("strangers get no profile, and nobody does if profiling is off or the node 
   await expect(server({ profiling: "mesh" })(orderOf("member", 5))).rejects.toThrow("from 100 to 60000");
 });
 
-/** How long the pause after a profile still takes. */
+/** Returns the remaining time of the mandatory pause between two profiles. */
 async function untilNextMs(): Promise<number> {
   const { detail } = await takeProfile({ durationMs: 100, signal: AbortSignal.abort(), stats }).catch((error) => error);
   return Number(/in (\d+) ms/.exec(detail)?.[1] ?? 0);

@@ -1,4 +1,7 @@
-/** Messages to a topic that another node has changed or invented. A member hands them to a subscriber, as a publisher without a subscription does. */
+/**
+ * Tests that subscribers reject published messages that another node has altered or forged. A member sends them
+ * directly to a subscriber, as a publisher without a subscription does.
+ */
 import { sign } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +23,10 @@ beforeAll(async () => {
 });
 afterAll(() => nodes.close());
 
-/** What the node with this number would publish. */
+/**
+ * Builds a signed message as `publisher` would publish it. `number` identifies the data directory that holds the
+ * signing key.
+ */
 async function published(number: number, publisher: MeshNode, body: string): Promise<Uint8Array> {
   const stored = JSON.parse(readFileSync(join(nodes.directory, String(number), "identity.json"), "utf8"));
   const key = privateKeyOf(Buffer.from(stored.secretKey, "hex"));

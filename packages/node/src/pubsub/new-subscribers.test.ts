@@ -1,4 +1,7 @@
-/** Subscribers need a round trip to link up after they have seen each other. A message in that time must not be lost. */
+/**
+ * Tests that no message is lost while new subscribers become gossip neighbours, which takes a round trip after they
+ * have seen each other.
+ */
 import { MemoryNetwork } from "@meshwork/transport";
 import { expect, test } from "vitest";
 import type { MeshNode } from "../api/types.js";

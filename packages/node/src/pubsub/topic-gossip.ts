@@ -1,7 +1,6 @@
 /**
- * The gossip swarms of the topics that this node subscribes to. It finds the other subscribers in the directory.
- *
- * The BLAKE3 hash of a topic's key is the id of the swarm.
+ * Runs one gossip swarm for each topic that this node subscribes to. A swarm consists of the topic's subscribers, which
+ * this class finds in the directory. Its id is the BLAKE3 hash of `<mesh>/<topic>`.
  *
  * Owner: Topics. Bound: one swarm for each subscribed topic (`LABEL_LIMITS`).
  */
@@ -17,8 +16,8 @@ import type { GossipDriver } from "../mesh/gossip-driver.js";
 /** How many subscribers a node keeps as fallback contacts, in case it loses its neighbours. */
 const MAX_CONTACTS = 16;
 /**
- * How long a join counts as pending. It needs a dial and a round trip. If the subscriber is not a neighbour by then,
- * gossip has chosen other links.
+ * How long a request to become a subscriber's neighbour counts as pending. The request needs a dial and a round trip.
+ * If the subscriber is not a neighbour after this time, gossip has chosen other neighbours.
  */
 const JOIN_MS = 5_000;
 
@@ -35,7 +34,7 @@ export class TopicGossip {
   readonly #gossip: GossipDriver;
   /** The joined swarms, by topic key. */
   readonly #joined = new Map<string, Swarm>();
-  /** The subscriber that this node joined last, by key. */
+  /** For each topic, the subscriber that this node last asked to become its neighbour. */
   readonly #nextOf = new Map<string, { readonly id: string; readonly joinedAtMs: number }>();
   #unfollow: (() => void) | undefined;
 
@@ -68,7 +67,10 @@ export class TopicGossip {
     return this.#gossip.neighborsIn(this.swarmOf(key));
   }
 
-  /** Returns the next subscriber while the link to it is being made. A broadcast may not reach that subscriber yet. */
+  /**
+   * Returns the subscriber that is about to become this node's neighbour, if any. A broadcast may not reach that
+   * subscriber yet.
+   */
   joining(key: string): DirectoryEntry | undefined {
     const next = this.#nextOf.get(key);
     if (next === undefined || performance.now() - next.joinedAtMs > JOIN_MS) return undefined;
@@ -113,7 +115,10 @@ export class TopicGossip {
     }
   }
 
-  /** Links to the subscriber whose id follows this node's id, unless the last join already went to that subscriber. */
+  /**
+   * Asks the subscriber with the next higher id to become this node's neighbour, unless the last request already went
+   * to that subscriber.
+   */
   #meet(key: string): void {
     const { transport } = this.#options;
     const subscribers = this.subscribers(key);
@@ -144,7 +149,10 @@ export class TopicGossip {
   }
 }
 
-/** Checks a topic that a program names. The first mesh is the node's own. Throws MESH_E_BAD_OPERATION or MESH_E_BAD_OPTION. */
+/**
+ * Validates a topic and mesh that a program has passed, and returns `<mesh>/<topic>`. The mesh defaults to the node's
+ * own, which is first in `meshes`. Throws MESH_E_BAD_OPERATION or MESH_E_BAD_OPTION.
+ */
 export function checkedKey(meshes: readonly Swarm[], topic: string, wanted?: string): string {
   const mesh = wanted ?? meshes[0]?.mesh;
   if (typeof topic !== "string" || !isTopicName(topic))

@@ -1,6 +1,6 @@
 /**
- * One subscription of a program: a queue in front of its listener. The listener gets one message after another. If it is too slow, the oldest
- * messages are lost, and the next one says how many.
+ * A program's subscription to a topic. It queues messages and passes them to the listener one at a time. If the
+ * listener is too slow, the oldest messages are dropped, and the next message reports their number in `missed`.
  *
  * Owner: Topics. It ends with `close`. Bound: 1,024 waiting messages.
  */

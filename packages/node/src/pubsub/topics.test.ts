@@ -1,4 +1,4 @@
-/** Publish and subscribe between nodes in one process, as programs use it. */
+/** Tests `publish` and `subscribe` through the public API, between nodes in one process. */
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { MeshNode, TopicMessage } from "../api/types.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
