@@ -1,5 +1,6 @@
 /**
- * Keepers open a topic without events only while somebody uses it. Afterwards they must send no more requests about it.
+ * Tests that keepers keep an empty topic open only while somebody uses it, and send no more requests about it
+ * afterwards.
  */
 import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test, vi } from "vitest";
@@ -9,7 +10,7 @@ import type { VirtualNode } from "../testing/virtual-node.js";
 
 const keep = ["*"];
 
-/** The keeper opens the topic only for as long as it takes to answer. */
+/** Queries a topic's activity, which makes the keeper open the topic just long enough to answer. */
 const askAbout = (topic: string, node: VirtualNode, keeper: VirtualNode) =>
   node.request(keeper.id, TOPIC_OPERATIONS.activity, encodeTopicGive({ topic, starts: new Uint8Array(0) }));
 

@@ -27,7 +27,7 @@ export class Keepers {
   readonly #gone = new Map<string, string>();
   readonly stop: () => void;
 
-  /** `onChange` gets the key or pattern of a keeper that has come, has restarted, or is gone. */
+  /** `onChange` is called when a keeper joins, restarts or leaves, once for each topic key or pattern that it keeps. */
   constructor(host: EventsHost, rights: TopicRights, onChange: (name: string) => void) {
     this.#host = host;
     this.#rights = rights;

@@ -1,4 +1,4 @@
-/** A node with `keep: ["*"]` keeps every topic of its mesh. */
+/** Tests that a node with `keep: ["*"]` keeps every topic of its mesh. */
 import { expect, test } from "vitest";
 import { eventually, listEachOther, textsOf } from "../testing/topic-helpers.js";
 import { VirtualMesh } from "../testing/virtual-mesh.js";

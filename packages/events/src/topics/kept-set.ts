@@ -26,9 +26,11 @@ export class KeptSet {
   /** Returns undefined if this node does not keep the topic. */
   limitsOf(key: string): KeepLimits | undefined {
     const limits = this.#listedLimitsOf(key);
-    // The roster ignores the limits of `*`, which are meant for the events of programs. It is only compacted.
+    // The roster is only compacted. It ignores the retention limits of the pattern `*`, which are meant for application
+    // topics.
     if (limits !== undefined && isSitesTopic(key)) return { ...this.#kept.get(key), ...ROSTER_LIMITS };
-    // An MQTT hub lists its companion topics itself, but they inherit the `writers` and `readers` of the owning topic.
+    // An MQTT hub adds its companion topics to `keep` explicitly, but they still inherit `writers` and `readers` from
+    // the main topic.
     const owner = limits !== undefined && ownerOfTopic(key) === undefined ? this.#ownerOf(key) : undefined;
     if (owner === undefined) return limits;
     const { writers, readers } = this.limitsOf(owner) ?? {};
@@ -40,9 +42,10 @@ export class KeptSet {
     const owner = own === undefined ? ownerOfTopic(key) : undefined;
     const ofOwner = owner === undefined ? undefined : this.limitsOf(owner);
     if (ofOwner === undefined) return own ?? this.#kept.get(patternOf(key));
-    // Failed events stay for as long as the other events of their topic.
+    // A dead-letter topic inherits the limits of its main topic, except for compaction.
     if (!isGroupsTopic(key)) return { ...ofOwner, compact: undefined };
-    // Only the newest record of each group counts. Named readers write their own records, so readers may write here.
+    // Group records are compacted, because only the newest record of each group matters. Readers may write here,
+    // because named readers store their own cursors.
     return { compact: true, writers: ofOwner.readers, readers: ofOwner.readers };
   }
 
@@ -50,7 +53,10 @@ export class KeptSet {
     return this.limitsOf(key) !== undefined;
   }
 
-  /** Tells a log which events of other writers this node wants. */
+  /**
+   * Returns the log option `keeps`: whether this node stores all events of a topic, or only those within its limits.
+   * Returns undefined if it does not keep the topic.
+   */
   wantedOf(key: string): LogOptions["keeps"] {
     const limits = this.limitsOf(key);
     if (limits === undefined) return undefined;

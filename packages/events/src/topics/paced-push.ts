@@ -1,24 +1,28 @@
 /**
- * Counts what a writer has pushed against its share, from the first byte of a batch until the batch is on the disk.
+ * Charges the batches that a writer pushes to the writer's share, from a batch's first byte until the batch is on disk.
  *
- * Some batches take far more time than their bytes. Such a batch weighs more, and batches are stored in portions of a
- * limited weight, so that other users get their turn in between.
+ * Some batches cost far more CPU time than their size suggests, so each batch has a "weight" that estimates its cost.
+ * Batches are stored in steps of limited total weight, so that other peers and clients can run in between.
  *
- * Owner: the writer's stream. Its share gives the bytes back when the stream ends.
+ * Owner: the writer's stream. The charged bytes are released when the stream ends.
  */
 import { type Batch, type Log, MAX_BATCH_BYTES, POSITION_LIMITS, type Position, QUESTION } from "@meshwork/log";
 import { isThenable, type Share } from "@meshwork/protocol";
 import type { Channel, Receiver } from "@meshwork/replicator";
 
 /**
- * The maximum weight of a portion. A weight expresses CPU cost as a number of bytes, and this weight takes about 5 ms.
+ * The maximum total weight of the batches that are stored in one step. A weight expresses CPU cost as a number of
+ * bytes, and this weight corresponds to about 5 ms.
  */
 const PORTION_WEIGHT = 2 * 2 ** 20;
-/** The extra weight of a batch that does not follow the previous batch, and so needs its own signature check. */
+/**
+ * The extra CPU cost, expressed in bytes, of a batch that does not continue the previous batch and so needs its own
+ * signature check.
+ */
 const SIGNATURE_WEIGHT = 16 * 1024;
 /**
- * The extra weights for a writer with several incarnations. Its batch is compared with each branch, step by step along
- * the lineages.
+ * The extra CPU costs, expressed in bytes, if a writer has several incarnations. The batch is then compared with each
+ * branch of the log, one incarnation at a time.
  */
 const BRANCH_WEIGHT = 1_024;
 const STEP_WEIGHT = 200;
@@ -32,7 +36,9 @@ function weightOf(seen: Position, batch: Batch, previous: Batch | undefined): nu
   return weight + BRANCH_WEIGHT * ends.length + STEP_WEIGHT * steps;
 }
 
-/** Returns the next portion, which has at least one batch. */
+/**
+ * Returns the batches to store in the next step: at least one, and further batches until `PORTION_WEIGHT` is reached.
+ */
 function portionOf(seen: Position, batches: readonly Batch[], from: number) {
   let [end, weight] = [from, 0];
   for (; end < batches.length && weight < PORTION_WEIGHT; end++)
@@ -42,21 +48,25 @@ function portionOf(seen: Position, batches: readonly Batch[], from: number) {
 
 const sizeOf = (batches: readonly Batch[]): number => batches.reduce((sum, { bytes }) => sum + bytes.length, 0);
 
-/** Wraps a writer's stream, and the receiver that stores its events in `log`. The stream fails if its peer has no room. */
+/**
+ * Adds flow control to a writer's stream and to the receiver that stores its events in `log`. The stream fails if it
+ * exceeds the writer's share.
+ */
 export function pacedPush(channel: Channel, receive: Receiver, share: Share, log: Log): readonly [Channel, Receiver] {
   const unstored = share.count("pushedBatches");
   let storing: Promise<void> | undefined;
   const read: Channel["read"] = (take) =>
     channel.read((chunk) => {
       unstored.resize(unstored.amount + chunk.length);
-      // More bytes than one batch can have mean that complete batches wait for the disk, so the stream pauses.
+      // If more than one batch's worth of bytes is buffered, complete batches are waiting for the disk. Pause the
+      // stream until they are stored.
       return take(chunk) ?? (unstored.amount > MAX_BATCH_BYTES ? storing?.catch(() => {}) : undefined);
     });
   const receiveInTurn = async (batches: readonly Batch[], weight: number, store: Parameters<Receiver>[1]) => {
     const room = share.queue("diskQueue", weight);
     const granted = isThenable(room) ? await room : room;
-    // Charge the account from here on, because the events can still wait for checks and for the disk after their stream
-    // has ended.
+    // From here on, charge the peer's long-lived share, because the events can still wait for checks and for the disk
+    // after their stream has ended.
     const hold = share.account.count("diskQueue", weight);
     granted.release();
     try {
@@ -77,7 +87,7 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
       at += portion.length;
       await receiveInTurn(portion, weight, store);
     }
-    // Also release the bytes of a `QUESTION`, which may follow the batches.
+    // Also release the bytes of the writer's request for a confirmation (`QUESTION`), which may follow the batches.
     unstored.set(Math.max(0, unstored.amount - sizeOf(batches) - QUESTION.length));
   };
   const receivePaced: Receiver = (batches, store) => {

@@ -72,13 +72,16 @@ export class TopicPeerHandlers {
     return decodeTopicGive(body).starts.length > 0 ? ownLogEnd(this.#topics, key) : this.#status.of(key);
   }
 
-  /** Lends the replica to `work`. Rejects if this node does not keep the topic. */
+  /**
+   * Calls `work` with the topic's replica, which stays open until `work` ends. Rejects if this node does not keep the
+   * topic.
+   */
   async #serve<T>(key: string, share: Share, work: (replica: Replica) => T | Promise<T>): Promise<T> {
     const { kept, tenants, replicas } = this.#topics;
     if (!kept.has(key)) throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key}`);
     tenants.check(key);
-    // Limit concurrent openings: their CPU time is not charged to anybody, and a peer can name a thousand topics at
-    // once.
+    // Limit how many topics are opened concurrently. The CPU time for that is not charged to anybody, and a peer can
+    // request a thousand topics at once.
     const slot = replicas.ready(key) === undefined ? await share.queue("topicOpenings", 1) : undefined;
     share.checkOpen();
     const { replica, release } = await replicas.borrow(key, share).finally(() => slot?.release());
@@ -144,12 +147,14 @@ export class TopicPeerHandlers {
     const waiting = isKeeper ? undefined : this.#topics.groupCopies?.beforeRead(key, signal, share);
     if (waiting !== undefined) await waiting;
     await this.#serve(key, share, async (replica) => {
-      // Another keeper can pull without a comparison. If it has events, the replica has to stay open to pull them.
+      // Another keeper can start pulling without comparing positions first. If that keeper has events, keep the local
+      // replica open, so that this node pulls them in return.
       const hasEvents = isKeeper && after.length > EMPTY_POSITION_BYTES;
       if (hasEvents && replicas.ready(key) === undefined && keepers.of(key).some(({ id }) => id === from.id))
         await replicas.open(key, share);
       const stopCheckingOffer = from.guest && this.#checkOffer(from, name, channel);
-      // A keeper without space gets no new events, so its live readers move to another keeper.
+      // A keeper that is low on disk space receives no new events, so end its live reads to make the readers switch
+      // keepers.
       const stopRedirecting = reserve.onShort(replica, () => {
         if (live && keepers.of(key).length > 0)
           channel.reset(new MeshError("MESH_E_OVERLOADED", "this keeper takes no events now, others do"));
@@ -200,7 +205,10 @@ export class TopicPeerHandlers {
     return passes.encodedPassOf(key, writer);
   }
 
-  /** Answers a keeper that compares its events with this node's, or that tells this writer that it has lost events. */
+  /**
+   * Answers a keeper's request to compare positions. A keeper also sends this request to a writer, to signal that the
+   * keeper has lost events.
+   */
   async #compare({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, rights, kept, tenants, replicas } = this.#topics;
     const { topic: name, digest } = decodeTopicCompare(body);
@@ -220,7 +228,7 @@ export class TopicPeerHandlers {
     return this.#serve(key, share, async ({ server }) => {
       await share.turn();
       const own = server.compare(body, from.id);
-      // The replica has to stay open, so that it can pull what it lacks.
+      // If the digests differ, keep the replica open, so that it can pull the missing events.
       if (Buffer.compare(own, digest) !== 0) await replicas.open(key, share);
       return own;
     });
@@ -284,7 +292,7 @@ export class TopicPeerHandlers {
     const event = { body, key: name, headers, expiresAtMs, changedAtMs };
     if (!this.#topics.realms.isClosed(realmOf(key)) || this.#isFromAuthority(key, from))
       return isLabelled(given) ? encodeEvent({ ...event, ...labelsForHeaders(headers) }) : new Uint8Array(given);
-    // Readers get the label as one more header.
+    // Leave room for one header, because readers receive `appendedFor` as an additional header.
     if (Object.keys(headers ?? {}).length >= EVENT_LIMITS.headers)
       throw new MeshError("MESH_E_REFUSED", `the event has more than ${EVENT_LIMITS.headers - 1} headers`);
     return encodeEvent({ ...event, appendedFor: from.id });

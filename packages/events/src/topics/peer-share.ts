@@ -6,7 +6,10 @@ export interface SharedCall extends PeerCall {
   readonly share: Share;
 }
 
-/** The share closes when the handler has ended, or as soon as the peer is gone. */
+/**
+ * Runs the handler with a share of the calling peer. The share closes when the handler has ended, or as soon as the
+ * peer is gone.
+ */
 export async function withShare<T>(
   shares: Shares,
   call: PeerCall,
@@ -25,8 +28,8 @@ export async function withShare<T>(
 }
 
 /**
- * Waits for a slot of the pool, and holds the slot until the work has ended. The call's own share would free the slot
- * at the deadline, which the peer chooses, while the work goes on.
+ * Waits for a slot in the pool, and holds the slot until `work` has ended. The slot belongs to the peer's long-lived
+ * share. With the call's own share, a peer could free the slot early by choosing a short timeout.
  */
 export async function inSlot<T>({ share, signal }: SharedCall, pool: PoolName, work: () => Promise<T>): Promise<T> {
   const slot = await share.account.queue(pool, 1, signal);

@@ -25,10 +25,10 @@ import {
 import { meshOf, nameOf } from "./keys.js";
 import type { Topics } from "./topics.js";
 
-/** Tells who uses the topic with this key. */
+/** Returns the groups, HTTP clients or MQTT clients that use a topic. */
 export type StatusSource = (key: string) => TopicUsers | Promise<TopicUsers>;
 
-/** The mesh itself writes these topics. */
+/** Whether the topic is internal: the roster, or a topic of group records. */
 const isOfMesh = (key: string): boolean => isGroupsTopic(key) || isSitesTopic(key);
 
 export class Status {
@@ -71,7 +71,7 @@ export class Status {
     };
   }
 
-  /** Returns the types whose events this node has in the topics that a rule for `pattern` would cover. */
+  /** Returns the node types of all writers in the kept topics that a rule for `pattern` would cover. */
   async writerTypes(pattern: string, share: Share): Promise<readonly string[]> {
     const { host, kept, folders, replicas, realms, passes } = this.#topics;
     const { mesh } = host.self;
@@ -85,7 +85,7 @@ export class Status {
       await share.turn();
       // Skip internal topics: the records of groups are written by readers, and the roster by witnesses.
       if (!kept.has(key) || isOfMesh(key) || !isCovered(nameOf(key))) continue;
-      // A log that cannot be opened has been reported to the operator.
+      // Skip a log that cannot be opened. That failure has already been reported to the operator.
       const replica = await replicas.open(key).catch(() => undefined);
       for (const writer of replica?.log.readable.writers ?? []) writers.add(writer);
     }
@@ -116,7 +116,10 @@ export class Status {
   }
 }
 
-/** Tells a keeper of the roster where this node's own log ends. The position has every event with an earlier time. */
+/**
+ * Returns this node's watermark for a topic: the current time, and a position that covers every event that this node
+ * appended before then.
+ */
 export async function ownLogEnd({ host, replicas }: Topics, key: string): Promise<{ nowMs: number; position: string }> {
   const nowMs = Math.floor(host.clock.wallMs());
   const replica = await replicas.existing(key);

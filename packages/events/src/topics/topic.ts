@@ -1,4 +1,4 @@
-/** One topic, as tables, groups, HTTP and MQTT use it: they append to it and read it. */
+/** Defines the internal interface through which tables, groups, HTTP and MQTT append to a topic and read it. */
 
 import {
   type Appended,
@@ -34,21 +34,21 @@ export interface Topic {
   readonly isKept: boolean;
   /** Whether meshwork may store internal records in the topic. */
   readonly mayBeCompanion: boolean;
-  /** The key of the topic to which this one belongs, or undefined. */
+  /** For a companion topic, the key of its main topic. Otherwise undefined. */
   readonly owner: string | undefined;
   /**
-   * Stores an event that `encodeEvent` has written, and calls `done` with the name of the event. It takes a callback
-   * because promises would dominate the time of many fast appends. `appendTo` is the variant with a promise.
+   * Stores an event that `encodeEvent` has produced, and calls `done` with its incarnation and number. It takes a
+   * callback because promises would dominate the time of many fast appends. `appendTo` is the variant with a promise.
    */
   append(event: Uint8Array | PackedEvents, how: Appending, done: Appended): void;
   /**
-   * Charges a new topic to the share's user, and rejects if that user has too many. Call this before appending for a
-   * user.
+   * Charges a new topic to `share`, and rejects if the share has too many topics. Call this before appending on behalf
+   * of a peer or client.
    */
   claim(share: Share): Promise<void> | undefined;
-  /** Resolves with the gate for the positions that clients send. */
+  /** Resolves with a validator for the positions that clients send. */
   gate(share?: Share): Promise<PositionGate>;
-  /** Like `gate`, for positions in stored events. Only a keeper has a log that it can compare them with. */
+  /** Like `gate`, for positions inside stored events. Only a keeper can check those positions against its log. */
   gateOfRecords(): Promise<PositionGate>;
   /** Throws MESH_E_NOT_ADMITTED if a rule forbids this node to read the topic. */
   checkReadable(): void;

@@ -1,4 +1,4 @@
-/** Writers, keepers and readers work together in an open mesh. */
+/** Tests writers, keepers and readers together in an open mesh. */
 import { expect, test } from "vitest";
 import type { ReadTopicOptions, TopicEvent } from "../api/types.js";
 import { eventually, listEachOther, restore } from "../testing/topic-helpers.js";

@@ -1,8 +1,8 @@
 /**
- * Opens, finds and closes the topics of a node. docs/topic-logs.md explains the rules.
+ * Opens, finds and closes the topics of a node. docs/topic-logs.md explains the design.
  *
- * Every node writes only its own log. Keepers copy the logs of all nodes and serve them. Topics go by their key,
- * "<mesh>/<topic>".
+ * Every node writes only its own log. Keepers copy the logs of all nodes and serve them. A topic is identified by its
+ * key, "<mesh>/<topic>".
  *
  * Owner: Events, which ends it with `close`.
  */
@@ -56,7 +56,7 @@ export interface TopicsOptions {
 }
 
 const MAX_CACHED_HANDLES = 100;
-/** A node that has just joined gets the rules within this time. */
+/** How long a starting node waits for the mesh's rules before it warns about mismatches with its option `keep`. */
 const RULES_MS = 2_000;
 const TICK_MS = 10_000;
 /** The node checks for deleted files on every sixth tick. */
@@ -204,9 +204,10 @@ export class Topics {
     const keys = await this.folders.keys();
     this.replicas.inherit(keys);
     this.groupCopies?.start();
-    // A topic that is kept by a pattern may have events to upload or to expire.
+    // Open archived topics even if only a pattern in `keep` matches them, because they may have events to upload or to
+    // expire.
     for (const key of keys) if (this.kept.limitsOf(key)?.archive) this.#openToPush(key);
-    // A leaf may hear of the keepers of a topic only after it has named the topic.
+    // On a leaf, announce each stored topic to the home. Otherwise the home may not report that topic's keepers.
     for (const key of keys) this.host.leaf?.uses(nameOf(key));
     // Open idle companions too, because they count against the limit of the topic that owns them.
     for (const key of keys) if (this.family.sharedOwnerOf(key) !== undefined) this.#openToPush(key);
@@ -235,7 +236,10 @@ export class Topics {
     void this.#applyRights();
   }
 
-  /** Opens the kept topics whose names are free again, and those in which events may have to expire. */
+  /**
+   * Opens kept topics after a change of the rules, because a deletion may have been lifted, or events may have to
+   * expire.
+   */
   async #openForRules(): Promise<void> {
     const expiring = (await this.folders.keys()).filter((key) => this.kept.has(key) && this.rules.of(key)?.days);
     for (const key of [...this.kept.named, ...expiring]) this.#openToPush(key);
@@ -278,7 +282,8 @@ export class Topics {
       replica.setKeepers(keepers);
       replica.reader.leaveFormerKeepers();
     }
-    // A topic may have its first allowed keeper now. If the disk is gone, the next append fails with the reason.
+    // The new rules may give a topic its first usable keeper. Disk errors are ignored here, because the next append
+    // reports them.
     for (const key of await this.folders.keys().catch(() => []))
       if (this.keepers.of(key).length > 0 && this.replicas.ready(key) === undefined) this.#openToPush(key);
   }
@@ -292,7 +297,7 @@ export class Topics {
       archive?.schedule();
       activity?.sample();
       unconfirmed.confirmations.storeIfDue();
-      // If the disk is gone, the next append or read fails with the reason.
+      // Ignore disk errors here, because the next append or read reports them.
       if (checksFiles) log.checkMissing().catch(() => {});
     }
   }

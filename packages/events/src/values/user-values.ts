@@ -31,7 +31,8 @@ export function describe(value: unknown): string {
 export function textOf(thrown: unknown): string {
   if (typeof thrown === "string" && thrown !== "") return thrown;
   try {
-    // `instanceof` would miss an error from another realm, such as a `vm` context.
+    // Read the fields directly, because `instanceof Error` is false for errors from another JavaScript context, such as
+    // `vm`.
     const { message, code, name } = thrown as { message?: unknown; code?: unknown; name?: unknown };
     // Node's AggregateError of a failed connection has a code, but no message.
     for (const text of [message, code, name]) if (typeof text === "string" && text !== "") return text;
@@ -56,7 +57,7 @@ export function asError(thrown: unknown): Error {
   return isErrorLike(thrown) ? thrown : new Error(textOf(thrown));
 }
 
-/** Unlike `instanceof`, this also recognises errors from other realms. */
+/** Unlike `instanceof`, this also recognises errors from other JavaScript contexts, such as `vm`. */
 function isErrorLike(thrown: unknown): thrown is Error {
   try {
     const { message, name, stack } = thrown as { message?: unknown; name?: unknown; stack?: unknown };
@@ -110,7 +111,7 @@ function hasMembers(value: object): boolean {
   if ("toJSON" in value) return false;
   if (Object.values(value).some((field) => field !== undefined)) return true;
   const prototype: object | null = Object.getPrototypeOf(value);
-  // In every realm, the prototype of a plain object has no prototype itself.
+  // In every JavaScript context, the prototype of a plain object has no prototype itself.
   if (prototype === null || Object.getPrototypeOf(prototype) === null) return false;
   return Reflect.ownKeys(prototype).length > 1 || hasMembers(prototype);
 }
@@ -128,7 +129,7 @@ function jsonOf(body: Uint8Array): unknown {
   }
 }
 
-/** Returns the functions with which every message offers its body. */
+/** Returns the `text()` and `json()` methods for a message's or event's body. */
 export function readersOf(body: Uint8Array): { readonly text: () => string; readonly json: <T = unknown>() => T } {
   return { text: () => new TextDecoder().decode(body), json: <T>() => jsonOf(body) as T };
 }

@@ -1,4 +1,4 @@
-/** A hub whose topic has an archive. */
+/** Tests a hub whose topic has an archive. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

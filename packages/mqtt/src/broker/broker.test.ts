@@ -1,4 +1,4 @@
-/** What clients get, and what they must not get. */
+/** Tests which messages a hub delivers to its MQTT clients, and which it must not deliver. */
 import { eventsOf } from "@meshwork/node/parts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestHub } from "../testing/test-hub.js";

@@ -2,10 +2,11 @@
  * Connects MQTT clients to a kept topic. Published messages become events, and the topic's events from all sites are
  * delivered to subscribers.
  *
- * A message passes through `intake.ts` to the log. `dispatcher.ts` takes it from there to the sessions that want it,
- * and each session sends it in its turn (`sessions/send-queue.ts`). `session-registry.ts` begins and ends sessions.
+ * `intake.ts` appends a published message to the log. `dispatcher.ts` reads the message from there and passes it to the
+ * subscribed sessions, which queue it for sending (`sessions/send-queue.ts`). `session-registry.ts` opens and closes
+ * sessions.
  *
- * Owner: `serveMqtt`, which ends it with `end`. Bounds: those of its parts.
+ * Owner: `serveMqtt`, which ends it with `end`. Bounds: see the modules above.
  */
 
 import type { Events } from "@meshwork/events";
@@ -55,7 +56,7 @@ export class Broker {
   readonly received: ReceivedMessages;
   readonly system: SystemTopics;
   readonly unusedGroups: UnusedGroups;
-  /** The connections count here what they have exchanged since the hub's start. */
+  /** Traffic counters since the hub's start, which the connections increment. */
   readonly traffic = {
     packetsIn: 0,
     packetsOut: 0,
@@ -121,8 +122,8 @@ export class Broker {
     this.system = new SystemTopics({
       ...{ ...options, clock, onError, sessions: sessionsTopic },
       figures: () => this.#systemFigures(),
-      // Write pending retained values when another hub appears. A new hub skips earlier events, and sees only those
-      // values.
+      // Store pending retained messages when another hub appears. A new hub skips earlier events, so it learns retained
+      // messages only from their companion topic.
       onHub: () => dispatcher.retained.writes.hurry(),
       announce: (message) => dispatcher.announce(message),
     });
@@ -173,7 +174,7 @@ export class Broker {
     return sum;
   }
 
-  /** Counts the messages with QoS 0 for which clients had no room, since the hub's start. */
+  /** The number of QoS 0 messages that were dropped since the hub's start because a client's queue was full. */
   get dropped(): number {
     return this.traffic.dropped + this.#sum(({ dropped }) => dropped);
   }

@@ -21,7 +21,7 @@ export interface CatchUpsOptions {
   readonly topic: Pick<Topic, "read">;
   readonly clock: HostClock;
   readonly signal: AbortSignal;
-  /** Returns the events that the feed has handed out. */
+  /** Returns the position up to which the hub has dispatched live events. */
   readonly followed: () => Position;
   /** Called with each batch. The read waits for the returned promise before it handles the batch. */
   readonly prepare: (events: readonly ReadEvent[]) => Promise<void> | undefined;
@@ -38,7 +38,7 @@ export class CatchUps {
   readonly #options: CatchUpsOptions;
   /** These sessions wait for the next read of the log. */
   readonly #behind = new Set<Session>();
-  /** The clients of these sessions confirm nothing for now. */
+  /** The sessions whose catch-up is paused because their send queue is full. */
   readonly #waiting = new Set<Session>();
   readonly #reading = new Set<Session>();
   #readings = 0;
@@ -99,7 +99,7 @@ export class CatchUps {
       const handle = (event: ReadEvent) => {
         if (event.isIn(limit)) match(event, readers, (session, delivery) => offer(session, delivery, event));
       };
-      // Update the positions after each slice, because a session can end between two slices.
+      // Update the positions whenever the loop yields the CPU, because a session can end during that pause.
       await inSlices(events, handle, (last) => {
         const reached = last.isIn(limit) ? last.reached : limit;
         for (const session of readers) session.behind!.merge(reached);
@@ -133,12 +133,12 @@ export class CatchUps {
   }
 }
 
-/** Returns the events that all of the sessions have passed. */
+/** Returns the intersection of the sessions' positions, which is where a shared read has to start. */
 function sharedBy(sessions: ReadonlySet<Session>): Position {
   const [first, ...others] = [...sessions].map(({ behind }) => behind!);
   return others.reduce((shared, other) => shared.sharedWith(other), first!.copy());
 }
 
-/** Whether the first position has all events of the other one. They may know different incarnations of a writer. */
+/** Whether `position` contains all events of `other`, even if the two know different incarnations of a writer. */
 export const includes = (position: Position, other: Position): boolean =>
   position.rebasedOn(new Incarnations(other.incarnations)).contains(other);

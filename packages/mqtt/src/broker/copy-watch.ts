@@ -1,5 +1,6 @@
 /**
- * Tells the operator that devices wait because no other hub confirms messages (`--mqtt-copies`), and when that is over.
+ * Warns the operator when publishing devices are blocked because no other hub confirms their messages
+ * (`--mqtt-copies`). It also reports when confirmations resume.
  *
  * Owner: the broker, which ends it with `close`.
  */
@@ -16,13 +17,13 @@ export class CopyWatch {
     this.#tell = tell;
   }
 
-  /** Call this when a message is on this disk, and begins to wait for its copies. */
+  /** Call this when a message is stored locally, and starts waiting for confirmations from other hubs. */
   begin(): void {
     this.#waiting++;
     this.#timer ??= setInterval(() => this.#look(), PATIENCE_MS).unref();
   }
 
-  /** Call this when a message has its copies, or when nobody waits for them any more. */
+  /** Call this when other hubs have confirmed a message, or when the wait for them is abandoned. */
   end(isCopied: boolean): void {
     this.#waiting--;
     if (!isCopied) return;

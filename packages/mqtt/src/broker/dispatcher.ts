@@ -1,8 +1,8 @@
 /**
- * Decides which sessions get a message. The messages come from the feed, from the log for sessions that are behind,
- * and directly from the intake.
+ * Decides which sessions receive a message. Messages come from three sources: the live read of the topic (`Feed`), the
+ * log for sessions that are behind, and directly from this hub's clients (`Intake`).
  *
- * Owner: the broker, which ends it with `close`. Bounds: those of its parts.
+ * Owner: the broker, which ends it with `close`. Bounds: see the classes that it owns.
  */
 import { type HostClock, isExpired, Queue, type ReadEvent, type Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
@@ -56,7 +56,7 @@ export class Dispatcher {
   readonly #options: DispatcherOptions;
   readonly #end = new AbortController();
   readonly #contents: EventContents;
-  /** Holds the numbers of this node's events that subscribers have already got from the intake. */
+  /** The numbers of this node's events that were already delivered directly, without waiting for the log. */
   readonly #passedOn = new Queue<number>();
   /** For each session, the MQTT topics whose newest retained message it has been offered in place of older messages. */
   readonly #replacements = new WeakMap<Session, Set<string>>();
@@ -117,7 +117,10 @@ export class Dispatcher {
     this.feed = new Feed({ ...this.#options, signal: this.signal, prepare, onEvent: this.#offerEvent }, position);
   }
 
-  /** Forgets the retained messages and the numbers of this node's events, because the next log counts from 1 again. */
+  /**
+   * Resets the state after the topic was deleted: the retained messages, and the remembered event numbers, which
+   * restart at 1 in a new log.
+   */
   topicDeleted(): void {
     this.retained.clear();
     while (this.#passedOn.size > 0) this.#passedOn.shift();
@@ -136,8 +139,8 @@ export class Dispatcher {
   }
 
   /**
-   * Makes the feed skip this node's event number `n`. That is in time, because the log reports a number before readers
-   * see its event.
+   * Marks this node's event number `n` as already delivered, so that the live read skips it. There is no race, because
+   * the log reports an event's number before readers see the event.
    */
   leaveOut(n: number): void {
     if (!this.#options.isDeleted()) this.#passedOn.push(n);
@@ -165,21 +168,24 @@ export class Dispatcher {
     this.mailboxes.offer(message, origin, event);
   };
 
-  /** Offers a message of this hub's clients without the log. `value` is set if the message is retained. */
+  /**
+   * Delivers a message from this hub's clients directly to subscribers, without waiting for the log. `value` is set if
+   * the message is retained.
+   */
   passOn(message: Message, value: Value | undefined): void {
     const current = value === undefined ? message : this.retained.take(message, value);
     if (current !== undefined) this.#offer(current, { isOwn: true });
   }
 
-  /** Offers a retained change that no client of this hub has made. */
+  /** Delivers a retained message that did not come from a client of this hub. */
   announce(message: Message): void {
     this.#offer(message, { isOwn: false });
   }
 
   #offer(message: Message, origin: Origin): void {
     this.subscriptions.match(message, origin, (session, delivery) => {
-      // A closed session's subscriptions can still be indexed for a takeover. Skip the session, because its mailbox
-      // gets the message.
+      // A closed session's subscriptions can stay indexed until a new connection takes them over. Skip the session,
+      // because its offline buffer (`Mailboxes`) receives the message.
       if (session.isClosed) return;
       session.offer(delivery, origin.event);
       if (session.behind === undefined) return;
@@ -207,8 +213,8 @@ export class Dispatcher {
   }
 
   /**
-   * Offers a topic's newest retained message in place of a superseded one, if it has QoS 0. Catching up from the log
-   * skips such messages.
+   * Offers a topic's newest retained message in place of a superseded message. This is needed only if the newest
+   * message has QoS 0, because catching up from the log skips QoS 0.
    */
   #offerReplacement(session: Session, topic: string): void {
     const message = this.retained.latest(topic);
@@ -217,7 +223,10 @@ export class Dispatcher {
     this.subscriptions.match(message, origin, (each, delivery) => each === session && session.offer(delivery));
   }
 
-  /** Returns false if the session has already got a replacement for this topic. */
+  /**
+   * Records that the session was offered the topic's newest retained message. Returns false if that was already
+   * recorded.
+   */
   #noteReplacement(session: Session, topic: string): boolean {
     const offered = this.#replacements.get(session) ?? new Set();
     const isNew = !offered.has(topic);
@@ -233,7 +242,7 @@ export class Dispatcher {
     return retain && this.retained.isReplaced(topic, writerOfId(eventId), changedAtMs);
   }
 
-  /** Gives a session what it has missed while its client was away. */
+  /** Queues the messages that a session has missed while its client was offline. */
   resume(session: Session, { passed, letters, since }: Missed): void {
     if (!includes(passed, this.feed.position)) session.behind = passed;
     else session.outbox.queue.release();

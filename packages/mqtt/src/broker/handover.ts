@@ -1,7 +1,7 @@
 /**
- * Passes the subscriptions of a lasting session from one connection to the connection that takes over its client id.
+ * Passes the subscriptions of a persistent session from one connection to the connection that takes over its client id.
  * The subscriptions stay in the dispatcher's index meanwhile. Removing thousands of them, reading them from the store
- * and adding them again would hold up all other clients.
+ * and adding them again would delay all other clients.
  *
  * Owner: the session registry. Bound: the subscriptions of one session, until the running callback ends.
  */
@@ -30,7 +30,10 @@ export class Handover {
     return this.#offered?.clientId === clientId ? this.#offered.pages : undefined;
   }
 
-  /** Makes the caller responsible for these subscriptions in the index, if they came from `pagesFor`. */
+  /**
+   * Keeps the subscriptions that `pagesFor` has returned in the index. From now on, the caller is responsible for
+   * removing them.
+   */
   accept(pages: Pages | undefined): void {
     if (pages === this.#offered?.pages) this.#offered = undefined;
   }

@@ -54,11 +54,14 @@ export interface Publishing {
   readonly heardAtMs?: number;
   /** Called when the message is on this disk, or has failed. */
   readonly onStored?: () => void;
-  /** Called when the message has its copies too. Gets the number of this node's event, or the reason for a failure. */
+  /**
+   * Called when the required number of keepers has also confirmed the message. It receives the error if there is one,
+   * and the event's number.
+   */
   readonly onDone: (error: unknown, n: number) => void;
 }
 
-/** A message with its event, and with the change of the retained state that it makes. */
+/** A published message that is ready to be stored: its event, the new retained value if any, and the encoded bytes. */
 interface Prepared {
   readonly event: EventParts;
   readonly value: Value | undefined;
@@ -66,12 +69,12 @@ interface Prepared {
 }
 
 export class Intake {
-  /** Counts the messages with QoS 1 and 2. `isOffered` takes such a count. */
+  /** The number of QoS 1 and 2 messages received so far. Pass an earlier value of this counter to `isOffered`. */
   count = 0;
   readonly #options: IntakeOptions;
   readonly #batches: WriteBatches;
   readonly #copies: CopyWatch;
-  /** Counts those of the messages with QoS 1 and 2 that were offered, or have failed. */
+  /** How many of the QoS 1 and 2 messages have been dispatched to subscribers, or have failed. */
   #offered = 0;
   readonly #waiting = new Queue<{ readonly count: number; readonly run: () => void }>();
   #writing = 0;
@@ -121,7 +124,7 @@ export class Intake {
    */
   #store({ event: { key }, value, bytes }: Prepared, { heardAtMs, onStored, onDone }: Publishing): void {
     const { topic, dispatcher } = this.#options;
-    // Nobody waits for the confirmation of a will.
+    // A will needs no copies, because no client is waiting for its acknowledgement.
     const copies = heardAtMs === undefined ? this.#options.copies : 0;
     const { retained, feed } = dispatcher;
     let isOnDisk = false;
@@ -204,7 +207,10 @@ export class Intake {
     for (const resolve of this.#onWritten.splice(0)) resolve();
   }
 
-  /** Calls `done` when all of this node's events have their copies. Readers never see the event that it appends. */
+  /**
+   * Calls `done` when the required number of keepers has confirmed all of this node's events. To find that out, it
+   * appends an already expired event, which readers skip.
+   */
   confirmCopies(done: (error: unknown) => void): void {
     const { topic, copies } = this.#options;
     if (copies === 0) done(undefined);

@@ -33,9 +33,9 @@ export interface Letter {
 interface Mailbox {
   readonly clientId: string;
   readonly subscriptions: readonly Subscribed[];
-  /** The mailbox has seen the events after this position. */
+  /** The mailbox has collected the matching messages after this position. */
   readonly since: Position;
-  /** Whether the mailbox also holds all that the client lacked when it left. */
+  /** Whether the mailbox also holds all messages that were unsent or unacknowledged when the client disconnected. */
   readonly hasLeftovers: boolean;
   /** The position at which the mailbox became full, and stopped collecting. Undefined while it has room. */
   until: Position | undefined;
@@ -44,14 +44,14 @@ interface Mailbox {
   readonly memory: Hold;
 }
 
-/** What a session has missed. */
+/** The messages that a session has missed while its client was offline. */
 export interface Missed {
   /** The session need not read these events from the log. */
   readonly passed: Position;
   readonly letters: readonly Letter[];
-  /** Whether the letters include all retained messages that the session's record names. */
+  /** Whether `letters` includes all pending retained messages that the stored session lists. */
   readonly hasLeftovers: boolean;
-  /** These events came before all letters. */
+  /** The events that precede all buffered messages in `letters`. */
   readonly since: Position;
 }
 
@@ -100,8 +100,8 @@ export class Mailboxes {
   }
 
   /**
-   * Opens a mailbox. `followed` holds the events that the feed has dispatched, and `leftovers` all those messages that
-   * the client still lacks.
+   * Starts buffering messages for an offline client. `followed` is the position up to which the hub has dispatched
+   * events. `leftovers` lists the dispatched messages that the client has not acknowledged.
    */
   open(clientId: string, all: readonly Subscribed[], followed: Position, leftovers?: readonly Delivery[]): void {
     const subscriptions = all.filter(letsMessagesWait);

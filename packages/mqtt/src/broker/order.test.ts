@@ -1,4 +1,4 @@
-/** Each client gets its messages in one order, whatever their QoS and whichever way they take. */
+/** Tests that a client receives messages in order, regardless of their QoS and of their path through the hub. */
 import { Random } from "@meshwork/protocol/testing";
 import { afterEach, expect, test } from "vitest";
 import { Hubs } from "../testing/hubs.js";

@@ -28,7 +28,7 @@ import { delayMsOf, type LastWill, Wills } from "./wills.js";
  * then again.
  */
 const CHECKPOINT_MS = 5_000;
-/** While only messages with QoS 0 arrive, every 120th checkpoint is written. */
+/** If only QoS 0 messages arrive, the sessions' progress is stored only once in this many intervals. */
 const QUIET_CHECKPOINTS = 120;
 /** After the hub's start, a client has this long to come back, even if the delay of its will has passed meanwhile. */
 const RETURN_MS = 60_000;
@@ -99,7 +99,10 @@ export class SessionRegistry {
     store.save(waits ? { ...ended, will: stored, heardAtMs } : ended);
   }
 
-  /** The session sends nothing until `begin`. Throws a PacketError if its subscriptions do not fit into memory. */
+  /**
+   * Creates or resumes a session, which sends nothing until `begin` is called. Throws a PacketError if its
+   * subscriptions do not fit into memory.
+   */
   open({ cleanStart, maySubscribe, ...options }: Opening): { readonly session: Session; readonly isPresent: boolean } {
     const { store, dispatcher, limits } = this.#options;
     const { clientId } = options;
@@ -138,7 +141,8 @@ export class SessionRegistry {
       if (!maySubscribe(filter)) throw new Error("the user has lost the right to it");
       this.#attach(session, subscription, false)?.catch(giveUp);
     } catch (error) {
-      // Drop the mailbox, because it may hold messages that matched only this subscription.
+      // Drop the messages that were buffered while the client was offline, because some may have matched only this
+      // subscription.
       this.#options.dispatcher.mailboxes.remove(session.clientId);
       giveUp(error);
     }
@@ -161,7 +165,8 @@ export class SessionRegistry {
 
   /**
    * Stops sending to persistent sessions, and waits for their outstanding acknowledgements, so that no message is
-   * delivered twice. The groups of shared subscriptions wait for their messages themselves.
+   * delivered twice. Sessions with shared subscriptions are skipped, because their groups wait for those
+   * acknowledgements on close.
    */
   async drain(drainMs: number): Promise<void> {
     const lasting = [...this.connected].filter(({ isLasting, subscriptions }) => isLasting && !subscriptions.hasShared);
@@ -294,8 +299,8 @@ export class SessionRegistry {
   }
 
   /**
-   * Stores the mailboxes' progress in the session records, so that the sessions need not read that part of the log
-   * after a restart.
+   * Stores how far each offline session's messages have been checked, so that the session need not read that part of
+   * the log after a restart.
    */
   stop(): void {
     const { store, dispatcher } = this.#options;

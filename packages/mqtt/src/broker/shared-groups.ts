@@ -21,7 +21,7 @@ export const isSharedGroup = (group: string): boolean => /^mqtt-[0-9a-f]{24}$/.t
 
 interface SessionsQuery extends Pick<ReadQuery, "from" | "timeoutMs" | "signal" | "share"> {
   readonly mesh?: string;
-  /** The sessions of the hub with this id do not count. */
+  /** The id of a hub whose sessions are ignored. */
   readonly except?: string;
 }
 

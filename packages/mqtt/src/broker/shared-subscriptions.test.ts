@@ -1,4 +1,4 @@
-/** Shared subscriptions follow the rules of MQTT, not those of groups. */
+/** Tests that shared subscriptions behave as MQTT specifies, even where meshwork's groups behave differently. */
 import { eventsOf } from "@meshwork/node/parts";
 import { afterEach, expect, test } from "vitest";
 import { Hubs } from "../testing/hubs.js";

@@ -22,16 +22,22 @@ import { groupOf } from "./shared-groups.js";
 
 /** The group's retry limit. It is very high, because in MQTT the client decides how often it tries. */
 const RETRIES = 1_000;
-/** The hub has this long to tell the keeper that its last client has left. Otherwise the keeper would wait for 30 s. */
+/**
+ * The timeout for leaving a group after the hub's last subscriber has gone. If the leader is not told, it waits 30 s
+ * for the hub.
+ */
 const LEAVING_MS = 1_000;
 /** How long a job waits for the parts of its large message, which can arrive later than the job. */
 const PARTS_MS = 60_000;
 /**
- * While the queues of all members are full, a large message stays on the disk, and the hub checks again at this
+ * While the send queues of all subscribers are full, a large message stays on disk, and the hub checks again at this
  * interval.
  */
 const FULL_QUEUES_MS = 100;
-/** A large job waits up to this many times `FULL_QUEUES_MS` while its user is short of memory. */
+/**
+ * While the MQTT user's share is short of memory, loading a large message is delayed by up to this many times
+ * `FULL_QUEUES_MS`.
+ */
 const TIGHT_WAITS = 20;
 const JOIN_AGAIN_MS = 1_000;
 /** The reads with which a group begins take about this much memory. */
@@ -54,14 +60,14 @@ export interface SharedSubscriptionsOptions {
 }
 
 interface Group {
-  /** The group counts against the account of its first member. */
+  /** The group is charged to the long-lived share of its first subscriber's MQTT user. */
   readonly account: Share;
   readonly slot: Hold;
   readonly isWanted: (topic: string | undefined) => boolean;
   readonly members: Map<Session, Subscribed>;
-  /** These members have their SUBACK. The first one gets the next message. */
+  /** The subscribers that have been sent their SUBACK, in the order in which they take turns to receive messages. */
   readonly ready: Set<Session>;
-  /** These jobs have come while no member was ready. */
+  /** The jobs that arrived while no subscriber was ready. */
   readonly early: (() => void)[];
   /** The events to skip, because the group had queued them for sessions that have since ended. */
   unwanted?: Position | undefined;
@@ -82,8 +88,8 @@ export class SharedSubscriptions {
   }
 
   /**
-   * Adds a member. `filter` is the subscription's filter without `$share/…/`. Resolves when this node has joined the
-   * group. Throws a LimitError.
+   * Adds a session to a shared subscription. `filter` is the subscription's filter without `$share/…/`. Resolves when
+   * this node has joined the group. Throws a LimitError.
    */
   add(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Promise<unknown> {
     const group = this.#joined.get(subscription.filter) ?? this.#join(session, subscription, filter, isNew);
@@ -94,7 +100,8 @@ export class SharedSubscriptions {
   #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
     const { groups, topic, unwanted } = this.#options;
     const { account } = session.share;
-    // Check the memory too: a group's startup continues after an immediate unsubscribe has freed its slot.
+    // Limit memory as well as the number of subscriptions. A client can unsubscribe immediately, which frees its slot
+    // while the group is still starting.
     if (isNew && !account.hasRoom("overhead", BEGINNING_BYTES)) throw noRoom(account, "overhead", BEGINNING_BYTES);
     const slot = account.tryHold("mqttSharedSubscriptions");
     if (slot === undefined)
@@ -166,14 +173,14 @@ export class SharedSubscriptions {
   }
 
   /**
-   * Loads a large message once its user has room. A group hands out 1,000 jobs at once, and each can stand for
-   * megabytes.
+   * Loads a large message once the group's share has enough memory. A group hands out 1,000 jobs at once, and each job
+   * can refer to megabytes of data.
    */
   async #loadLarge({ account, members }: Group, id: string, headers: Record<string, string>, parts: number) {
     const { topic, signal } = this.#options;
     const room = await account.queue("mqttLargeJobs", 2 * parts * PART_BYTES, signal);
     try {
-      // The job is safe on the disk, so messages that are arriving get the user's memory first.
+      // The job is safe on disk, so let incoming messages use the scarce memory first.
       for (let left = TIGHT_WAITS; left > 0 && !signal.aborted && account.isTight("memory"); left--)
         await sleep(FULL_QUEUES_MS, undefined, { ref: false });
       while (members.size > 0 && !signal.aborted && [...members.keys()].every(({ outbox }) => !outbox.queue.hasRoom))
@@ -223,11 +230,11 @@ export class SharedSubscriptions {
   }
 }
 
-/** Chooses the member with the fewest unacknowledged messages. Members with equal numbers take turns. */
+/** Chooses the subscriber with the fewest unacknowledged messages. Subscribers with equal numbers take turns. */
 function chooseIn({ ready }: Group): Session {
   let chosen: Session | undefined;
   for (const session of ready) {
-    // Without this comparison, a member that acknowledges nothing would end up holding all of the group's jobs.
+    // Without this comparison, a subscriber that acknowledges nothing would end up holding all of the group's jobs.
     if (chosen === undefined || session.outbox.size < chosen.outbox.size) chosen = session;
     if (chosen.outbox.size === 0) break;
   }

@@ -37,11 +37,14 @@ import { TopicDeleted } from "../storage/removals.js";
 import type { Replicas } from "../storage/replicas.js";
 
 const COPY_EVERY_MS = 3_600_000;
-/** A keeper that has records of its own lets their reads wait this long for the bucket. */
+/** If a keeper already has group records locally, reads of them wait at most this long for the backup in the bucket. */
 const WAIT_MS = 2_000;
-/** A keeper that closes waits this long for its last copies. */
+/** A closing keeper waits at most this long for its last backups to be uploaded. */
 const CLOSING_MS = 2_000;
-/** The most topics whose state is remembered. A topic whose state is dropped merely fetches its copies again. */
+/**
+ * The maximum number of topics whose backup state is cached. If a topic is evicted, its backups are simply downloaded
+ * again.
+ */
 const MAX_TOPICS = 10_000;
 
 export interface GroupCopiesOptions {
@@ -50,7 +53,7 @@ export interface GroupCopiesOptions {
   readonly passes: WriterPasses;
   readonly replicas: Replicas;
   readonly searches: ArchiveSearches;
-  /** The interval between two copies. Default: an hour. */
+  /** The interval between two backups of a topic's group records. Default: an hour. */
   readonly everyMs: number | undefined;
 }
 
@@ -61,14 +64,20 @@ interface State {
   hasWaited: boolean;
   fetching?: Promise<Found> | undefined;
   round?: Promise<void> | undefined;
-  /** The name of the newest copy after the last round, and the digest that the log had then. */
+  /** The name of the newest backup after the last run, and the digest of the log's position at that time. */
   last?: { readonly name: string; readonly digest: Buffer };
 }
 
-/** Says of each listed copy, in the order of their names, whether this disk has all its records now. */
+/**
+ * The outcome of restoring each backup in the bucket, sorted by name. "stored" means that all its records are now
+ * stored locally.
+ */
 type Found = ReadonlyMap<string, "stored" | "refused" | "unreadable">;
 
-/** In each method, `key` is the key of the records' topic, which is also their folder in the bucket. */
+/**
+ * In each method, `key` identifies a topic of group records, such as `shop/mesh.groups.sales`. It is also the folder in
+ * the bucket.
+ */
 export class GroupCopies {
   readonly #options: GroupCopiesOptions;
   readonly #bucket: Bucket;
@@ -121,7 +130,7 @@ export class GroupCopies {
     state.hasWaited = true;
   }
 
-  /** Copies the records that have changed, one topic after the other. It never rejects. */
+  /** Backs up the group records that have changed, one topic at a time. Never rejects. */
   async #copyChanged(): Promise<void> {
     for (const { key, log } of this.#options.replicas.opened) {
       if (!this.#isCopied(key) || log.seen.count === 0) continue;
@@ -153,7 +162,7 @@ export class GroupCopies {
         if (name === state.last?.name) found.set(name, "stored");
         if (found.has(name) || !isCopyName(name)) continue;
         const { bytes, copy } = await this.#download(key, name);
-        // Another keeper has replaced this copy, and the next listing shows its successor.
+        // If the backup is gone, another keeper has replaced it. The next listing will show the new backup.
         hasVanished ||= bytes === undefined;
         if (bytes !== undefined && copy === undefined) this.#report(key, new Error(`${name} is damaged`));
         found.set(name, copy === undefined ? "unreadable" : await this.#store(key, copy));
@@ -201,7 +210,7 @@ export class GroupCopies {
       const proofs = passes.linesOf(key, writers);
       await this.#bucket.put(key, name, encodeCopy({ lineages: log.seen, passes: proofs, batches }), signal);
       const stored = await this.#bucket.get(key, name, signal);
-      // Another keeper may already have replaced the copy.
+      // Another keeper may already have replaced this backup with a newer backup.
       if (stored === undefined) return;
       if (decodeCopy(stored) === undefined) throw new Error(`${name} was damaged by its upload`);
     }

@@ -37,14 +37,20 @@ export interface ProgramEventsOptions {
 
 export class ProgramEvents {
   readonly #options: ProgramEventsOptions;
-  /** Holds the last append of each topic that waits for a check, so that later appends stay behind it. */
+  /**
+   * For each topic, the latest append that is waiting for a permission check. Later appends queue behind it to keep
+   * their order.
+   */
   readonly #waiting = new Map<string, Promise<void>>();
 
   constructor(options: ProgramEventsOptions) {
     this.#options = options;
   }
 
-  /** Like `Topic.append`, for an event whose topic a program has chosen. Packed events have no labels. */
+  /**
+   * Like `Topic.append`, but guards companion topics against appends by programs. `PackedEvents` need no marking,
+   * because they have no key or headers.
+   */
   append(topic: Topic, events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     const { key } = topic;
     if (!topic.mayBeCompanion) return void topic.append(events, how, done);
@@ -96,8 +102,8 @@ export class ProgramEvents {
 }
 
 /**
- * Marks an event as a program's, so that it cannot pass for an internal record. A plain event stays unmarked: every
- * record has a key or headers, and the oldest versions cannot read labels.
+ * Marks an event as written by a program, so that it cannot be mistaken for an internal record. An event with only a
+ * body stays unmarked: every record has a key or headers, and the oldest versions could not read the mark.
  */
 function markedAsProgram(bytes: Uint8Array): Uint8Array {
   if (!isLabelled(bytes)) return bytes;

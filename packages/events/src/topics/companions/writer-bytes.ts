@@ -44,7 +44,10 @@ export class WriterBytes {
   }
 }
 
-/** An entry has no name if no later event can replace it. */
+/**
+ * Yields the size and compaction key (`name`) of each event. `name` is undefined if no later event can replace the
+ * event.
+ */
 function* entriesOf(batch: Batch): Generator<{ readonly name: string | undefined; readonly newest: Newest }> {
   for (const event of eventsOf(batch)) {
     const { key, changedAtMs = batch.timeMs, isOfProgram } = decodeEvent(event);

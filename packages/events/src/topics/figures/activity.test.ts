@@ -1,4 +1,4 @@
-/** Keepers remember the readers and writers of a topic. */
+/** Tests that keepers remember the readers and writers of a topic. */
 import { encodeTopicGive, TOPIC_OPERATIONS, type TopicActivity, type TopicFigures } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { backUp, eventually, listEachOther, restore } from "../../testing/topic-helpers.js";

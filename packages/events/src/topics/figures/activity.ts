@@ -1,10 +1,10 @@
 /**
- * Records what happened with a kept topic within the last week: how it grew, when each writer wrote last, and how far
- * each reader has got, even a reader that is away. The record stands beside the log in the file `activity`, so that it
- * survives a restart of the keeper. Without the file, the keeper begins an empty record.
+ * Records the last week's activity of a kept topic: its growth, when each writer last wrote, and each reader's
+ * progress, even for disconnected readers. The data is stored in the file `activity` next to the log, so that it
+ * survives a restart of the keeper. If the file is missing, the keeper starts with empty statistics.
  *
- * Owner: a Replica. Topics calls `sample` every ten seconds. Bounds: `MAX_READERS` and `MAX_WRITERS`; those that have
- * been inactive longest leave first.
+ * Owner: a Replica. Topics calls `sample` every ten seconds. Bounds: `MAX_READERS` and `MAX_WRITERS`; the least
+ * recently active entries are evicted first.
  */
 import { createHash } from "node:crypto";
 import type { Folder, Log, Position } from "@meshwork/log";
@@ -40,14 +40,17 @@ interface Reader {
   readonly taken: Growth;
   /** The Unix time at which the reader left. Undefined while it is connected. */
   leftAtMs: number | undefined;
-  /** The reader has read live for a while. Other readers, such as a nightly script, are expected to be behind. */
+  /**
+   * Whether the reader has read live for `CONSTANT_MS`, and is thus expected to keep up. Other readers, such as a
+   * nightly script, are expected to lag.
+   */
   isConstant: boolean;
 }
 
 export interface TrackedReader {
   readonly id: string;
   readonly name: string | undefined;
-  /** Names the program beside the node that reads. */
+  /** The name of the client on whose behalf the node reads, such as an HTTP client. */
   readonly client?: string | undefined;
   /** Whether the reader waits for further events. */
   readonly isLive: boolean;
@@ -64,11 +67,11 @@ interface Session {
   readonly reader: Reader;
   readonly sinceMs: number;
   readonly isLive: boolean;
-  /** Counts the events of the topic that the reader's program has not taken yet. */
+  /** Returns the reader's lag: the number of the topic's events that its program has not processed yet. */
   readonly behind: () => number;
-  /** The file that the session reads. */
+  /** The log file that is currently being read. */
   file: string;
-  /** The time at which the last event of the session was appended. */
+  /** The timestamp of the last event that was sent to the reader. */
   timeMs: number;
 }
 
@@ -108,7 +111,7 @@ export class TopicActivity {
     const { events, writers, readers } = read(folder);
     this.#events = new Growth(events);
     this.#writers = new Map(writers);
-    // Readers that were connected when this keeper ended count as having left now.
+    // Readers that were still connected when this keeper last stopped are treated as having left now.
     for (const { taken, ...reader } of readers)
       this.#readers.set(reader.id, {
         ...reader,
@@ -126,7 +129,7 @@ export class TopicActivity {
   track({ isLive, untaken, ...who }: TrackedReader): Tracker {
     let [sent, taken]: [number, number | undefined] = [0, undefined];
     let session: Session | undefined;
-    // Readers of earlier versions do not report what they have taken.
+    // Readers of earlier versions do not report how many events they have processed, so assume that they keep up.
     const told = () => (taken === undefined ? 0 : Math.max(0, sent - taken));
     return {
       onStart: (position) => {
@@ -162,7 +165,7 @@ export class TopicActivity {
 
   #end(session: Session): void {
     const { reader } = session;
-    // The reader may already have a newer session.
+    // The reader may already have opened a newer stream, which must stay tracked.
     if (this.#sessions.get(reader.id) !== session) return;
     this.#sessions.delete(reader.id);
     this.#sampleReader(session);

@@ -1,4 +1,4 @@
-/** Asks other nodes what they have of a topic. */
+/** Asks other nodes for their status of a topic, such as its size and position. */
 import { type Position, positionFromText } from "@meshwork/log";
 import {
   type ArchiveFigures,
@@ -31,7 +31,7 @@ function isArchive(archive: Partial<ArchiveFigures> | null): boolean {
   );
 }
 
-/** A member can answer anything, so each field is checked. */
+/** Validates each field of a status reply, because a member can send arbitrary data. */
 function isStatus(status: Partial<TopicStatus> | null): boolean {
   const { bytes, waiting, position, troubles = [], groups = [], compression, archive } = status ?? {};
   return (

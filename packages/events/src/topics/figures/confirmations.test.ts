@@ -1,4 +1,4 @@
-/** Which events of a writer count as unconfirmed while its keepers come and go. */
+/** Tests which events of a writer are reported as unconfirmed while its keepers come and go. */
 import { expect, test } from "vitest";
 import { eventually, folderOfTopic, listEachOther, restore, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";

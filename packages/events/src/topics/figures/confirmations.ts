@@ -15,11 +15,14 @@ import type { Replicator } from "@meshwork/replicator";
 import type { HostClock } from "../../host.js";
 
 const FILE = "confirmed";
-/** While keepers answer, the file is written at most this often. After a crash, the latest confirmations are missing. */
+/**
+ * While keepers are reachable, the file `confirmed` is written at most this often. A crash therefore loses the latest
+ * confirmations.
+ */
 const STORE_MS = 60_000;
 /**
- * Like `STORE_MS`, for a leaf, which writes rarely to spare its SD card. A leaf also does not write when it loses its
- * keepers, because every gap in coverage causes that.
+ * Like `STORE_MS`, for a leaf, which writes rarely to spare its SD card. A leaf also skips the write on losing its
+ * keepers, because that happens with every gap in network coverage.
  */
 const LEAF_STORE_MS = 3_600_000;
 
@@ -71,7 +74,8 @@ export class Confirmations {
     const { id, log, keeps } = this.#replicator.options;
     const writer = writerOf(id);
     const positions = this.update();
-    // A keeper counts no unconfirmed events, and a topic without events must leave no file.
+    // Write no file on a keeper, which does not track unconfirmed events, or for a topic without own events, which must
+    // leave no files behind.
     if (keeps || !this.#hasChanged || log.seen.endsOf(writer).length === 0) return;
     const own = positions.map((position) => position.onlyWriter(writer));
     const text = textOf(own);

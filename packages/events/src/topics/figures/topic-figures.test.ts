@@ -1,4 +1,4 @@
-/** The console learns these figures of topics. */
+/** Tests the topic statistics that nodes report to the console. */
 import type { Log } from "@meshwork/log";
 import {
   type GroupFigures,
@@ -43,7 +43,8 @@ test("a writer says how many events wait for a keeper, and since when", () =>
     await figuresBecome(till, { waiting: 0 });
     expect(await figuresOf(till)).not.toHaveProperty("waitingMs");
     expect(await figuresOf(office)).toMatchObject({ keeps: true, events: 2, writers: 1, forks: [] });
-    // A keeper does not confirm each event by itself, so the writer has to ask it before the count can fall.
+    // A keeper does not confirm every event unasked, so the writer has to query the keeper before `waiting` can drop to
+    // 0.
     for (let count = 0; count < 5; count++) {
       await till.append("sales", "more");
       await figuresBecome(till, { waiting: 0 });

@@ -1,4 +1,4 @@
-/** Turns a replica into the figures that the console shows. */
+/** Computes the statistics that the console shows for this node's replica of a topic. */
 import type { Log } from "@meshwork/log";
 import {
   type GroupFigures,
@@ -19,7 +19,7 @@ import type { ReaderProgress } from "./activity.js";
 const MAX_READERS = 20;
 const MAX_CLIENTS = 20;
 const MAX_FORKS = 10;
-/** A reader that is behind by this share of the keeper's limits may soon lose events. */
+/** A reader whose lag exceeds this fraction of the keeper's retention limit may soon lose events. */
 const LATE_SHARE = 0.8;
 
 /** The groups, HTTP clients and MQTT clients that use a topic. */

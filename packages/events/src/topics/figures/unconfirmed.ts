@@ -12,7 +12,10 @@ export class Unconfirmed {
   readonly #log: Log;
   readonly #replicator: Replicator;
   readonly #clock: HostClock;
-  /** What a keeper had when it went away. If the running keepers lack these events, they have waited since then. */
+  /**
+   * The events that a departed keeper had confirmed, and when it left. If the running keepers lack those events, they
+   * have been unconfirmed since that time.
+   */
   #departed: { readonly kept: Position; readonly atMs: number } | undefined;
 
   constructor(replicator: Replicator, folder: Folder, clock: HostClock) {
@@ -47,7 +50,10 @@ export class Unconfirmed {
     return [new Position(), ...this.confirmations.update()];
   }
 
-  /** Resolves with the Unix time since which the oldest event has waited, or with undefined if no event waits. */
+  /**
+   * Resolves with the Unix time since which the oldest unconfirmed event has waited for a keeper, or with undefined if
+   * all events are confirmed.
+   */
   async sinceMs(): Promise<number | undefined> {
     const { seen } = this.#log;
     const position = seen.rebasedOn(new Incarnations(seen.incarnations)).withWriter(this.#writer, new Position());

@@ -74,7 +74,7 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
   /** `take` returns undefined if the batch has nothing more. */
   #take<R>(take: () => R | undefined): Promise<IteratorResult<R>> {
     this.#taken = this.#next;
-    // A program may ask for several elements at once.
+    // A program may call `next` again before the previous call has resolved, so wait for a running load.
     const again = () => this.#take(take);
     if (this.#loading !== undefined) return this.#loading.then(again, again);
     this.#hooks.onDone?.();
@@ -107,7 +107,7 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
   }
 
   async return(): Promise<IteratorReturnResult<undefined>> {
-    // The rest of the batch is skipped, but still counts as untaken.
+    // Skip the rest of the batch. `untaken` still reports those elements as unprocessed.
     this.#next = this.#batch.length;
     this.#hooks.onDone?.();
     this.#hooks.onReturn?.();

@@ -12,9 +12,9 @@ export interface ReadQuery extends Pacing {
   readonly key?: string | undefined;
   readonly includeExpired?: boolean | undefined;
   /**
-   * With this field, each batch holds only its last event, whose `withEarlier` yields all events of the batch. The
-   * objects of a long read then die young, and the heap stays small. It works only without `key`, `last` and `sinceMs`,
-   * and includes expired events.
+   * If true, each returned batch holds only its last event, whose `withEarlier` decodes all events of the batch on
+   * demand. The objects of a long read are then short-lived, which keeps the heap small. This works only without `key`,
+   * `last` and `sinceMs`, and includes expired events.
    */
   readonly isLazy?: boolean | undefined;
   /** A live read waits for further events. It ends without an error when its signal aborts or the node closes. */
@@ -23,7 +23,7 @@ export interface ReadQuery extends Pacing {
   readonly from?: "disk" | undefined;
   /** A read that is not live fails if a keeper that may have more events stays silent for this long. */
   readonly timeoutMs?: number | undefined;
-  /** With this field, keepers count the read among the topic's readers, and show how far it has got. */
+  /** If this is set, keepers list the read among the topic's readers, and report its progress. */
   readonly tracking?: Tracking | undefined;
   /**
    * Caches the read's offset in the log. A caller that resumes later passes the same object, so that the log need not
@@ -33,7 +33,7 @@ export interface ReadQuery extends Pacing {
 }
 
 export interface Tracking {
-  /** Names the program beside this node that reads. Undefined for the node's own program. */
+  /** The name of the client on whose behalf this node reads. Undefined for the node's own program. */
   readonly client?: string | undefined;
   /** Returns how many events the client was sent and has not confirmed. */
   readonly untaken?: (() => number) | undefined;

@@ -33,7 +33,10 @@ interface Run {
 
 export interface EventReading extends Reading, Pick<ReadQuery, "isLazy"> {}
 
-/** A lazy read decodes a batch in steps of at least this many events. Each step walks the batch from its beginning. */
+/**
+ * A read with `isLazy` decodes at least this many events at a time, because each decoding step scans the batch from its
+ * beginning.
+ */
 const MIN_LAZY_EVENTS = 32;
 const MAX_LAZY_STEPS = 32;
 
@@ -71,7 +74,8 @@ export function newEvents(
       const run = { topic, from, batch, positions, index: runs.length, first, last };
       runs.push(run);
       if (isLazy) continue;
-      // With a filter, a gap does not mean a loss: the keeper skips events with other keys, and says so later.
+      // With a key filter, report no missed events. A gap is normal then, because the keeper omits events with other
+      // keys and reports them only later.
       addEvents(events, run, bodies, key === undefined ? lacking : 0, isKeyWanted, includeExpired ? undefined : clock);
     }
   }
@@ -175,7 +179,10 @@ export class ReadEvent implements TopicEvent {
     return `${id}/${incarnation}/${this.n}`;
   }
 
-  /** Yields all events of the batch that this event stands for in a read with `isLazy`. Their `missed` is 0. */
+  /**
+   * In a read with `isLazy`, yields all events that arrived together with this event, including this event. Their
+   * `missed` is 0.
+   */
   *withEarlier(): Generator<ReadEvent> {
     for (const run of this.#run.positions.runs) {
       const step = Math.max(MIN_LAZY_EVENTS, Math.ceil((run.last - run.first) / MAX_LAZY_STEPS));
@@ -209,12 +216,12 @@ export class ReadEvent implements TopicEvent {
     return positionToText(this.marked);
   }
 
-  /** Like `position`, but not as a string. */
+  /** Like `position`, but as a `Position` object. */
   get reached(): Position {
     return this.#position.copy();
   }
 
-  /** Like `mark`, but not as a string. */
+  /** Like `mark`, but as a `Position` object. */
   get marked(): Position {
     return this.#position.onlyWriter(this.#run.batch.writer);
   }
@@ -232,7 +239,7 @@ async function notNamed(): Promise<never> {
   throw new MeshError("MESH_E_BAD_OPERATION", "done() needs a name for the reader: read(topic, { reader })");
 }
 
-/** Computes the position after any event of some runs. */
+/** Computes on demand the reader's position after any of the events that were delivered together. */
 class Positions {
   readonly #before: Position;
   readonly runs: readonly Run[];

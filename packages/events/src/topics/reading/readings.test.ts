@@ -1,4 +1,7 @@
-/** A read with `live: false` returns each event that the mesh had at the call once, or says what it cannot know. */
+/**
+ * Tests that a read with `live: false` returns each event that existed at the call exactly once, or fails with an error
+ * that explains why it cannot.
+ */
 import { BatchSplitter, encodePosition, Log, Position } from "@meshwork/log";
 import { testSign, testVerify } from "@meshwork/log/testing";
 import { encodeTopicSeen, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -29,7 +32,7 @@ test("a reader gets the events that only one keeper has, and its own events that
       mesh.split(office.name, writer.name);
       await writer.append("sales", text, { copies: 1 });
       await writer.close();
-      // A keeper without space takes no further events. It notices that within a second.
+      // Fill the keeper's disk, so that it accepts no further events. The keeper notices the full disk within a second.
       const { drive } = mesh.machine(office.name);
       drive.space = { ...drive.space, freeBytes: 0 };
       await mesh.sleep(1_000);

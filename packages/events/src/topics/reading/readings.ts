@@ -40,11 +40,11 @@ export interface ReadingsOptions {
 /** Batches of events, some of which may be empty. */
 type Batches = AsyncGenerator<readonly ReadEvent[]>;
 
-/** These facts are taken when the read is called. Its loop may begin much later. */
+/** The state that is captured when a program calls `read`. The program may start iterating much later. */
 interface Call {
   readonly end: AbortController;
   readonly askedAtMs: number;
-  /** What this node had at the call. Only a live read of the last events needs it. */
+  /** The events that this node knew when `read` was called. It is set only for a live read with the option `last`. */
   readonly seenBefore: Promise<Position> | undefined;
   readonly untaken: () => number;
 }
@@ -52,11 +52,11 @@ interface Call {
 interface Running {
   key: string;
   readonly live: boolean;
-  /** Whether the read needs the right that a rule gives to readers. */
+  /** Whether the read must be allowed by the `readers` of the topic's rule. */
   readonly isChecked: boolean;
   /**
-   * The read's position, or undefined if it runs for a client or peer. Their positions can name events that do not
-   * exist yet, and there can be thousands of them.
+   * The read's position, or undefined if the read runs for a client or peer. Such positions are not tracked, because
+   * they can claim events that do not exist yet, and there can be thousands of them.
    */
   readonly position: Position | undefined;
 }
@@ -64,7 +64,10 @@ interface Running {
 export class Readings {
   readonly #options: ReadingsOptions;
   readonly #running = new Map<AbortController, Running>();
-  /** Holds how far the last finished read of each topic has got. A read of only new events leaves these events out. */
+  /**
+   * The final position of the last finished read of each topic. A later read that wants only new events skips these
+   * events.
+   */
   readonly #finished = new Map<string, Position>();
   /** Holds the callers of `endWithNode`, each with whether it ends together with the live reads. */
   readonly #waiting = new Map<AbortController, { readonly live: boolean }>();
@@ -91,7 +94,10 @@ export class Readings {
     return this.#read(key, query, call);
   }
 
-  /** Hands batches to a loop, drops events that expire meanwhile, and traces the others. `stop` ends the batches. */
+  /**
+   * Wraps batches in an iterator that skips expired events and starts a span for each traced event. `stop` is called to
+   * cancel the underlying read.
+   */
   deliver(
     batches: Batches,
     { includeExpired, signal }: Pick<ReadQuery, "includeExpired" | "signal">,
@@ -117,11 +123,11 @@ export class Readings {
     });
   }
 
-  /** `inLoop` counts the events that were handed to the loop, and that it has not taken yet. */
+  /** `inLoop` returns the number of events that are buffered in the iterator and not yet processed. */
   #call(key: string, { last, live, tracking }: ReadQuery, inLoop: () => number): Call {
     const untaken = () => inLoop() + (tracking?.untaken?.() ?? 0);
     const seenBefore = last !== undefined && live ? this.#seenNow(key) : undefined;
-    // The loop gets the error. If it never begins, nobody needs the error.
+    // Avoid an unhandled rejection. The error is thrown when the program starts iterating.
     seenBefore?.catch(() => {});
     return { end: new AbortController(), askedAtMs: this.#options.host.clock.nowMs(), seenBefore, untaken };
   }
@@ -140,7 +146,7 @@ export class Readings {
 
   async *#read(named: string, query: ReadQuery, { end, askedAtMs, untaken, ...call }: Call): Batches {
     const { last, sinceMs, from, tracking, live = false, timeoutMs = DEFAULT_TIMEOUT_MS } = query;
-    // The read adds events and incarnations to its position, so it shares neither with the caller.
+    // Copy the caller's position, because the read adds events and incarnations to it.
     const position = new Position();
     if (query.after !== undefined) position.merge(query.after);
     const given = checkedSignal(query.signal);
@@ -148,7 +154,8 @@ export class Readings {
     given?.addEventListener("abort", stop);
     if (given?.aborted) stop();
     if (this.#isClosed) end.abort(closing());
-    // Every node may read what it has written itself.
+    // A local read on a node that is not a keeper needs no right, because every node may read what it has written
+    // itself.
     const isChecked = from !== "disk" || this.#options.kept.has(named);
     if (isChecked) this.#endIfForbidden(named, end);
     const { signal } = end;

@@ -1,4 +1,7 @@
-/** A read that ends must not look complete if it had to leave events out. */
+/**
+ * Tests that a read with `live: false` fails instead of ending normally if it had to drop events that it could not
+ * verify.
+ */
 import { expect, test } from "vitest";
 import { backUp, listEachOther, restore, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
@@ -7,7 +10,9 @@ import type { VirtualNode } from "../../testing/virtual-node.js";
 const keep = ["sales"];
 const UNPROVEN = { code: "MESH_E_UNPROVEN_EVENTS" };
 
-/** The office has an event of a till that has left, and has lost the till's pass. The other keepers are off. */
+/**
+ * Sets up an office that has an event of a departed till, but has lost the till's pass. The other keepers are stopped.
+ */
 async function loseThePass(mesh: VirtualMesh, ...others: string[]): Promise<VirtualNode> {
   mesh.isClosed = true;
   const keepers = ["office", ...others].map((name) => mesh.start(name, { keep }));

@@ -1,8 +1,8 @@
 /**
- * Hands events to the replica of their topic, and keeps them in order while the replica opens, or while the node
- * makes room on a tight disk.
+ * Passes appended events to their topic's replica. It keeps the events in order while the replica opens, or while the
+ * node frees space on a nearly full disk.
  *
- * Owner: Topics. Bound: one counter for each topic whose appends wait.
+ * Owner: Topics. Bound: one counter for each topic with waiting appends.
  */
 import type { Appended, PackedEvents } from "@meshwork/log";
 import type { Appending } from "@meshwork/replicator";
@@ -17,7 +17,7 @@ export class Appends {
   readonly #reserve: DiskReserve;
   /** Counts the appends that wait until their topic is open, by the topic's key. */
   readonly #waiting = new Map<string, number>();
-  /** The last round of deletions for which an append has waited. */
+  /** The latest `DiskReserve.makeRoom` run that an append has waited for. */
   #room: Promise<void> | undefined;
 
   constructor(replicas: Replicas, linked: LinkedTopics, reserve: DiskReserve) {
@@ -55,7 +55,7 @@ export class Appends {
     const checking = this.#linked.checkWritable(key);
     if (checking !== undefined) await checking;
     const replica = await this.#replicas.open(key);
-    // An append that needs no room must not overtake the appends that still wait for it.
+    // Always await `#room`, so that this append cannot overtake earlier appends that are still waiting for disk space.
     if (replica.space.isNearFloor) this.#room = this.#reserve.makeRoom(replica.space) ?? this.#room;
     await this.#room;
     return replica;

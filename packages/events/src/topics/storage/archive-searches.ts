@@ -1,6 +1,6 @@
 /**
- * Limits how often a user makes this keeper ask its bucket for a topic that does not exist. A bucket bills each request,
- * and a keeper with a pattern such as `*` has to ask for every name that a reader uses.
+ * Limits how often a peer or client can make this keeper search its bucket for a topic that does not exist. Providers
+ * bill each request, and a keeper with a pattern such as `*` has to search for every topic name that a reader uses.
  *
  * Owner: Topics, which ends it with `close`. Bound: the pool `archiveSearches`.
  */
@@ -18,7 +18,7 @@ export class ArchiveSearches {
     this.#clock = clock;
   }
 
-  /** Resolves when the user may cause another search. */
+  /** Resolves when the rate limit of `share` allows another search of the bucket. */
   async admit(key: string, share: Share, signal?: AbortSignal): Promise<void> {
     const slot = await share.queue("archiveSearches", 1, signal);
     try {
@@ -42,7 +42,7 @@ export class ArchiveSearches {
     this.#recent.add(search);
   }
 
-  /** Call this when a topic exists. From then on it counts in the pool `topics` instead. */
+  /** Refunds the searches for a topic that turns out to exist. The topic is charged to the pool `topics` instead. */
   onFound(key: string): void {
     for (const search of this.#recent) if (search.key === key) search.end();
   }

@@ -1,6 +1,7 @@
 /**
- * A keeper takes the results of a derivation only from the node that has claimed that derivation last. This fences off
- * a former owner of the lease, whose last results may still be on their way (`derived/result-writer.ts`).
+ * A claim is the exclusive right to write a derived topic's results at this keeper, and each new claim replaces the
+ * previous claim. This fences off a node that ran the derivation earlier, whose last results may still be in transit
+ * (`derived/result-writer.ts`).
  *
  * Owner: Topics. Bound: one claim for each open stream of results, and one for each derivation that runs on this node.
  */

@@ -1,6 +1,7 @@
 /**
- * Watches the disks of a node's topics. When a disk is short of space, the topics on it delete what they may delete. If
- * that is not enough, they refuse the events of other nodes, whose writers keep them for later.
+ * Monitors the free disk space of a node's topics. When a disk is low on space, the topics on it delete the events that
+ * their settings allow them to delete. If that is not enough, they refuse events from other nodes, which keep the
+ * events and retry later.
  *
  * Owner: Topics. Bounds: one round of deletions at a time, and one listener for each stream of a reader.
  */
@@ -19,7 +20,7 @@ export class DiskReserve {
   readonly #replicas: Replicas;
   readonly #listeners = new Set<{ readonly replica: Replica; readonly listener: () => void }>();
   #round: Promise<void> | undefined;
-  /** After a round that has freed nothing, the next round waits until this time. */
+  /** If an attempt to free disk space has freed nothing, the next attempt waits until this time. */
   #nextRoundAtMs = Number.NEGATIVE_INFINITY;
   /** Like `#nextRoundAtMs`, for a nearly full disk. It is separate because topics may delete more on such a disk. */
   #nextTightRoundAtMs = Number.NEGATIVE_INFINITY;
@@ -31,7 +32,7 @@ export class DiskReserve {
     this.#replicas = replicas;
   }
 
-  /** Whether the last call of `watch` found a kept topic that takes no events. */
+  /** Whether the last call of `watch` found a kept topic that refuses events for lack of disk space. */
   get isShort(): boolean {
     return this.#isShort;
   }
@@ -56,8 +57,8 @@ export class DiskReserve {
   }
 
   /**
-   * Lets all topics on disks that are low on space delete what they may, because one topic can hold the room that
-   * another topic needs. Never rejects. Returns undefined if a round has just freed nothing.
+   * Asks all topics on disks with little free space to delete what their settings allow, because one topic can occupy
+   * the space that another topic needs. Never rejects. Returns undefined if a recent attempt has freed nothing.
    */
   makeRoom({ isTight }: TopicSpace): Promise<void> | undefined {
     const dueAtMs = isTight ? this.#nextTightRoundAtMs : this.#nextRoundAtMs;
@@ -78,8 +79,8 @@ export class DiskReserve {
   }
 
   /**
-   * Measures the free space. A keeper calls this regularly. While it lacks space it gets no new events, so it lets
-   * other keepers lead the groups.
+   * Measures the free disk space. A keeper calls this regularly. A keeper that lacks space receives no new events, so
+   * it lets other keepers lead the groups.
    */
   async watch(): Promise<void> {
     const kept = this.#replicas.opened.filter(({ limits }) => limits !== undefined);
@@ -102,7 +103,7 @@ export class DiskReserve {
   }
 
   async #refusalAmong(kept: readonly Replica[]): Promise<MeshError | undefined> {
-    // A keeper of a pattern may have no topic yet.
+    // A node that keeps topics by a pattern such as `*` may have no topic yet, so check the parent folder's disk.
     if (kept.length === 0)
       return checkReserve(diskOf(this.#host, "")).then(
         () => undefined,
@@ -112,7 +113,10 @@ export class DiskReserve {
     return short && reserveError(diskOf(this.#host, short.key).path, short.space.last!);
   }
 
-  /** Calls the listener whenever the topic is found to take no events. Returns a function that removes the listener. */
+  /**
+   * Calls the listener whenever the topic is found to refuse events for lack of disk space. Returns a function that
+   * removes the listener.
+   */
   onShort(replica: Replica, listener: () => void): () => void {
     const entry = { replica, listener };
     if (this.#isShort && !replica.space.takesCopies) listener();

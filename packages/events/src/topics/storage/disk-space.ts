@@ -1,13 +1,14 @@
 /**
- * How much of a disk a node leaves free. The reserve is for other programs: below it, the node takes no events or files
- * from other nodes. The floor is for the node itself: below it, the node also refuses its own events.
+ * Defines two thresholds of free disk space. Below the "reserve", which is left for other programs, the node refuses
+ * events and files from other nodes. Below the smaller "floor", which the node itself needs, it also refuses its own
+ * events.
  */
 import type { DiskSpace, Folder } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 
 const RESERVE_BYTES = 1024 ** 3;
-/** On a small disk, the reserve is only this fraction of the disk's size. */
+/** On a small disk, the space that is left free for other programs is only this fraction of the disk's size. */
 const RESERVE_SHARE = 0.1;
 const FLOOR_BYTES = 16 * 1024 ** 2;
 const FLOOR_SHARE = 0.02;
@@ -34,16 +35,16 @@ export function diskOf(host: Pick<EventsHost, "diskAt">, key: string): MeasuredF
   return { path: host.diskAt(`topics/${key}`).path, space: () => spaceAt(`topics/${key}`) };
 }
 
-/** Rejects with MESH_E_OVERLOADED if the disk would lack its reserve after this many further bytes. */
+/** Rejects with MESH_E_OVERLOADED if writing `bytes` would use the disk space that is reserved for other programs. */
 export async function checkReserve(folder: MeasuredFolder, bytes = 0): Promise<void> {
   const space = await folder.space();
-  // If the file system does not tell its space, a failed write shows when it is full.
+  // If the file system does not report its free space, skip the check. A full disk then shows up as a failed write.
   if (space !== undefined && space.freeBytes - bytes < reserveOf(space)) throw reserveError(folder.path, space, bytes);
 }
 
 /**
- * Rejects if writing this many bytes would leave less free space than the floor. Call this before writing a cache or an
- * index.
+ * Rejects if writing this many bytes would leave less than the minimum free space (`floorOf`). Call this before writing
+ * a cache or an index.
  */
 export async function checkFloor(folder: MeasuredFolder, bytes: number): Promise<void> {
   const space = await folder.space();
@@ -58,8 +59,8 @@ export function reserveError(path: string, space: DiskSpace, bytes = 0): MeshErr
 }
 
 /**
- * If a keeper sets no limit of bytes for a linked mesh, that mesh may store as much as is still free on the disk. The
- * keeper then refuses further events of this mesh, and goes on for all others. It deletes nothing.
+ * Limits the storage of a linked mesh for which the keeper has no `bytes` limit. Once that mesh stores as much as is
+ * still free on the disk, the keeper refuses its further events. Other meshes are unaffected, and nothing is deleted.
  *
  * Owner: Topics. Bound: the links of the node's meshes.
  */

@@ -4,7 +4,10 @@ import { askKeeper, type Replicator } from "@meshwork/replicator";
 /** A log below this size is left alone, because it is not worth a request to the keepers. */
 const MIN_BYTES = 256 * 1024;
 
-/** Asks all keepers at once, and goes on with the first answer, so that a silent keeper delays no append. */
+/**
+ * Deletes local events that a keeper has stored. It asks all keepers at once and acts on the first answer, so that an
+ * unresponsive keeper delays no append.
+ */
 export async function dropConfirmed(replicator: Replicator): Promise<void> {
   const { log } = replicator.options;
   if (log.bytes < MIN_BYTES || replicator.keepers.length === 0) return;

@@ -16,14 +16,15 @@ const YIELDING_FILE_BYTES = 16 * 1024 ** 2;
 /** A log that is as large as its limit has this many files. */
 const FILES_PER_LIMIT = 8;
 
-/** Returns how many bytes of a topic a node stores until a keeper has the events. */
+/** Returns the size limit of a writer's local log, which buffers a topic's events until a keeper has them. */
 export function ownBytesOn(space: DiskSpace | undefined): number {
-  // If the file system does not tell its size, a failed write shows when it is full.
+  // If the file system does not report its size, only `MAX_OWN_BYTES` applies. A full disk then shows up as a failed
+  // write.
   const { sizeBytes = Number.POSITIVE_INFINITY } = space ?? {};
   return Math.min(MAX_OWN_BYTES, MAX_OWN_SHARE * sizeBytes);
 }
 
-/** `limits` is undefined for a node that does not keep the topic. */
+/** Returns the size limit of one log file. `limits` is undefined if this node does not keep the topic. */
 export function fileBytesFor(ownBytes: number, limits: KeepLimits | undefined, lacksInodes = false): number {
   if (limits?.compact) return COMPACT_FILE_BYTES;
   // Use large files, because the topic has to reach its limit with the few inodes that it already has.
@@ -31,7 +32,7 @@ export function fileBytesFor(ownBytes: number, limits: KeepLimits | undefined, l
   const bytes = limits === undefined ? ownBytes : (limits.bytes ?? 4 * ownBytes);
   const most =
     limits?.whenFull === "delete" ? Math.min(YIELDING_FILE_BYTES, ownBytes / FILES_PER_LIMIT) : MAX_FILE_BYTES;
-  // A writer frees only closed files, so its limit has to hold two files.
+  // A writer cannot delete the file that it is appending to, so at least two files must fit into its size limit.
   const least = limits === undefined ? Math.min(MIN_FILE_BYTES, ownBytes / 2) : MIN_FILE_BYTES;
   return Math.max(least, Math.min(most, bytes / FILES_PER_LIMIT));
 }

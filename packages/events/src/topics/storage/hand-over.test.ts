@@ -1,4 +1,4 @@
-/** A node that stops keeping a topic passes its copies on to another keeper. */
+/** Tests that a node that stops keeping a topic passes its events on to another keeper. */
 import { expect, test } from "vitest";
 import { eventually, listEachOther, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";

@@ -13,8 +13,8 @@ export async function handOver(host: EventsHost, replica: Replica, timeoutMs: nu
 }
 
 /**
- * Sends a closing keeper's last confirmations. They must arrive before the writers hear that it has left, and stop
- * listening.
+ * Sends a closing keeper's last confirmations. They must arrive before the writers learn that the keeper has left,
+ * because the writers then stop listening.
  */
 function confirmToWriters({ clock }: EventsHost, { server }: Replica, timeoutMs: number): Promise<void> | undefined {
   const confirming = server.confirmAll();

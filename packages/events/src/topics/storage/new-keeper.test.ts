@@ -1,4 +1,4 @@
-/** Events that a limit has deleted do not return from their writers, also without a signed rule. */
+/** Tests that writers do not bring back events that retention has deleted, even without a signed rule. */
 import { expect, test } from "vitest";
 import type { KeepLimits } from "../../api/types.js";
 import { backUp, folderOfTopic, listEachOther, restore, textsOf } from "../../testing/topic-helpers.js";
@@ -50,7 +50,7 @@ test.each([
     await office.close();
     const files = await backUp(mesh, "office", "sales");
     files.delete("deleted");
-    // The till has deleted nothing, so its record is empty.
+    // The till has deleted nothing, so its file `deleted` lists no events.
     const empty = mesh.machine("till").drive.diskAt(folderOfTopic("sales")).bytesOf("deleted");
     if (record !== undefined) files.set("deleted", empty);
     await restore(mesh, "office", "sales", files);

@@ -1,4 +1,4 @@
-/** A rule deletes a topic on every node, and the name works again when the rule is cleared. */
+/** Tests that a rule deletes a topic on every node, and that the name can be used again when the rule is cleared. */
 import { expect, test } from "vitest";
 import { eventually, listEachOther, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";

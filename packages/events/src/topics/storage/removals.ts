@@ -23,13 +23,13 @@ import type { Replicas } from "./replicas.js";
 import type { TopicFolders } from "./topic-folders.js";
 
 const FILE = "removals";
-/** An aborted upload can still land, so an archive is erased a second time after this delay. */
+/** An aborted upload can still complete in the bucket, so an archive is erased a second time after this delay. */
 const LATE_UPLOAD_MS = 120_000;
 const TABLE_FILE = /^(.+)\.table(?:\.new)?$/;
 
 /** Every use of a deleted topic fails with this error. No retry helps until the rule is cleared. */
 export class TopicDeleted extends MeshError {
-  /** `deleted` is the key that the rule names. */
+  /** `deleted` is the topic that the rule deletes. `key` is that topic or one of its companion topics. */
   constructor(key: string, deleted: string) {
     const what = key === deleted ? key : `${key} belongs to ${deleted}, which`;
     const name = nameOf(deleted);
@@ -49,15 +49,18 @@ export interface RemovalsOptions {
 
 export class Removals {
   readonly #options: RemovalsOptions;
-  /** Holds the keys that the current rules delete. */
+  /** The keys of the topics that the current rules delete. */
   #deleted: ReadonlySet<string> = new Set();
-  /** Holds the keys whose removal has begun and not ended. */
+  /** The keys of the topics whose removal is in progress. */
   readonly #pending = new Set<string>();
-  /** Holds the marker of the last rules that have deleted each deleted or pending key. */
+  /** For each deleted topic, the version of the last rules that deleted it, as returned by `rulesMarkerOf`. */
   readonly #markers = new Map<string, string | undefined>();
-  /** Holds the topics with failed events of a group whose topic is deleted. */
+  /** The dead-letter topics whose main topic is deleted. */
   readonly #failed = new Set<string>();
-  /** Holds when the archive of each deleted key is erased again. The time is infinite once that has begun. */
+  /**
+   * When each deleted topic's archive is due to be erased a second time. The time is infinite once that erasure has
+   * begun.
+   */
   readonly #eraseAgainAtMs = new Map<string, number>();
   readonly #users = new Set<() => unknown>();
   #running: Promise<void> | undefined;
@@ -138,7 +141,10 @@ export class Removals {
     if (this.#pending.size > 0) this.#begin();
   }
 
-  /** Repeats a removal that has failed, and removes failed events that a keeper without the rule has brought back. */
+  /**
+   * Retries removals that have failed. Also removes dead-letter topics that another keeper has copied back before it
+   * learned of the deletion.
+   */
   async tick(): Promise<void> {
     if (this.#running !== undefined || this.#deleted.size + this.#pending.size === 0) return;
     for (const { key } of this.#options.replicas.opened) {
@@ -162,7 +168,7 @@ export class Removals {
       // removal.
     }
     this.#mustRepeat = true;
-    // The users end at once, even if an earlier removal still runs.
+    // Stop all uses of the deleted topics immediately, even if an earlier removal is still running.
     if (this.#running === undefined) this.#running = this.#run();
     else this.#ending = Promise.all([this.#ending, this.#endUsers()]).catch(() => {});
   }
@@ -214,8 +220,8 @@ export class Removals {
   }
 
   /**
-   * Whether the topic's files may be removed now. After a further rule has arrived, its topic may still be written, so
-   * removals wait for the next round.
+   * Whether the topic's files may be removed now. If a new rule has arrived during this pass, the newly deleted topic
+   * may still be in use, so all removals wait for the next pass.
    */
   #isReady(key: string): boolean {
     return !this.#mustRepeat && this.#deletedWith(key) !== undefined;
@@ -225,13 +231,16 @@ export class Removals {
     await Promise.all([...[...this.#users].map((end) => end()), this.#options.replicas.dropDeleted()]);
   }
 
-  /** Resolves with true if the topic turns out to hold failed events of a deleted topic. It is refused from then on. */
+  /**
+   * Checks whether the topic is the dead-letter topic of a deleted topic. If so, it marks the topic as deleted too, and
+   * resolves with true.
+   */
   async #findFailed(key: string): Promise<boolean> {
     if (!this.#mayHoldFailed(key)) return false;
     const isFailed = await this.#options.replicas
       .existing(key)
       .then((replica) => replica && holdsFailedEvents(replica.log))
-      // A log that cannot be read may belong to a program, so it stays.
+      // Keep a log that cannot be read, because it may be an ordinary topic with a similar name.
       .catch(() => false);
     if (isFailed !== true || !this.#mayHoldFailed(key)) return false;
     this.#failed.add(key);
@@ -246,7 +255,10 @@ export class Removals {
   }
 }
 
-/** The file lists keys, and pairs of a key and its marker. Earlier versions ignore the pairs. */
+/**
+ * Reads the unfinished removals. The file lists topic keys, and pairs of a key and the version of the deleting rules.
+ * Earlier versions of meshwork ignore the pairs.
+ */
 function unfinishedIn(host: EventsHost): unknown[] {
   try {
     const entries: unknown = JSON.parse(host.diskAt("").readTextSync(FILE));

@@ -1,4 +1,4 @@
-/** A keeper whose disk has damaged some events gets them again from another keeper. */
+/** Tests that a keeper recovers damaged events from another keeper. */
 import { expect, test } from "vitest";
 import { eventually, folderOfTopic, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";

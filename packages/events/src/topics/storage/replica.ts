@@ -1,5 +1,5 @@
 /**
- * What this node stores of one topic: the log, and the parts that copy it, serve it and read it.
+ * A replica is this node's copy of one topic: the log, and the objects that replicate, serve and read it.
  *
  * Owner: Replicas, which ends it with `close`.
  */
@@ -47,7 +47,7 @@ export interface ReplicaContext {
   readonly keepOpen: (key: string) => Promise<unknown>;
   readonly indexCache: IndexCache;
   readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
-  /** Called when a topic finds its disk below the reserve. */
+  /** Called when a topic finds that its disk is low on space. */
   readonly onShort: (space: TopicSpace) => void;
   readonly onOwnEventsRestored: (key: string) => void;
 }
@@ -60,7 +60,7 @@ interface Opened {
   readonly fileBytes: number;
 }
 
-/** Events that a keeper confirms within this time do not count as waiting. */
+/** How long a status query waits for a keeper's confirmation before it reports events as unconfirmed. */
 const CONFIRMATION_MS = 500;
 
 export class Replica {
@@ -88,7 +88,7 @@ export class Replica {
   #isClosed = false;
   /** The largest size that the log has had since it was opened. */
   #peakBytes: number;
-  /** The linked mesh has said since this time that it does not offer the topic. */
+  /** The time since which the linked mesh has been replying that it does not offer the topic. */
   #refusedAtMs = Number.POSITIVE_INFINITY;
   #refusal: MeshError | undefined;
 
@@ -168,7 +168,7 @@ export class Replica {
     });
     this.archive = this.#openArchive(fileBytes);
     this.server = new TopicServer(this.replicator, {
-      // Events that a rule has expired stay deleted after the rule is cleared.
+      // Check `log.gone` too, because events that expired under a rule stay deleted after the rule is cleared.
       dropsEvents: () =>
         limits !== undefined &&
         !limits.compact &&
@@ -181,7 +181,8 @@ export class Replica {
     log.onOwnEventsRestored = () => context.onOwnEventsRestored(key);
     if (!this.isRemote) this.setKeepers(keepers.of(key));
     this.ruleDays.check();
-    // Apply the limits now. The operator may have lowered one, and on a full disk no new event would trigger them.
+    // Apply retention now. The operator may have lowered a limit, and on a full disk no new event would arrive to
+    // trigger retention.
     if (space.isShort || this.#retention?.isOverLimit) this.#retention?.apply();
   }
 
@@ -233,7 +234,8 @@ export class Replica {
       id: self.id,
       log,
       keeps: this.limits !== undefined,
-      // A keeper with an archive wants all events. Only its bucket tells it which of them have expired.
+      // A keeper with an archive announces no limits, so that it receives all events. Expiry is decided only in the
+      // bucket.
       limits: () =>
         this.limits?.archive ? undefined : this.limits && topicLimitsOf(this.limits, this.ruleDays.expectedDays),
       isRemote,
@@ -264,7 +266,7 @@ export class Replica {
   #createReader(): TopicReader<ReadEvent> {
     const { key, isRemote } = this;
     const { host, passes } = this.#context;
-    // Programs know a topic of a linked mesh by the name under which they read it.
+    // For a topic in a linked mesh, events carry the plain name that the program used, without the `@mesh/` prefix.
     const topic = isRemote ? parseTopicKey(key).topic : nameOf(key);
     return new TopicReader({
       replicator: this.replicator,
@@ -274,7 +276,8 @@ export class Replica {
       numberOf: ({ n }) => n,
       prove: (keeper, batches) => passes.readable(key, this.#keeperRef(keeper), batches),
       mesh: () => {
-        // This node has no directory of a linked mesh to wait for. It searches for the keepers there.
+        // A linked mesh counts as known, because this node never has its directory, and searches for its keepers
+        // instead.
         const isKnown = isRemote || host.members.knows(meshOf(key));
         return { isKnown, isAlone: isKnown && host.members.isAloneIn(meshOf(key)) };
       },
@@ -330,8 +333,8 @@ export class Replica {
   }
 
   /**
-   * Makes readers fail if a linked mesh has stopped offering its topic for `REFUSED_MS`. This mesh's own topics go on
-   * waiting instead.
+   * Makes readers fail once a linked mesh has refused access to its own topic for `REFUSED_MS`. Readers of topics that
+   * this mesh stores there keep waiting instead.
    */
   #recordRefusal(error: MeshError): void {
     if (error.code !== "MESH_E_NOT_ADMITTED" || tenantOf(this.key) === undefined) return;
@@ -344,7 +347,7 @@ export class Replica {
     this.#context.host.report({ kind: "replication-failed", topic: this.key, keeper, error });
   }
 
-  /** Names the writer of most of the events that are stored now. */
+  /** Returns the name of the writer with the most stored events. */
   #mainWriter(): string {
     const { held } = this.log;
     const counts = [...held.writers].map((writer) => ({ writer, count: held.onlyWriter(writer).count }));
@@ -376,7 +379,10 @@ export class Replica {
     });
   }
 
-  /** A writer waits briefly until a keeper has confirmed its events. A keeper does not wait. */
+  /**
+   * Waits briefly until a keeper has confirmed this node's events. Returns immediately if this node keeps the topic
+   * itself.
+   */
   async awaitConfirmation(): Promise<void> {
     if (this.limits !== undefined || this.unconfirmed.count === 0) return;
     await this.replicator.wait({ kind: "handed-over", untilMs: this.#context.host.clock.nowMs() + CONFIRMATION_MS });

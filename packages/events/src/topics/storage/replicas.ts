@@ -1,8 +1,9 @@
 /**
- * The replicas that a node has open. A topic without events leaves no trace on the disk, and its replica closes when
- * its last user releases it.
+ * Manages the replicas that a node has open. A topic without events has no files, and its replica closes when the last
+ * borrower releases it.
  *
- * Owner: Topics, which ends it with `close`. Bounds: the pools `topics` and `companionTopics`, and one more replica for each open stream.
+ * Owner: Topics, which ends it with `close`. Bounds: the pools `topics` and `companionTopics`, and one more replica for
+ * each open stream.
  */
 import { allSettled, type Hold, MeshError, type Share, type Shares } from "@meshwork/protocol";
 import type { TopicRealms } from "../access/realms.js";
@@ -29,11 +30,11 @@ export class Replicas {
   readonly #opened = new Map<string, Replica>();
   /** Each of these topics has a folder, or will have one when its promise resolves. */
   readonly #stored = new Map<string, Promise<void>>();
-  /** The hold that charges each topic to the user who created it. */
+  /** For each topic, the reservation that charges it to the peer or client that created it. */
   readonly #claimed = new Map<string, Hold>();
   readonly #withFolder = new Set<string>();
   readonly #borrowers = new Map<string, number>();
-  /** Events of this node have come back to these topics from other nodes. */
+  /** The topics in which this node has recovered its own events from other nodes. */
   readonly #restored = new Set<string>();
   readonly #restoreListeners = new Set<{ readonly key: string; readonly listener: () => void }>();
   #isClosed = false;
@@ -49,13 +50,14 @@ export class Replicas {
   /** The fast path of `open`. Returns undefined if there is something to wait for, and for topics of linked meshes. */
   ready(key: string): Replica | undefined {
     const replica = this.#withFolder.has(key) ? this.#opened.get(key) : undefined;
-    // A topic of a linked mesh fails this test: its signed name differs from its key, and can change with the link.
+    // Topics of linked meshes always take the slow path. Their name in signatures differs from their key, and can
+    // change with the link.
     return replica?.log.topic === key ? replica : undefined;
   }
 
   /**
-   * Opens a topic that has events here, or is about to get some. Its replica stays open until the node closes. A new
-   * topic counts against the user of `share`.
+   * Opens a topic that has local events, or is about to receive some. Its replica stays open until the node closes. A
+   * new topic is charged to `share`.
    */
   async open(key: string, share: Share = this.#options.shares.own): Promise<Replica> {
     if (this.#isClosed) throw new MeshError("MESH_E_CLOSED", `the topic ${key}`);
@@ -64,13 +66,16 @@ export class Replicas {
     await (this.#stored.get(key) ?? this.#prepare(key, share));
     const replica = await this.#get(key);
     if (replica.log.topic === this.#options.realms.signedNameOf(key)) return replica;
-    // The link now leads to another mesh, whose events need a folder of their own.
+    // The link's name now refers to a different mesh, whose events need a separate folder.
     await this.#options.folders.prepare(key);
     await this.#close(key);
     return this.#get(key);
   }
 
-  /** Counts a topic against a user, unless it is counted already. Rejects with MESH_E_OVERLOADED. */
+  /**
+   * Charges a topic to `share`, unless the topic is already charged. Rejects with MESH_E_OVERLOADED if the share has
+   * too many topics.
+   */
   claim(key: string, share: Share): Promise<void> | undefined {
     if (this.#claimed.has(key)) return undefined;
     return this.#options.folders.has(key).then((isOnDisk) => {
@@ -80,7 +85,7 @@ export class Replicas {
     });
   }
 
-  /** Counts topics that an earlier run has left on this disk. */
+  /** Counts the topics that already exist on disk against the node's limit, without charging any peer or client. */
   inherit(keys: readonly string[]): void {
     const { shares, refusalOf } = this.#options;
     for (const key of keys)
@@ -140,8 +145,8 @@ export class Replicas {
   }
 
   /**
-   * Opens a topic for a reader or a peer, without creating its folder. The borrower has to call `release`. A search for
-   * the topic in the archive counts against the user of `share`.
+   * Opens a topic for a reader or a peer, without creating its folder. The caller must call `release`. If the archive
+   * has to be searched for the topic, that search is charged to `share`.
    */
   async borrow(
     key: string,

@@ -1,4 +1,4 @@
-/** A keeper's limits decide which events it deletes, and when it reports that. */
+/** Tests which events a keeper's retention limits delete, and when the keeper warns about that. */
 import { Log } from "@meshwork/log";
 import { SimulatedDisk, testId, testSign, VirtualClock } from "@meshwork/log/testing";
 import { Random } from "@meshwork/protocol/testing";

@@ -14,7 +14,9 @@ export const DAY_MS = 86_400_000;
 const EXPIRE_EVERY_MS = 3_600_000;
 /** With `whenFull: "delete"`, a topic is never trimmed to a lower limit than this. */
 const MIN_KEPT_BYTES = 8 * 1024 ** 2;
-/** A compaction plans with this share of the free space, because its files also have heads and checksums. */
+/**
+ * A compaction plans to use only this fraction of the free space, because its files also contain headers and checksums.
+ */
 const COMPACTION_SHARE = 0.8;
 /**
  * On a disk that is low on space, a compaction begins when the log has grown by this factor, or the free space has
@@ -55,7 +57,7 @@ export function topicLimitsOf(limits: KeepLimits, ruleDays: number | undefined):
 export interface RetentionOptions {
   readonly log: Log;
   readonly limits: KeepLimits;
-  /** Returns the days of the signed rule that applies now. `limits.days` can only narrow them. */
+  /** Returns the retention in days that the current signed rule sets. `limits.days` can only shorten it. */
   readonly ruleDays?: () => number | undefined;
   /** Returns the part of `limits.bytes` that this log may fill, because a topic shares them with its companions. */
   readonly partOf?: (bytes: number) => number;
@@ -75,10 +77,10 @@ export class Retention {
   /** Counts what the limit `bytes` has deleted within a day. */
   #trimmed = { sinceMs: Number.NEGATIVE_INFINITY, bytes: 0 };
   #expiredAtMs = Number.NEGATIVE_INFINITY;
-  /** The days that the last check for expired events has applied. */
+  /** The retention in days that the last expiry check has used. */
   #expiredDays: number | undefined;
   #compactedBytes: number;
-  /** The archive had settled only these events when a trim last left the log too large. */
+  /** The events that were safely archived when a trim last failed to bring the log within its limit. */
   #blockedAt: Position | undefined;
   /** The size of the log and the free space after the last compaction that a lack of space has forced. */
   #squeezed = { bytes: 0, writableBytes: 0 };
@@ -160,8 +162,8 @@ export class Retention {
     await space.measure();
     if (space.last === undefined || !space.isShort) return;
     const before = log.bytes;
-    // The topic may keep as many bytes as the reserve leaves to other programs. Add one file, because a trim deletes
-    // whole files.
+    // Let the topic keep at least as many bytes as are reserved for other programs. Add one file, because a trim
+    // deletes whole files.
     const keptBytes = Math.max(MIN_KEPT_BYTES, reserveOf(space.last)) + fileBytes;
     await this.#trim(Math.max(log.bytes - space.lackingBytes, keptBytes));
     await space.measure();

@@ -1,4 +1,4 @@
-/** The days of a signed rule hold on the disks of keepers and writers. */
+/** Tests that both keepers and writers apply the retention (`days`) of a signed rule. */
 import { expect, test } from "vitest";
 import { eventually, listEachOther, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";

@@ -1,11 +1,12 @@
 /**
- * Applies the `days` of a signed rule to one replica (docs/topic-logs.md). Without such a rule, it does nothing.
+ * Applies the retention (`days`) of a signed rule to one replica (docs/topic-logs.md). Without such a rule, it does
+ * nothing.
  *
- * 1. A keeper expires events through its `Retention`, which asks for `days`.
- * 2. A writer asks a keeper what it has, and then expires the files that the keeper has confirmed.
+ * 1. A keeper expires events through its `Retention`, which reads `days` from this class.
+ * 2. A writer asks the keepers which events they have, and expires only files that a keeper has confirmed.
  * 3. The records of groups, retained messages and sessions never expire.
  *
- * Owner: a Replica, which ends it with `close`. Bound: one check at a time, and one round of questions.
+ * Owner: a Replica, which ends it with `close`. Bound: one check at a time, with one round of queries to the keepers.
  */
 
 import { type Position, writerOf } from "@meshwork/log";
@@ -92,13 +93,13 @@ export class RuleDays {
     if (host.clock.nowMs() - this.#expiredAtMs < expireEveryMs(this.days) || log.held.count === 0) return;
     const answers = (await Promise.all(replicator.keepers.map(({ id }) => this.#confirmedBy(id)))).flat();
     if (answers.length > 0) this.#expiredAtMs = host.clock.nowMs();
-    // The rule may change while the node waits for keepers or for its disk.
+    // Check `days` again each time, because the rule may change while the node waits for keepers or for its disk.
     for (const has of answers) if (this.days !== undefined) await log.expireConfirmed(this.days * DAY_MS, has);
   }
 
   /**
-   * Asks a keeper which events it has. Two kinds of query are tried, because a former keeper also has events of other
-   * writers, and a former writer may only have the right to read.
+   * Asks a keeper which events it has, trying two kinds of query. The query for all events is needed if this node used
+   * to be a keeper and has other writers' events, or if it has lost the right to write.
    */
   async #confirmedBy(keeper: string): Promise<KeeperHas[]> {
     const { replicator } = this.#options;
@@ -115,7 +116,7 @@ export class RuleDays {
     return [...writers].some((writer) => writer !== own);
   }
 
-  /** Stop the replicator first, which ends the questions to keepers. */
+  /** Call this after stopping the replicator, which cancels the pending queries to keepers. */
   async close(): Promise<void> {
     this.#stop.abort();
     await this.#checking;

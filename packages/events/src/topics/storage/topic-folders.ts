@@ -6,7 +6,7 @@ import { textOf } from "../../values/user-values.js";
 import type { TopicRealms } from "../access/realms.js";
 import { realmOf, tenantOf } from "../keys.js";
 
-/** This file lies in the folder of a linked mesh, and holds the key of that mesh's authority. */
+/** The file in a linked mesh's folder that stores the public key of that mesh's authority. */
 const OWNER_FILE = ".owner";
 
 /** Returns the folder of a topic or realm. */
@@ -40,8 +40,8 @@ export class TopicFolders {
   }
 
   /**
-   * The folder of a linked mesh belongs to the key of its authority. If a link to another mesh later gets the same
-   * name, that mesh must not get the old events, so this throws an error with the given code.
+   * Throws an error with `code` if a linked mesh's folder was created for a different authority. This keeps a new mesh
+   * that is linked under an old name from receiving the old mesh's events.
    */
   checkOwner(key: string, code: "MESH_E_REFUSED" | "MESH_E_DATA_DIR"): void {
     const owner = this.#realms.ownerOf(key);
@@ -67,8 +67,7 @@ export class TopicFolders {
   /** Removes a topic's folder, whose log must be closed. */
   remove(key: string): Promise<void> {
     return this.#withPathInError(key, async (folder) => {
-      // Delete the log files last. After a crash, the oldest event must still show whether the topic belongs to a
-      // group.
+      // Delete the log files last. After a crash, the oldest event is needed to recognise a dead-letter topic.
       const names = await folder.list();
       for (const name of names.toSorted((one, other) => +one.endsWith(".log") - +other.endsWith(".log")))
         await folder.remove(name);
@@ -93,7 +92,7 @@ export class TopicFolders {
     const tenants = names.filter((name) => name.startsWith("@")).map((name) => this.keysIn(`${realm}/${name}`));
     const topics = names.filter(isTopicName).map((topic) => `${realm}/${topic}`);
     if (tenantOf(realm) === undefined) return [...topics, ...(await Promise.all(tenants)).flat()];
-    // Earlier versions made a folder for each topic that a linked mesh had only searched for.
+    // Skip empty folders. Earlier versions created a folder for each topic that a linked mesh had merely searched for.
     const hasEvents = await Promise.all(topics.map((topic) => this.has(topic)));
     return topics.filter((_, at) => hasEvents[at]);
   }

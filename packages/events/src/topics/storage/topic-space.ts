@@ -14,12 +14,13 @@ import { CHECK_MS, checkFloor, floorOf, lacksInodes, type MeasuredFolder, mib, r
 
 const LAST_BYTES = 256 * 1024;
 /**
- * A disk counts as tight when its free space is below this multiple of the floor. That leaves time to delete before
- * appends fail.
+ * A disk counts as nearly full (`isTight`) below this multiple of the minimum free space, `floorOf`. That leaves time
+ * to delete events before appends fail.
  */
 const TIGHT_FLOORS = 4;
 /**
- * A topic measures again after writing this fraction of the free space, because other topics write to the same disk.
+ * The free space is measured again after the topic has written this fraction of it, because other topics write to the
+ * same disk.
  */
 const UNMEASURED_SHARE = 1 / 8;
 
@@ -28,7 +29,7 @@ export interface TopicSpaceOptions {
   readonly clock: Pick<Clock, "nowMs">;
   /** Returns how many bytes the topic has freed and not filled again. */
   readonly freedBytes: () => number;
-  /** Called when a write finds the disk below its reserve. */
+  /** Called when a write finds that the disk is low on space. */
   readonly onShort: (space: TopicSpace) => void;
 }
 
@@ -40,7 +41,7 @@ export class TopicSpace {
    */
   #space: DiskSpace | undefined;
   #measuredAtMs = Number.NEGATIVE_INFINITY;
-  /** The topic may write this many bytes before it measures again. */
+  /** How many more bytes the topic may write before the free space is measured again. */
   #unmeasuredBytes = 0;
 
   constructor(options: TopicSpaceOptions) {
@@ -61,12 +62,12 @@ export class TopicSpace {
     return (this.#space?.freeBytes ?? Number.POSITIVE_INFINITY) + (this.#space?.rootBytes ?? 0);
   }
 
-  /** The disk lacks this many bytes of its reserve. */
+  /** How many bytes must be freed to restore the space that is reserved for other programs. */
   get lackingBytes(): number {
     return this.#space === undefined ? 0 : Math.max(0, reserveOf(this.#space) - this.#space.freeBytes);
   }
 
-  /** Whether the disk is close to its floor, or has nearly no inodes left. */
+  /** Whether the disk is so full that this node's own appends will soon fail, or has nearly no inodes left. */
   get isTight(): boolean {
     return this.tightBytes > 0;
   }
@@ -76,7 +77,7 @@ export class TopicSpace {
     return this.#space !== undefined && (lacksInodes(this.#space) || this.writableBytes < 2 * floorOf(this.#space));
   }
 
-  /** The disk is tight until this many bytes are freed. */
+  /** How many bytes must be freed before `isTight` becomes false. */
   get tightBytes(): number {
     if (this.#space === undefined) return 0;
     // If inodes are scarce, ask for one byte, because deleting any file frees an inode.
@@ -84,12 +85,12 @@ export class TopicSpace {
     return Math.max(forInodes, TIGHT_FLOORS * floorOf(this.#space) - this.writableBytes);
   }
 
-  /** Whether the topics on this disk should delete what they may. */
+  /** Whether the disk is low on space, so that its topics should delete what their settings allow. */
   get isShort(): boolean {
     return this.lackingBytes > 0 || this.isTight;
   }
 
-  /** Whether the topic takes events from other nodes. */
+  /** Whether there is enough disk space to accept events from other nodes. */
   get takesCopies(): boolean {
     return this.lackingBytes === 0 || this.#refillBytes > 0;
   }
@@ -111,9 +112,9 @@ export class TopicSpace {
   }
 
   /**
-   * Wraps a disk so that it refuses events below the floor, as a full disk would. All events pass here, however they
-   * have entered the node. Among new files, only indexes are refused, because deletions and compactions need to create
-   * the other files.
+   * Wraps a disk so that writes of events fail below the minimum free space (`floorOf`), as on a full disk. All events
+   * pass through this wrapper, whatever their origin. Among new files, only indexes are refused, because deletions and
+   * compactions need to create the other files.
    */
   guard(disk: Disk): Disk {
     const guarded = (name: string, file: DiskFile) => (name.endsWith(".log") ? this.#guardFile(file) : file);
