@@ -17,7 +17,8 @@ const SHELL = /^-?(sh|bash|dash|zsh|fish|ksh|mksh|ash|tcsh|csh|pwsh|nu|elvish|xo
 const RUNNER_SCRIPT = /(^|\/)(npm|npx|pnpm|pnpx|yarn|yarnpkg)(-cli)?(\.[cm]?js)?$/;
 const MAX_DEPTH = 64;
 /**
- * Linux polls more often, because it reads /proc. Other platforms run `ps`, which takes several ms for each process.
+ * The interval is shorter on Linux, where a poll only reads /proc. On other platforms a poll runs `ps`, which takes
+ * several ms for each process.
  */
 const POLL_MS = process.platform === "linux" ? 500 : 1_500;
 
@@ -47,7 +48,10 @@ function readChain(pid: number): ProcessInfo[] {
   return chain;
 }
 
-/** Applies the rules above to a chain of ancestors that starts with the parent. */
+/**
+ * Selects the ancestors whose exit should stop the launcher, by the rules in this file's header. `chain` starts with
+ * the parent.
+ */
 export function selectAncestors(chain: readonly ProcessInfo[]): ProcessInfo[] {
   const selected: ProcessInfo[] = [];
   for (const [index, info] of chain.entries()) {
@@ -63,7 +67,10 @@ function isShell(info: ProcessInfo): boolean {
   return SHELL.test(info.name) || (info.name === "busybox" && /\bsh\b/.test(info.command));
 }
 
-/** npm and npx replace their command line by a title such as "npm start". Before that it is `node …/npm-cli.js start`. */
+/**
+ * Whether the process is a script runner such as npm. npm and npx replace their command line with a title such as "npm
+ * start". Until they do, the command line is `node …/npm-cli.js start`.
+ */
 function isRunner(info: ProcessInfo): boolean {
   if (/^(npm|npx|pnpm|yarn)\b/.test(info.name)) return true;
   const [first = "", second = ""] = info.command.split(" ");

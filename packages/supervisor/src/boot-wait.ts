@@ -20,8 +20,8 @@ export class BootWait {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    // The owner handles the error later. Without this handler, a boot that is aborted earlier would end the launcher
-    // with an unhandled rejection.
+    // The owner may await `ready` only later. Without this handler, a boot that fails before then would crash the
+    // launcher with an unhandled rejection.
     this.ready.catch(() => {});
     this.#spec = options.spec;
     this.#onStep = options.onStep;

@@ -1,8 +1,8 @@
 /**
- * The messages between the supervisor and its children, over Node.js's IPC channel.
- * Each message of a child is checked in full, because the child may be of another version or faulty. Calls between
- * the console and the supervisor use the same channel with `kind: "rpc-…"` (console-link.ts).
- * In an inline host, `slot` says which node a message is about. A process with a single node leaves it out.
+ * The messages between the supervisor and its children, over Node.js's IPC channel. Each message from a child is fully
+ * validated, because the child may be of another version or faulty. Calls between the console and the supervisor use
+ * the same channel with `kind: "rpc-…"` (console-link.ts). If several nodes share a process (`mesh up --inline`),
+ * `slot` identifies the node that a message concerns. A process with a single node omits `slot`.
  */
 import type { ReadyInfo } from "./types.js";
 import { isLabel, isNodeId, isNodeName, isRecord, isSeed, isSlot } from "./validate.js";
@@ -65,8 +65,8 @@ export function parseChildMessage(raw: unknown): ChildMessage | undefined {
 }
 
 /**
- * Tells the launcher's commands from the other messages on the channel. Only `kind` is checked, because a child trusts
- * the launcher that chose its program.
+ * Whether a message on the IPC channel is a command from the launcher. Only `kind` is checked, because a child trusts
+ * the launcher that started it.
  */
 export function isParentMessage(raw: unknown): raw is ParentMessage {
   return isRecord(raw) && ["stop", "add", "remove"].includes(raw.kind as string);
@@ -75,7 +75,7 @@ export function isParentMessage(raw: unknown): raw is ParentMessage {
 function parseReady(raw: Record<string, unknown>): ReadyInfo | undefined {
   const { id, name, mesh, type, addresses, seed, bootMs, bootTraceId, pid } = raw;
   if (!isNodeId(id) || !isNodeName(name) || !isLabel(mesh) || !isLabel(type)) return undefined;
-  // The name follows from the id. A message in which they do not match is invalid.
+  // A node's name is derived from its mesh, type and id. Reject a message whose name does not match them.
   if (!name.startsWith(`${mesh}.${type}.`) || !id.startsWith(name.slice(mesh.length + type.length + 2)))
     return undefined;
   if (!texts(addresses, MAX_ADDRESSES) || !isSeed(seed) || !seed.startsWith(`${id}@`)) return undefined;

@@ -1,7 +1,6 @@
 /**
- * Builds the command and the environment of each child process, including its seeds. Seeds are
- * chosen at each start, so that a restarted node gets those of nodes that are running now.
- * Owner: the supervisor.
+ * Builds the command and the environment of each child process, including its seeds. Seeds are chosen at each start, so
+ * that a restarted node joins through nodes that are still running. Owner: the supervisor.
  */
 import type { ManagedChildOptions } from "./managed-child.js";
 import { baseEnvironment, nodeEnvironment } from "./node-environment.js";
@@ -12,10 +11,13 @@ const OWN_SEEDS = 3;
 /** The number of seeds that a node gets for each other mesh. */
 const OTHER_SEEDS = 2;
 
-/** Returns up to `count` seeds of ready nodes in a mesh. `except` is the slot of the new node itself. */
+/**
+ * Returns up to `count` seeds of ready nodes in a mesh. `except` excludes the node that is being started, by its slot
+ * id.
+ */
 export type PickSeeds = (mesh: string, count: number, except?: string) => string[];
 
-/** What a node is started with, besides its tickets. */
+/** The settings with which a node is started, except for its tickets. */
 interface NodeStart extends NodeSpec {
   readonly slot: string;
   readonly dataDir: string;
@@ -37,10 +39,13 @@ export class ChildSettings {
     this.baseEnv = baseEnvironment(options.env ?? process.env);
   }
 
-  /** `label` is the prefix of the child's lines in the log. It is the slot, if the child has one. */
+  /**
+   * Returns the options for starting a child process. `label` prefixes the child's output in the log. For a node, the
+   * label is its slot id.
+   */
   child(entry: string, env: Readonly<Record<string, string>>, label: string, dataDir?: string): ManagedChildOptions {
     const { log, placeFor } = this.#options;
-    // A JSON log line gets no prefix, because it already names its node.
+    // Do not prefix a JSON log line, because it already contains the node's name.
     const onLine = log && ((line: string) => log(line.startsWith("{") ? line : `${label}: ${line}`));
     const place = dataDir === undefined ? undefined : placeFor?.(label, dataDir);
     return {

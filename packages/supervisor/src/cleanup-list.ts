@@ -1,7 +1,8 @@
 /**
- * The list of processes, directories and files that the watchdog cleans up if the launcher dies.
- * The launcher and the watchdog each have a copy. The launcher sends each change as a line over the pipe, and a new watchdog gets the whole list.
- * Owner: Watchdog and watchdog-process. The `forget-…` lines remove entries, and their number has a limit.
+ * The list of processes, directories and files that the watchdog process cleans up if the launcher dies. The launcher
+ * and the watchdog each have a copy. The launcher sends each change as a line of JSON over a pipe, and sends the whole
+ * list to a restarted watchdog. Owner: Watchdog and watchdog-process. The `forget-…` operations remove entries, and the
+ * list holds at most `MAX_ENTRIES`.
  */
 import { lstatSync, rmSync } from "node:fs";
 import { isAbsolute } from "node:path";
@@ -48,7 +49,10 @@ export class CleanupList {
       .length;
   }
 
-  /** Removes each directory and file, unless it was replaced in the meantime or contains events of topics. Never follows a link. */
+  /**
+   * Removes each listed directory and file, unless it has been replaced in the meantime or contains stored events.
+   * Symbolic links are never followed.
+   */
   removeAll(): void {
     for (const line of this.lines()) if ("inode" in line) removeExactly(line.path, line.inode, line.op === "directory");
   }

@@ -1,9 +1,10 @@
 /**
- * Calls and events between the console process and the supervisor. They use the same IPC channel as the child protocol, with `kind: "rpc-…"`.
- * Both ends can call, answer and announce events. If the channel breaks, all waiting calls fail at once. A restarted console gets a new link.
+ * Implements RPC between the console process and the supervisor. The messages use the same IPC channel as the child
+ * protocol, with `kind: "rpc-…"`. Both ends can call, answer and announce events. If the channel breaks, all pending
+ * calls fail at once. A new `Link` is created for a restarted console.
  *
- * Bounds: each end limits the calls that wait for an answer, the calls that it is answering, and the events that are not sent yet. Above the limit,
- * calls are rejected and events are dropped.
+ * Bounds: each end limits the calls that wait for an answer, the calls that it is answering, and the events that are
+ * not sent yet. Above the limit, calls are rejected and events are dropped.
  */
 import { failureOf, RemoteError, SupervisorError } from "./errors.js";
 import type { ManagedNode, NodeSpec, ReadyNode, SpawnManyResult, StopOutcome } from "./types.js";
@@ -52,7 +53,7 @@ export interface Link<RemoteOps extends OperationTable> {
   sizes(): { consoleWaitingCalls: number; consoleQueuedEvents: number };
 }
 
-/** The part of `ChildProcess` and of `process` that a link uses. */
+/** The part of `ChildProcess` and of `process` that the RPC channel uses. */
 export interface LinkPort {
   readonly connected?: boolean;
   send?(message: unknown, callback: (error: Error | null) => void): boolean;
@@ -60,7 +61,10 @@ export interface LinkPort {
   off(event: "message" | "disconnect", listener: (value?: unknown) => void): unknown;
 }
 
-/** Creates the console's end of the link. Returns undefined if the process was not started by a supervisor. */
+/**
+ * Creates the console's end of the RPC channel to the supervisor. Returns undefined if the process was not started by a
+ * supervisor.
+ */
 export function connectSupervisor<
   RemoteOps extends OperationTable = SupervisorOperations,
   LocalOps extends OperationTable = OperationTable,
@@ -79,8 +83,8 @@ interface WaitingCall {
 }
 
 /**
- * Creates one end of the link. The launcher calls this function directly. If the other process ends, calls fail with
- * `goneCode`.
+ * Creates one end of the RPC channel between the console and the supervisor. The launcher calls this function directly.
+ * If the other process ends, calls fail with `goneCode`.
  */
 export function createLink(
   port: LinkPort,

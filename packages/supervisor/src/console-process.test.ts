@@ -119,7 +119,7 @@ test("a console that does not listen within its time limit is ended", async () =
   const { inlineEntry: _, ...options } = bench.options;
   const supervisor = new Supervisor({ ...options, dataDir: bench.dataDir() });
   open.push(supervisor);
-  // Node.js runs the script given by -e. The console's entry is only an argument of it.
+  // With -e, Node.js runs this idle script instead of the console's entry file, so the console never listens.
   const nodeArgs = ["-e", "setInterval(() => {}, 1000)"];
   const silent = { entry: bench.consoleEntry, mesh: "mesh1", port: 0, token: "tok", nodeArgs, listenTimeoutMs: 300 };
   await expect(supervisor.startConsole(silent)).rejects.toMatchObject({

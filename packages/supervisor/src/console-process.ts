@@ -14,7 +14,7 @@ import type { ReadyInfo, SupervisorEvent } from "./types.js";
 export interface ConsoleOptions {
   /** JavaScript file of the console. */
   readonly entry: string;
-  /** The console's own mesh. It observes all other meshes of the supervisor. */
+  /** The console's own mesh. The console observes all other meshes of the supervisor. */
   readonly mesh: string;
   /** 0 selects a free port, which is kept after a restart. */
   readonly port: number;
@@ -25,13 +25,16 @@ export interface ConsoleOptions {
   readonly handlers?: Handlers<OperationTable>;
   readonly nodeArgs?: readonly string[];
   /**
-   * Time limit for the first start, until the console listens. Default 60,000,
-   * because a busy machine takes long and nothing works without the console.
+   * The time within which the console must listen after its first start. Default 60,000. The limit is generous because
+   * a busy machine starts slowly, and the cluster cannot be used without the console.
    */
   readonly listenTimeoutMs?: number;
 }
 
-/** Pauses before the attempts to restart the console. The last one repeats. All are well below the 5 s within which it has to be back. */
+/**
+ * The delays before successive attempts to restart the console. The last delay is used for all further attempts. All
+ * delays are well below the 5 s within which the console has to be back.
+ */
 const BACKOFF_MS = [50, 500, 1_000, 2_000] as const;
 const HEALTHY_AFTER_MS = 30_000;
 const DEFAULT_LISTEN_TIMEOUT_MS = 60_000;
@@ -52,7 +55,7 @@ export class ConsoleProcess {
   #closed = false;
   #hasListened = false;
   #startedAt = 0;
-  /** Settles `start`, once. */
+  /** Resolves or rejects the promise of `start`. It is used only for the console's first start. */
   #settleFirst: { resolve: () => void; reject: (error: SupervisorError) => void } | undefined;
 
   constructor(
@@ -103,7 +106,10 @@ export class ConsoleProcess {
     this.#link?.announce(event, data);
   }
 
-  /** Passes on a connection that the launcher accepted. If the console is down, the connection is closed. */
+  /**
+   * Hands a TCP connection that the launcher has accepted over to the console. If the console is down, the connection
+   * is closed.
+   */
   handOver(socket: Socket): void {
     const child = this.#child?.process;
     if (child?.connected !== true) socket.destroy();
@@ -165,7 +171,7 @@ export class ConsoleProcess {
       this.#settleFirst?.reject(
         new SupervisorError("MESH_E_SPAWN_FAILED", `console: ${message.code}: ${message.message}`, { child: message }),
       );
-      // A console that has reported a failure but does not exit would block the next attempt.
+      // Kill a console that has reported a failure but does not exit, because the restart waits for its exit.
       const timer = setTimeout(() => child.signal("SIGKILL"), FAILED_EXIT_MS);
       void child.exited.then(() => clearTimeout(timer));
     }

@@ -93,7 +93,10 @@ export class SupervisorError extends Error {
   }
 }
 
-/** An error from the other end of the link between the console and the supervisor, with its original code, message and hint. */
+/**
+ * An error from the other end of the RPC channel between the console and the supervisor, with its original code,
+ * message and hint.
+ */
 export class RemoteError extends Error {
   readonly code: string;
   readonly hint: string;

@@ -1,4 +1,4 @@
-/** The launcher's supervisor, and the ends of its links in its child processes. */
+/** Exports the launcher's `Supervisor`, and the functions with which its child processes connect to it. */
 export { watchAncestors } from "./ancestors.js";
 export { connectSupervisor, type Link, type OperationTable, type SupervisorOperations } from "./console-link.js";
 export type { ConsoleProcess } from "./console-process.js";

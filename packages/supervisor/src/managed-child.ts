@@ -1,8 +1,8 @@
 /**
- * One child process of the launcher: its start, messages, signals, output and exit.
- * The child runs in its own session. Ctrl+C in the terminal therefore reaches only the launcher, which then stops its nodes in an orderly way. If the
- * launcher dies, the child exits by itself when the IPC channel breaks, and the watchdog ends any that do not.
- * Owner: NodeProcess, InlineHost or ConsoleProcess. It ends with the process.
+ * Manages one child process of the launcher: its start, messages, signals, output and exit. The child runs in its own
+ * session. Ctrl+C in the terminal therefore reaches only the launcher, which then stops its nodes gracefully. If the
+ * launcher dies, the child exits by itself when the IPC channel breaks. The watchdog process kills any child that fails
+ * to exit. Owner: NodeProcess, InlineHost or ConsoleProcess. The object's life ends with the process.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Readable } from "node:stream";
@@ -12,7 +12,10 @@ import type { Watchdog } from "./watchdog.js";
 
 /** SIGTERM follows the stop message after this share of the grace period, in case the child does not read its messages. */
 const TERM_AT_SHARE = 0.6;
-/** How long to wait after the exit for the child's last messages and lines. A grandchild that holds a pipe open cannot delay the exit any longer. */
+/**
+ * How long to wait for the child's last messages and output after it has exited. Without this limit, a grandchild that
+ * holds a pipe open would delay the report of the exit indefinitely.
+ */
 const DRAIN_MS = 250;
 
 export interface ManagedChildOptions {
@@ -99,8 +102,8 @@ export class ManagedChild {
 const MAX_TAIL_CHARS = 4_096;
 
 /**
- * Keeps the last lines that a child process wrote, for the message if it fails. Also passes each complete line to the log.
- * Memory is limited, whatever the child writes. A line above the limit is cut.
+ * Keeps the last lines that a child process wrote, for the error message if the child fails. It also passes each
+ * complete line to the log. Overlong lines are truncated, so memory use is bounded whatever the child writes.
  */
 class OutputTail {
   #tail = "";

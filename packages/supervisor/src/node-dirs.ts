@@ -1,10 +1,10 @@
 /**
- * The data directories of the nodes, `<dataDir>/nodes/<name>.<number>` with mode 0700. A marker file names the launcher
- * that uses the directory, by pid and start time.
+ * Manages the data directories of the nodes, `<dataDir>/nodes/<name>.<number>` with mode 0700. A marker file identifies
+ * the launcher that uses the directory, by pid and start time.
  *
  * Each directory contains a private key, so it is removed when the supervisor forgets its node, or at the next start
- * after a crash. A directory stays if it is persistent (`lasts`), or if it contains events of topics. The next node
- * with the same directory name then reuses it. Only `delete` removes events.
+ * after a crash. A directory is kept if it is persistent (`lasts`), or if it contains stored events. The next node with
+ * the same directory name then reuses it. Only `delete` removes events.
  *
  * Symbolic links, directories without a marker and directories of other running launchers are left alone.
  */
@@ -37,7 +37,8 @@ export class NodeDirs {
   }
 
   /**
-   * Creates a new slot. It reuses a directory of this name that an earlier node has left, or else creates a directory.
+   * Returns a data directory and a slot id for a new node. The slot id identifies the node even before it has a name.
+   * If an earlier node has left a directory with this name, that directory is reused.
    */
   take(name: string, lasts: boolean): { readonly slot: string; readonly dataDir: string } {
     const pathOf = (number: number) => join(this.root, `${name}.${number}`);
@@ -45,7 +46,7 @@ export class NodeDirs {
     const left = numbers.find((number) => !isHeld(parseMark(markerOf(pathOf(number)))));
     const path = pathOf(left ?? (numbers.at(-1) ?? 0) + 1);
     try {
-      // Somebody may have removed the data directory of the running cluster.
+      // Create the parent directories too, because somebody may have removed them while the cluster runs.
       mkdirSync(path, { recursive: true, mode: 0o700 });
       writeFileSync(join(path, MARKER), JSON.stringify({ ...this.#owner, lasts }), { mode: 0o600 });
     } catch (cause) {
@@ -73,7 +74,7 @@ export class NodeDirs {
     }
   }
 
-  /** The numbers of the directories of this name, the smallest first. */
+  /** Returns the numbers of the existing directories `<name>.<number>`, in ascending order. */
   #numbersOf(name: string): number[] {
     const entries = existsSync(this.root) ? readdirSync(this.root) : [];
     return entries
@@ -94,10 +95,10 @@ export class NodeDirs {
       const path = join(this.root, entry.name);
       const marker = entry.isDirectory() ? markerOf(path) : undefined;
       const owner = parseMark(marker);
-      // An unknown directory stays.
+      // Keep a directory that has no valid marker, belongs to a running launcher, or contains events.
       if (owner === undefined || isHeld(owner) || hasEvents(path)) continue;
-      // Markers of older versions have no `lasts` field. In those versions, temporary directories were named like
-      // slots.
+      // Markers of older versions have no `lasts` field. In those versions, a directory was temporary if its name was a
+      // slot id, such as `n9-00000000`.
       if (marker?.lasts ?? !isSlot(entry.name)) continue;
       this.delete(path);
       removed.push(entry.name);

@@ -1,4 +1,7 @@
-/** However the launcher ends, it leaves no process behind, not even a frozen or unresponsive one, and no key on disk. */
+/**
+ * Tests that the launcher, however it ends, leaves behind no process, not even a frozen or unresponsive one, and no
+ * private key on disk.
+ */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -65,7 +68,7 @@ test("SIGKILL of the launcher", async () => {
   process.kill(report.launcherPid, "SIGKILL");
   await until(noneLeft(pids), "all processes gone");
   expect(existsSync(report.consoleFile)).toBe(false);
-  // The directory `nodes` may remain, but it contains no key that nobody needs.
+  // Only the directory that contains events remains. All other node directories have been removed with their keys.
   expect(listDir(report.nodesDir)).toEqual([withEvents]);
 });
 
@@ -104,7 +107,8 @@ test("after SIGKILL of launcher and watchdog together, all processes that are no
 });
 
 test("SIGKILL of a process above the launcher that stays a zombie", async () => {
-  // node -> node -> launcher. The test kills the middle process, and the upper one never collects it.
+  // The launcher runs as the child of a wrapper process, which the test kills. The wrapper's own parent does not reap
+  // it, so it stays a zombie.
   const middle = "require('child_process').spawn(process.argv[1], process.argv.slice(2), { stdio: 'inherit' })";
   const { report, pids } = await launch((node, args) => [node, ["-e", middle, node, ...args]]);
   const middlePid = started.at(-1)!.pid!;

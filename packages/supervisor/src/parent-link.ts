@@ -1,6 +1,6 @@
 /**
- * The child's end of the child protocol. Node processes, inline hosts and the console use it to talk to the supervisor that started them.
- * If the channel breaks, the launcher is gone, and the process exits.
+ * The child's end of the IPC protocol with the supervisor (child-protocol.ts). Node processes and the console use it to
+ * talk to the supervisor that started them. If the channel breaks, the launcher has died, so the child exits.
  */
 import { Socket } from "node:net";
 import { type ChildMessage, isParentMessage, type ParentMessage } from "./child-protocol.js";

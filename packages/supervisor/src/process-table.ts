@@ -1,9 +1,9 @@
 /**
- * The table of the supervisor's nodes. It also enforces the size of the pool. A node counts towards the pool while it
+ * The table of the supervisor's nodes. It also enforces the limit `maxNodes`. A node counts towards that limit while it
  * waits, boots, runs, stops or restarts. The check and the additions happen without an `await` in between, so parallel
  * calls cannot exceed the limit together.
  *
- * Owner: the supervisor. The entry of a node that has ended stays, so that a restart can reuse its identity. At most
+ * Owner: the supervisor. The entry of a node that has ended is kept, so that a restart can reuse its identity. At most
  * `maxNodes` such entries are kept. The supervisor forgets the oldest entry first, and leaves that node's events on
  * disk.
  */
@@ -12,13 +12,15 @@ import type { NodeRun } from "./node-process.js";
 import type { ManagedNode, NodeSpec, ReadyNode, StopOutcome } from "./types.js";
 import { isSlot } from "./validate.js";
 
-/** What the supervisor knows of a node. Everybody else gets a copy of `node`. */
+/**
+ * The supervisor's internal, mutable record of a node. Callers outside the supervisor receive only copies of `node`.
+ */
 export interface Entry {
   /** The name, the id and the other reported fields are kept during a restart, because the identity stays the same. */
   readonly node: { -readonly [Field in keyof ManagedNode]: ManagedNode[Field] };
   /** Whether the directory outlives the cluster even without events. */
   readonly lasts: boolean;
-  /** What the supervisor wants from the node. An exit is unexpected only if this is `run`. */
+  /** What the supervisor last asked the node to do. An exit is unexpected only if the intent is `run`. */
   intent: "run" | "restart" | "kill" | "stop";
   run: NodeRun | undefined;
   stopping: Promise<StopOutcome> | undefined;
@@ -74,7 +76,10 @@ export class ProcessTable {
     return entry;
   }
 
-  /** Two names can collide, because they contain only 24 bits of the id. The second node is then reachable only by its slot. */
+  /**
+   * Finds a node by its slot id or its name. Two nodes can have the same name, because a name contains only 24 bits of
+   * the id. The second node can then be found only by its slot id.
+   */
   find(ref: string): Entry | undefined {
     return isSlot(ref) ? this.#bySlot.get(ref) : this.all().find(({ node }) => node.name === ref);
   }

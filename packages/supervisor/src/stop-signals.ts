@@ -1,7 +1,7 @@
 /**
- * Handles the stop signals of the launcher. The first asks for an orderly stop, and a later one for an immediate exit.
- * A single Ctrl+C can arrive up to three times, from the terminal, npm and the
- * bootstrap script. Signals within a second of the first are therefore ignored.
+ * Handles the launcher's stop signals. The first signal starts a graceful stop, and a later signal forces an immediate
+ * exit. A single Ctrl+C can arrive up to three times, from the terminal, npm and the bootstrap script. Signals within a
+ * second of the first are therefore ignored.
  */
 import { stopSignals } from "@meshwork/telemetry/process";
 

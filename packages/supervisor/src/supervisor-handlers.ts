@@ -1,6 +1,6 @@
 /**
- * The supervisor's operations for the console. Their parameters are checked here and in the
- * supervisor, so that a faulty or compromised console can do nothing that is not allowed.
+ * The operations that the console can call on the supervisor. Their parameters are validated here and in the
+ * supervisor, so that even a faulty or compromised console is limited to valid requests.
  */
 import type { PickSeeds } from "./child-settings.js";
 import type { Handlers, SupervisorOperations } from "./console-link.js";

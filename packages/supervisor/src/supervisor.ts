@@ -39,8 +39,8 @@ const DEFAULT_MAX_NODES = 64;
 const DEFAULT_BOOT_TIMEOUT_MS = 15_000;
 const DEFAULT_STOP_GRACE_MS = 4_000;
 /**
- * The longest time that nodes get to stop during `close()`. The launcher has to end within 5 s, and also needs half a
- * second to notice a dead ancestor, and time to clean up.
+ * The longest grace period for nodes during `close()`. The launcher has to end within 5 s. Of that time, it may need
+ * half a second to notice that its parent process has died, and some more to clean up.
  */
 const MAX_CLOSE_GRACE_MS = 3_500;
 /** After this time, `close()` no longer waits for a process that survived SIGKILL. The watchdog keeps trying. */
@@ -96,7 +96,10 @@ export class Supervisor {
     return this.#boot(this.#admit(validateSpawn(request), 1)[0]!);
   }
 
-  /** Starts `count` nodes with the same settings. If the pool has no room for all of them, it starts none and rejects with MESH_E_POOL_FULL. */
+  /**
+   * Starts `count` nodes with the same settings. If that would exceed `maxNodes`, it starts none and rejects with
+   * MESH_E_POOL_FULL.
+   */
   async spawnMany(request: NodeSpec & { readonly count: number }): Promise<SpawnManyResult> {
     const { count, ...rest } = request ?? {};
     const spec = validateSpawn(rest as NodeSpec);
@@ -289,7 +292,10 @@ export class Supervisor {
     return { slot, dataDir, lasts };
   }
 
-  /** There must be no `await` between the check and the last `add`. Otherwise parallel calls could exceed the pool. */
+  /**
+   * Adds `count` nodes to the process table. There must be no `await` between the capacity check and the last `add`.
+   * Otherwise parallel calls could exceed `maxNodes`.
+   */
   #admit(spec: NodeSpec, count: number): Entry[] {
     if (this.#closing) throw new SupervisorError("MESH_E_SUPERVISOR_CLOSED", "");
     this.#table.checkRoom(count);
@@ -341,7 +347,8 @@ export class Supervisor {
       return node;
     } catch (error) {
       span?.setStatus({ code: 2, message: failureOf(error).message.slice(0, 512) });
-      // If a stop or a close interrupted the boot, that call ends the process in an orderly way.
+      // Abort the process, unless `stop` or `close` interrupted the boot. Those calls end the process gracefully
+      // themselves.
       if (entry.intent === "run") run.abort();
       await run.exited;
       throw error;
@@ -411,14 +418,14 @@ export class Supervisor {
       await run.exited;
       span?.end();
     }
-    // If the node was stopped or killed in the meantime, that takes precedence.
+    // If `stop` or `kill` was called during the restart, keep that intent, so that the node does not boot again.
     if ((entry.intent as Entry["intent"]) === "restart") entry.intent = "run";
     return this.#boot(entry);
   }
 
   /**
-   * A node without a process keeps its identity for the next start. A node that was never ready has no identity, and is
-   * forgotten.
+   * Updates the entry of a node whose process has ended. The entry is kept, so that the next start reuses the identity.
+   * A node that was never ready has no identity, and is forgotten.
    */
   #settle(entry: Entry): void {
     if (entry.node.id === undefined) this.#forget(entry);
@@ -431,7 +438,8 @@ export class Supervisor {
       this.#dirs.release(entry.node.dataDir, entry.lasts);
       this.#watchdog.forgetDirectory(entry.node.dataDir);
     } catch (error) {
-      // The watchdog still has the directory on its list, and the next start tries again.
+      // Only log the error. The watchdog still has the directory on its cleanup list, and the next launcher also tries
+      // to remove it.
       this.#options.log?.(`could not remove ${entry.node.dataDir}: ${failureOf(error).message}`);
     }
     entry.node.state = "exited";
@@ -462,7 +470,8 @@ export class Supervisor {
     const outcome = await Promise.race([all, bound]);
     clearTimeout(timer);
     for (const entry of entries) this.#forget(entry);
-    // If a process survived SIGKILL, the watchdog gets no goodbye. It then tries again when the launcher ends.
+    // If a process survived SIGKILL, leave the watchdog running. It then tries to kill that process again when the
+    // launcher exits.
     if (outcome !== "late") await this.#watchdog.close();
     this.#dirs.close();
   }

@@ -1,11 +1,11 @@
 /**
- * What the supervisor takes and reports. Its class is in supervisor.ts. Fields with
- * `…AtMs` are wall-clock times in ms since the epoch, for display only.
+ * The types of the options, results and events of `Supervisor` (supervisor.ts). Fields ending in `AtMs` are wall-clock
+ * times in ms since the epoch, for display only.
  */
 import type { Telemetry } from "@meshwork/telemetry";
 
 export interface SupervisorOptions {
-  /** JavaScript file that runs one node and speaks the child protocol. */
+  /** The JavaScript file that runs one node and exchanges the messages of child-protocol.ts with the supervisor. */
   readonly nodeEntry: string;
   /** JavaScript file that runs many nodes in one process. If it is set, all nodes share that process. */
   readonly inlineEntry?: string;
@@ -23,13 +23,16 @@ export interface SupervisorOptions {
    * contain events are kept.
    */
   readonly directoryLasts?: (spec: NodeSpec) => boolean;
-  /** The largest number of nodes, which parallel calls cannot exceed either. Default 64. */
+  /** The maximum number of nodes. The limit also holds for concurrent calls. Default 64. */
   readonly maxNodes?: number;
-  /** Source of the environment variables that nodes may get (see node-environment.ts). Default `process.env`. */
+  /**
+   * The environment from which the allowed variables are passed on to nodes (see node-environment.ts). Default
+   * `process.env`.
+   */
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** `ip:port` for the nodes' MESH_BIND_ADDR. With more than one node, the port has to be 0. */
   readonly bind?: string;
-  /** The console's telemetry intake, for the nodes' MESH_TELEMETRY_URL and MESH_TELEMETRY_TOKEN. */
+  /** The console's endpoint for telemetry. It is passed to the nodes as MESH_TELEMETRY_URL and MESH_TELEMETRY_TOKEN. */
   readonly intake?: TelemetryIntake;
   /** The meshes of this cluster, including those without a running node. */
   readonly meshes: readonly string[];
@@ -59,8 +62,8 @@ export interface SupervisorOptions {
 
 export interface ProcessPlace {
   /**
-   * Arguments before the command line. The first is a command that replaces itself with the
-   * rest (`exec`), so that the pid and the IPC channel stay the same. Empty for none.
+   * A wrapper command that is put before the process's command line, or an empty array. The wrapper must `exec` the
+   * rest of the command line, so that the pid and the IPC channel stay the same.
    */
   readonly prefix: readonly string[];
   /** Variables to add to the process's environment. They replace existing ones. */

@@ -10,7 +10,10 @@ const NAME = /^[a-z0-9][a-z0-9-]{0,62}\.[a-z0-9][a-z0-9-]{0,62}\.[0-9a-f]{6,64}$
 const SLOT = /^n[0-9]{1,9}-[0-9a-f]{8}$/;
 const SEED = /^[0-9a-f]{64}@[0-9A-Fa-f.:[\]]{2,60}:[0-9]{1,5}$/;
 
-/** The largest budgets that are accepted. A higher budget more likely means a wrong unit than a real machine. */
+/**
+ * The largest CPU and memory budgets that are accepted. A higher value is more likely a mistake in the unit than a real
+ * machine.
+ */
 const MAX_CPU_BUDGET_CORES = 4_096;
 const MAX_RAM_BUDGET_BYTES = 2 ** 50;
 

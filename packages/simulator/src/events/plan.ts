@@ -19,7 +19,7 @@ export interface Plan {
   readonly keepers: number;
   readonly others: number;
   readonly leaves: number;
-  /** Whether full members compress events on their longer links. */
+  /** Whether nodes other than leaves use the compression setting `auto`. Leaves always compress. */
   readonly compresses: boolean;
   readonly programs: readonly Program[];
   readonly faults: readonly Fault[];

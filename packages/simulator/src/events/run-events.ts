@@ -33,7 +33,10 @@ const MAX_RUN_MS = 4 * 3_600_000;
  * 20 ms.
  */
 const MAX_RANGES_OF_STEP = 2_000_000;
-/** The largest weight that a position may reach in a schedule. Logs refuse positions that are ten times as heavy. */
+/**
+ * The largest estimated processing cost (weight) that a position may reach in a run. Logs refuse positions at ten times
+ * this cost.
+ */
 const MAX_WEIGHT = WEIGHT_MARGIN / 10;
 
 export interface EventsOptions {

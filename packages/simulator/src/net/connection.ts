@@ -1,10 +1,10 @@
 /**
- * A connection between two hosts, with its lanes. A lane is one direction of a stream and is ordered and reliable. A
- * lost frame is sent again after a timeout that doubles each time, and delays only its own lane (QUIC streams, RFC 9000
- * §2, RFC 9002 §6.2).
+ * A simulated connection between two hosts, with its lanes. A lane is one direction of a stream, and is ordered and
+ * reliable. A lost frame is retransmitted after a timeout that doubles each time, and delays only its own lane (QUIC
+ * streams, RFC 9000 §2, RFC 9002 §6.2).
  *
- * `Network` stores for each host which connections it still has. Owner: Network; a connection ends when neither end has
- * it. Its lanes end with it. The node that opened a stream removes its lanes when the stream has finished.
+ * Owner: `Network`, which stores the open connections of each host. A connection and all its lanes end when both hosts
+ * have dropped it. The lanes of a finished stream are removed earlier, by the node that opened the stream.
  */
 import type { Host } from "../core/host.js";
 import type { HelloExchange } from "./hello-exchange.js";
@@ -16,7 +16,9 @@ export interface Frame {
 
 export class Lane {
   readonly id: number;
-  /** When the last frame arrives. Later frames never arrive earlier. */
+  /**
+   * The arrival time of the frame that was sent last. To keep the order, no later frame may arrive before this time.
+   */
   lastAtMs = 0;
   /** Frames that wait while the path is blocked. */
   held: Frame[] | undefined;
@@ -31,13 +33,15 @@ interface ConnectionEnd {
   readonly host: Host;
   /** The value of `Host.life` when the connection was made. It changes when the host restarts. */
   readonly life: number;
-  /** Since when the end has received nothing. Undefined if it has not noticed a silence. */
+  /**
+   * The time since which this end of the connection has received nothing. Undefined if it has not noticed a silence.
+   */
   silentSinceMs: number | undefined;
-  /** How many nudges and acknowledgements this end received. */
+  /** The number of QUIC-level probes (`Network.nudge`), and of their acknowledgements, that this end has received. */
   packets: number;
   /** True once this end has dropped the connection. It then answers packets with a reset. */
   isLost: boolean;
-  /** The lane for gossip. Most connections have no other lane. */
+  /** The outgoing stream for gossip. Most connections have no other stream. */
   main: Lane | undefined;
 }
 
@@ -49,7 +53,7 @@ export class Connection {
   readonly a: ConnectionEnd;
   readonly b: ConnectionEnd;
   lastUsedMs: number;
-  /** The exchange of hellos. Undefined if the nodes admit every peer. */
+  /** The handshake in which both nodes decide whether to admit each other. Undefined if the nodes admit every peer. */
   hellos: HelloExchange | undefined;
   #others: Map<number, Lane> | undefined;
 

@@ -1,8 +1,9 @@
 /**
- * The hello exchange of nodes that admit only some peers. The dialler sends its hello first. The accepting node checks
- * that hello before it answers, as `packages/transport` does (hello.ts), and the dialler checks the answer.
+ * Simulates the handshake between nodes that admit only some peers. The dialling node sends its `hello` message first.
+ * The accepting node checks that message before it answers with its own, as `packages/transport` does (hello.ts). The
+ * dialling node then checks the answer.
  *
- * Owner: one per connection; it ends with the exchange.
+ * Owner: the connection, which has one exchange.
  */
 import type { Host } from "../core/host.js";
 

@@ -47,7 +47,7 @@ function pair(profile: Partial<NetProfile> = {}) {
   return { world, network, a: programs[0]!, b: programs[1]! };
 }
 
-/** Like `pair`, but already connected and with empty records. */
+/** Like `pair`, but the hosts are already connected, and their lists of received frames are empty. */
 function connected(profile: Partial<NetProfile> = {}) {
   const net = pair(profile);
   net.network.send(0, 1, 0, "hello", 10);
@@ -90,7 +90,7 @@ test("frames on a lane keep their order despite losses and do not delay other la
       Array.from({ length: 100 }, (_, index) => index),
     );
   }
-  // The lanes do not wait for each other's losses.
+  // A lost frame delays only its own stream, so the two streams have different arrival times.
   expect(arrived("0").map((words) => words[0])).not.toEqual(arrived("1").map((words) => words[0]));
   expect(Number(frames.at(-1)![0])).toBeGreaterThan(1_000 + 50);
 });

@@ -25,8 +25,8 @@ import type { LossReason, Program, Traffic } from "./program.js";
 const DIAL_QUEUE_FRAMES = 256;
 const SCAN_INTERVAL_MS = 1_000;
 /**
- * How long all connections are checked after the last change of a fault. By then, affected connections are gone: twice
- * the idle timeout, plus some margin.
+ * How long connections are scanned for silence after a fault has begun or ended. The value is twice the idle timeout
+ * plus a margin, by which time all affected connections have timed out.
  */
 const SCAN_AFTER_MS = 75_000;
 const SWEEP_INTERVAL_MS = 10_000;
@@ -84,7 +84,7 @@ export class Network {
     end.dialTimes = new DialTimes();
   }
 
-  /** Kills the host's process. Its peers get no notice. */
+  /** Kills the host's process without notifying its peers. */
   kill(index: number): void {
     const end = this.#end(index);
     if (!end.host.up) return;
@@ -106,7 +106,7 @@ export class Network {
     this.#watchForSilence();
   }
 
-  /** If the process was frozen for longer than QUIC's idle timeout, its connections have timed out. */
+  /** Resumes a frozen host. If it was frozen for longer than QUIC's idle timeout, it loses all its connections. */
   thaw(index: number): void {
     const end = this.#end(index);
     if (!end.host.frozen) return;
@@ -128,7 +128,10 @@ export class Network {
     return 2 * this.paths.latencyMs(index, peer) + this.profile.jitterMs;
   }
 
-  /** How long a dial of this host takes, judging by recent ones. 0 if a connection exists. */
+  /**
+   * Estimates from the host's recent dials how long connecting to the peer would take. Returns 0 if a connection
+   * exists.
+   */
   connectMs(index: number, peer: number): number {
     return this.connected(index, peer) ? 0 : this.#end(index).dialTimes.recentMs(this.world.nowMs);
   }
@@ -137,7 +140,10 @@ export class Network {
     return this.#end(index).connections.size;
   }
 
-  /** Queues one frame on a lane, and dials if there is no connection. Never fails immediately. */
+  /**
+   * Queues one frame on the stream numbered `lane`, and dials if there is no connection. This call never fails
+   * synchronously.
+   */
   send(from: number, to: number, lane: number, payload: unknown, bytes: number): void {
     const end = this.#end(from);
     const frame: Frame = { payload, bytes };
@@ -181,7 +187,10 @@ export class Network {
     if (connection !== undefined) this.#sendOwn(connection, from, to, true);
   }
 
-  /** How many nudges and their acknowledgements this end received on its connection to the peer. Frames of programs do not count. */
+  /**
+   * Returns how many packets of `nudge`, and acknowledgements of such packets, the host has received from the peer.
+   * Frames that programs send are not included.
+   */
   receivedPackets(index: number, peer: number): number {
     const end = this.#end(index);
     return end.connections.get(peer)?.at(end.host).packets ?? 0;
@@ -238,7 +247,8 @@ export class Network {
   #arrived(connection: Connection, from: number, to: number, lane: number, frame: Frame): void {
     const end = this.#end(to);
     this.world.trace.fold(this.world.nowMs, to, FOLD.frame + frame.bytes * 8);
-    // A connection that a newer one replaced is still read until it ends. A lost connection is not.
+    // If the receiver has dropped the connection, it answers with a reset. A connection that was merely replaced by a
+    // newer one still delivers its frames.
     if (connection.at(end.host).isLost) {
       this.#reset(connection, from, to);
       return;
@@ -268,7 +278,7 @@ export class Network {
     if (asks) this.#sendOwn(connection, to, from, false);
   }
 
-  /** Tries again to send a lane's waiting frames. */
+  /** Retransmits the frames that are waiting on one stream. */
   #retry(connection: Connection, from: Host, to: number, lane: Lane): void {
     const { held } = lane;
     if (held === undefined) return;
@@ -345,8 +355,8 @@ export class Network {
       if (host === connection.a.host) this.#dialFailed(host, host.life, peer);
       return;
     }
-    // If both hosts dialled at once, the peer may already have another connection between the same two processes. That
-    // connection stays.
+    // If both hosts dialled at once, the peer may already use another connection between the same two processes. In
+    // that case, use the peer's connection too.
     const theirs = other.connections.get(host.index);
     const chosen = theirs !== undefined && sameLives(theirs, connection) ? theirs : connection;
     end.dials.delete(peer);
@@ -394,8 +404,8 @@ export class Network {
   }
 
   /**
-   * Sends a nudge or its acknowledgement. If the path is broken, the packet is not retransmitted, because the next
-   * check sends a new one.
+   * Sends a QUIC-level probe (see `nudge`) or its acknowledgement. If the path is broken, the packet is not
+   * retransmitted, because the next liveness check sends a new probe.
    */
   #sendOwn(connection: Connection, from: number, to: number, asks: boolean): void {
     const { paths, world } = this;
@@ -474,7 +484,10 @@ export class Network {
       this.lose(end.host.index, peer, connection, "timeout");
   }
 
-  /** Closes unused connections that neither end needs, without notifying the programs. To gossip, an idle close is not a loss. */
+  /**
+   * Closes idle connections that neither end needs. The programs are not notified, because gossip must not treat such a
+   * close as the loss of a peer.
+   */
   #sweep(): void {
     const { nowMs } = this.world;
     for (const end of this.#attached) {

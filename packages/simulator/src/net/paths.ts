@@ -104,7 +104,9 @@ export class Paths {
     return this.#now.side !== undefined || this.#now.cuts.size > 0;
   }
 
-  /** True if a path may have been broken or clogged since then, as far as the history reaches. */
+  /**
+   * Whether any path may have been cut or delayed since `sinceMs`. Faults older than `historyMs` are not considered.
+   */
   wasFaultySince(sinceMs: number): boolean {
     return this.faulty || this.#clogs.size > 0 || this.#past.some(({ untilMs }) => untilMs > sinceMs);
   }
@@ -115,14 +117,14 @@ export class Paths {
 
   /**
    * True if at every moment since `sinceMs` the two hosts could exchange packets, directly or through one of `others`.
-   * A path that was clogged at any time counts as broken for the whole period.
+   * If a fault delayed a path at any time (`clog`), that path is treated as broken for the whole period.
    */
   wasReachableSince(a: number, b: number, others: () => readonly number[], sinceMs: number): boolean {
     const clogged = (from: number, to: number) => (this.#clogs.get(from * PAIR_FACTOR + to) ?? 0) >= sinceMs;
     const past = this.#past.filter(({ untilMs }) => untilMs > sinceMs).map(({ faults }) => faults);
     return [...past, this.#now].every((faults) => {
       const { side, sideCut } = faults;
-      // A complete partition also separates every host that could relay.
+      // If the hosts are on different sides of a complete partition, no third host can reach both.
       if (side !== undefined && sideCut === ALL_CUT && side(a) !== side(b)) return false;
       const way = (from: number, to: number) => !clogged(from, to) && !isBroken(from, to, faults);
       const open = (one: number, other: number) => way(one, other) && way(other, one);
@@ -144,7 +146,7 @@ export class Paths {
     this.#change({ side, sideCut, cuts: this.#now.cuts });
   }
 
-  /** Ends the partition. Cuts and clogs of single paths remain. */
+  /** Ends the partition. Cuts and delays of single paths remain. */
   endPartition(): void {
     this.#change({ ...INTACT, cuts: this.#now.cuts });
   }
@@ -174,7 +176,10 @@ export class Paths {
     });
   }
 
-  /** Clears all faults: the partition, cuts, clogs, flapping, and loss and jitter beyond the profile's. */
+  /**
+   * Clears all faults: the partition, and all cut, delayed and flapping paths. Loss, duplication and jitter return to
+   * the profile's values.
+   */
   healAll(): void {
     this.#heals++;
     for (const key of this.#clogs.keys()) this.#clogs.set(key, this.#world.nowMs);

@@ -1,6 +1,9 @@
 /** Parameters of the simulated network and transport. */
 
-/** The values of iroh 1.x (keep-alive 5 s, idle timeout 30 s) and of `packages/transport` (dials 5 s, unused connections 30 s). */
+/**
+ * The default profile. Its timeouts are those of iroh 1.x (keep-alive 5 s, idle timeout 30 s) and of
+ * `packages/transport` (dials 5 s, unused connections 30 s).
+ */
 export const QUIC = {
   /** One-way latency. It is drawn once per pair of hosts and is the same in both directions. */
   latencyMinMs: 10,
@@ -9,7 +12,7 @@ export const QUIC = {
    * Each packet gets an extra delay between 0 and this value. That can reorder datagrams, but not frames of one stream.
    */
   jitterMs: 5,
-  /** The share of lost packets. A stream retransmits them; a datagram is gone. */
+  /** The fraction of packets that are lost. Streams retransmit lost packets, but datagrams are not retransmitted. */
   loss: 0,
   /** The share of datagrams that arrive twice. */
   duplication: 0,
@@ -21,9 +24,15 @@ export const QUIC = {
   lateDialTimeoutMs: 20_000,
   /** How long a peer may be silent until QUIC ends the connection. */
   idleTimeoutMs: 30_000,
-  /** The interval of keep-alives. A cut is therefore noticed up to this much earlier than `idleTimeoutMs` after it began. */
+  /**
+   * The interval between keep-alives. The idle timeout runs from the last packet received, so a cut is noticed up to
+   * this much sooner than `idleTimeoutMs` after it began.
+   */
   keepAliveMs: 5_000,
-  /** Whether a connection closes as soon as gossip releases the peer (iroh-gossip), or when it becomes idle (ours). */
+  /**
+   * If true, a connection closes as soon as gossip releases the peer, as in iroh-gossip. If false, it closes when it
+   * becomes idle, as in meshwork.
+   */
   closesOnRelease: false,
   /** An unused connection that neither end needs is closed after this time. */
   unusedCloseMs: 30_000,

@@ -1,4 +1,4 @@
-/** What the simulated network tells the program that runs on a host, and what it counts. */
+/** The callbacks through which the simulated network notifies a host's program, and the traffic counters of a host. */
 import type { Gate } from "./hello-exchange.js";
 
 /**

@@ -36,7 +36,7 @@ export class AdmissionDriver implements Gate {
     this.#share();
   }
 
-  /** Judges peers and records by the newest charter. */
+  /** The `Admission` that checks peers and records against this node's newest charter. */
   get judge(): Admission {
     return this.#shared ?? this.admission;
   }
@@ -56,7 +56,10 @@ export class AdmissionDriver implements Gate {
     return { role, pass: this.pass, serial, charter: charter?.bytes };
   }
 
-  /** Reads the peer's charter first if it may be newer, as the transport does. */
+  /**
+   * Whether the peer is admitted. If the peer's hello carries a charter that may be newer, that charter is applied
+   * first, as the real transport does.
+   */
   admits(peer: number, shown: unknown): boolean {
     const hello = shown as SimHello;
     if (hello.charter !== undefined && this.admission.mayReplace(hello.serial)) this.learn(hello.charter);
@@ -79,7 +82,7 @@ export class AdmissionDriver implements Gate {
     return true;
   }
 
-  /** Called when a peer reports its charter's serial in a sync. */
+  /** Called when a peer reports its charter's serial number during a directory sync. */
   peerHas(serial: number): void {
     const charter = this.#repeats.peerHas(serial, this.#node.host.now());
     if (charter !== undefined) this.#node.broadcast(charter);

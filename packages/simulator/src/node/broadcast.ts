@@ -1,17 +1,17 @@
 /**
- * Statistics of one broadcast, for iroh-gossip's own measures (`proto/sim.rs`):
- * - RMR: payloads received per delivery, minus the one that is needed;
- * - LDH: the hops of the last first delivery;
- * - the missed deliveries and the duration.
+ * The statistics of one broadcast, with the metrics that iroh-gossip's simulator uses (`proto/sim.rs`):
+ * - RMR (relative message redundancy): the number of surplus copies of the payload per delivery;
+ * - LDH (last delivery hop): the most hops that the broadcast needed to reach a node;
+ * - the number of missed deliveries, and the duration.
  *
  * Owner: Cluster, until `untrack`.
  */
 export class BroadcastStat {
   readonly from: number;
   readonly sentAtMs: number;
-  /** Payload frames that any node received. */
+  /** The number of copies of the payload that all nodes together have received, including duplicates. */
   payloads = 0;
-  /** First deliveries, not counting the sender. */
+  /** The number of nodes that the broadcast has reached, not counting the sender. */
   deliveries = 0;
   lastDeliveryHop = 0;
   lastDeliveryMs: number;

@@ -7,9 +7,14 @@ export interface ClusterOptions {
   readonly seed: number;
   readonly profile?: Partial<NetProfile>;
   readonly gossip?: Partial<GossipConfig>;
-  /** Enables records, directories, failure detection, healing and sync. Without it, only the gossip overlay runs. */
+  /**
+   * Enables records, directories, failure detection, partition healing and directory sync. Without this option, only
+   * the gossip overlay runs.
+   */
   readonly membership?: SimMembershipOptions;
-  /** What each host keeps on disk about the mesh's authority. Without it, nodes admit everybody. */
+  /**
+   * Returns the authority key, pass and charter that a host has on disk. Without this option, nodes admit every peer.
+   */
   readonly admission?: (index: number) => StoredMembership;
   /** The type and tags of each member. By default all have the same type. */
   readonly labels?: (index: number) => Pick<NodeRecord, "type" | "tags">;
@@ -19,12 +24,15 @@ export interface ClusterOptions {
    * If true, nodes with the same charter share the passes that they have verified. This speeds up large closed meshes.
    */
   readonly sharesJudgements?: boolean;
-  /** Selects the members, if not all hosts are. The other hosts act like other implementations without a directory. */
+  /**
+   * Returns whether a host is a member. By default, all hosts are. A host that is not a member only gossips and has no
+   * directory, like a node of another gossip implementation.
+   */
   readonly isMember?: (index: number) => boolean;
   /** Selects observers. They have a directory of the mesh but publish no record in it, like a node that observes another mesh. */
   readonly observes?: (index: number) => boolean;
   /**
-   * Makes nodes without `membership` probe their active links, so that they notice a dead neighbour after 3.7 s instead
+   * Makes nodes without `membership` probe their neighbours, so that they notice a dead neighbour after 3.7 s instead
    * of QUIC's 30 s.
    */
   readonly probeLinks?: boolean;
@@ -42,7 +50,10 @@ export interface SimMembershipOptions {
    */
   readonly linkSerials?: (node: number) => readonly number[];
   readonly onLinkSerials?: (node: number, serials: readonly number[], peer: number) => void;
-  /** Breaks a rule on purpose, to show that a judge notices. If a function returns false, the node ignores the event, or does not act on the output. */
+  /**
+   * Plants a bug, to test that the scenario's checks notice it. If `event` returns false, the node ignores that
+   * membership event. If `output` returns false, the node does not act on that output.
+   */
   readonly spoil?: {
     readonly event?: (event: MembershipEvent, self: string) => boolean;
     readonly output?: (output: MembershipOutput, self: string) => boolean;

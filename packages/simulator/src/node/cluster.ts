@@ -1,6 +1,6 @@
 /**
- * A simulated cluster: hosts, their identities and lives, and observations from outside. Scenarios use it to boot,
- * kill, freeze, restart, partition, broadcast and measure.
+ * A simulated cluster. It holds the hosts, their identities and their running nodes, and collects statistics about
+ * them. Scenarios use it to boot, kill, freeze, restart and partition nodes, and to send broadcasts.
  *
  * Owner: the scenario. `untrack` drops the statistics of broadcasts.
  */
@@ -27,7 +27,7 @@ import { RecordCache } from "./record-cache.js";
 import { type KeyPair, SharedCrypto } from "./shared-crypto.js";
 import { SimNode } from "./sim-node.js";
 
-/** The type of members without labels. */
+/** The type of all members, unless the option `labels` is set. */
 const SIM_TYPE = "sim";
 
 export class Cluster implements ClusterContext {
@@ -153,8 +153,8 @@ export class Cluster implements ClusterContext {
   }
 
   /**
-   * Like `bootSequentially`, but for a large mesh that has been running for long. Records are copied directly, without
-   * floods and syncs, until the mesh has settled.
+   * Like `bootSequentially`, but quickly sets up a large mesh as if it had been running for a long time. Until the mesh
+   * has settled, records are copied directly into the directories instead of being broadcast and synchronized.
    */
   bootLongUp(count: number, spacingMs: number): void {
     const directoryCopier = new DirectoryCopier(this);
@@ -183,8 +183,8 @@ export class Cluster implements ClusterContext {
   }
 
   /**
-   * Restarts the host with the same identity and empty views and directory. Its generation continues. `forgotStarts`
-   * restores the counter from a backup that is this many starts old.
+   * Restarts the host with the same identity, but without neighbours and with an empty directory. Its generation
+   * counter is kept. `forgotStarts` lowers that counter by this many starts, to simulate a restore from a backup.
    */
   restart(index: number, contacts: readonly number[], forgotStarts = 0): SimNode {
     if (this.nodes[index] !== undefined) this.kill(index);
@@ -252,12 +252,12 @@ function contentKind(content: Uint8Array): TrafficKind {
 }
 
 /**
- * Copies records directly into all directories while a large mesh boots. A real boot of n nodes takes 2n floods and as
- * many syncs, which would take too long to simulate.
+ * Copies records directly into all directories while a large mesh boots. A real boot of n nodes needs 2n broadcasts and
+ * as many directory syncs, which would take too long to simulate.
  *
  * Nodes join the overlay one after another as usual. Each record that they publish is in every directory at once, each
- * newcomer gets all existing records, and syncs find no differences. Afterwards every node publishes at a random time
- * within its first refresh period, as in a mesh that has been running for long.
+ * new node receives all existing records, and syncs find no differences. Afterwards every node publishes at a random
+ * time within its first refresh period, as in a mesh that has been running for a long time.
  *
  * Owner: Cluster, while such a mesh boots.
  */
@@ -272,7 +272,7 @@ class DirectoryCopier {
     this.#cluster = cluster;
   }
 
-  /** Gives a newcomer all records, before it publishes its own. */
+  /** Copies all existing records into a new node's directory, before that node publishes its own record. */
   addMember(node: SimNode): void {
     if (node.membership === undefined) return;
     this.#members.push(node);

@@ -1,4 +1,7 @@
-/** A simulated node sees its cluster through these interfaces, and its drivers see the node through them. */
+/**
+ * The interfaces between the parts of a simulated cluster. A `SimNode` uses its cluster through `ClusterContext`, and
+ * the node's components use the node through `NodeContext`.
+ */
 import type {
   Admission,
   DirectoryChange,

@@ -1,17 +1,17 @@
 /**
- * The packets that simulated nodes send besides gossip, with their sizes on the wire. Some use their own lanes, others
- * are datagrams.
+ * The packets that simulated nodes send besides gossip, with their sizes on the wire. Some packets use separate
+ * streams, and the rest are datagrams.
  */
 import { encodeProbeFrame, type LaneFrame, type TopicMessage } from "@meshwork/protocol";
 
 /** The length field before each frame of a stream. */
 export const FRAME_HEADER_BYTES = 4;
-/** Tag, kind and a nonce of 8 bytes (`packages/transport`, probe.ts). */
+/** The size of a ping, which consists of a tag, a kind and a nonce of 8 bytes (`packages/transport`, probe.ts). */
 export const PING_BYTES = 10;
 
 export interface ProbePacket {
   readonly ping: boolean;
-  /** True if the sender watches its link to the receiver. */
+  /** True if the sender monitors the receiver as its gossip neighbour. */
   readonly asNeighbor: boolean;
 }
 
@@ -26,7 +26,7 @@ export type PacketKind = "ping" | "pong" | "sync" | "ask" | "answer" | "tell";
 export type TrafficKind = TopicMessage["kind"] | "record" | "charter" | "obituary" | "merged" | PacketKind;
 
 export function packetBytes(packet: LaneFrame): number {
-  // The last frame carries the end of the stream.
+  // The end of a stream costs no bytes, because it is a flag on the last frame.
   if (packet.kind === "sync-end") return 0;
   const frame = packet.kind === "sync" ? packet.frame : encodeProbeFrame(packet.frame);
   return FRAME_HEADER_BYTES + frame.length;

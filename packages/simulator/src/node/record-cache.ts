@@ -3,11 +3,12 @@ import { type Broadcast, decodeBroadcast, dropOldest, type SignedRecord } from "
 const RECORDS_CAPACITY = 65_536;
 
 /**
- * Decodes each broadcast and record only once per run, so that all nodes share the same objects. Gossip delivers the
- * same bytes to every node, and syncs bring the same records again. A record that differs in any byte gets its own
- * object.
+ * Decodes each broadcast and record only once per run, so that all nodes share the same objects. This pays off because
+ * gossip delivers the same bytes to every node, and directory syncs deliver the same records again. A record that
+ * differs in any byte has its own object.
  *
- * Owner: Cluster. A broadcast is dropped together with its bytes. At the bound the oldest record is removed.
+ * Owner: Cluster. A cached broadcast is garbage-collected together with its bytes. Above `RECORDS_CAPACITY`, the oldest
+ * record is evicted.
  */
 export class RecordCache {
   readonly #broadcasts = new WeakMap<Uint8Array, Broadcast>();

@@ -34,7 +34,7 @@ export class SharedCrypto {
   hashesComputed = 0;
   verificationsComputed = 0;
   readonly #hashes = new WeakMap<Uint8Array, Uint8Array>();
-  /** The hosts' public keys. Creating a key object from an id takes as long as verifying with it. */
+  /** Caches the hosts' public keys, because creating a key object from an id takes as long as verifying a signature. */
   readonly #publicKeys = new Map<string, KeyObject>();
   #verified = new Map<string, Verified>();
   /** The older half of the cache, which is dropped as a whole. Deleting single entries from the front of a large map is slow. */

@@ -26,7 +26,7 @@ import { FRAME_HEADER_BYTES, NEIGHBOR_PING, PING, PING_BYTES, PONG, type ProbePa
 import { SimulatedPort } from "./simulated-port.js";
 
 const GOSSIP_LANE = 0;
-/** The lane for pings that must arrive. They are sent on a stream instead of as datagrams. */
+/** The number of the stream for pings that must arrive reliably, and therefore cannot be sent as datagrams. */
 const PING_LANE = 1;
 const MAX_PINGS_WAITING = 64;
 /** The same value as in the real node's gossip driver. */
@@ -64,7 +64,7 @@ export class SimNode implements Program, NodeContext {
       hash: crypto.hash,
       rttMs: (peer) => cluster.network.rttMs(host.index, cluster.indexOf(peer)),
       connectMs: (peer) => this.connectMs(peer),
-      // Other implementations do not know roles.
+      // A node of another gossip implementation does not know about roles, and treats every peer as a member.
       roleOf: (peer) => (isForeign ? "member" : cluster.roleOf(cluster.indexOf(peer))),
     });
     const { membership, isMember } = options;
@@ -72,7 +72,7 @@ export class SimNode implements Program, NodeContext {
     this.gate = stored && new AdmissionDriver(this, membership?.mesh ?? "sim", stored);
     const isOne = membership !== undefined && cluster.isMember(host.index);
     this.membership = isOne ? new SimulatedPort(this, membership).peer : undefined;
-    // If some hosts are not members, members need a link detector too, to watch their links to these hosts.
+    // If some hosts are not members, members also need a `LinkDetector`, to notice when such a neighbour dies.
     const othersAreNone = !isOne || isMember !== undefined;
     this.links = othersAreNone && options.probeLinks === true ? new LinkDetector(this) : undefined;
     this.#listens = this.membership !== undefined || this.links !== undefined;
@@ -87,7 +87,7 @@ export class SimNode implements Program, NodeContext {
     return this.host.index;
   }
 
-  /** Joins the topic through these hosts, like the real node after its last boot step. */
+  /** Joins the mesh's gossip channel through these hosts, as a real node does after its last boot step. */
   boot(contacts: readonly number[]): void {
     const peers = contacts.map((contact) => this.cluster.idOf(contact));
     const options = this.cluster.observes(this.index) ? { activeViewCapacity: OBSERVER_ACTIVE_VIEW } : {};
@@ -97,7 +97,7 @@ export class SimNode implements Program, NodeContext {
     if (targets.length > 0) this.membership?.tell({ kind: "seeds", targets });
   }
 
-  /** Announces the leave and quits the topic. The host may be stopped afterwards. */
+  /** Announces that the node is leaving, and quits the gossip channel. The host may be stopped afterwards. */
   leave(): void {
     this.membership?.tell({ kind: "leaving" });
     this.handle({ kind: "quit" });
@@ -193,7 +193,10 @@ export class SimNode implements Program, NodeContext {
     else this.links?.tell({ kind: "probed", peer });
   }
 
-  /** If the peer restarted, it has forgotten this node, so the former link counts as lost. */
+  /**
+   * Called when a connection is ready. If the peer has restarted, it has forgotten this node, so the earlier connection
+   * is first reported as lost.
+   */
   onConnected(peer: number, life: number): void {
     this.#hear(peer);
     const before = this.#lives.get(peer);
@@ -294,10 +297,11 @@ export class SimNode implements Program, NodeContext {
 }
 
 /**
- * Watches the links of a node without a directory, as its transport would: QUIC notices a dead peer only after 30 s. It runs the membership machine of an
- * observer that knows no members, and carries out only what concerns links.
+ * Detects dead neighbours for a node that has no directory, because QUIC alone would notice a dead peer only after 30
+ * s. It runs the `Membership` state machine as an observer that knows no members, and executes only the outputs that
+ * concern neighbours.
  *
- * Owner: SimNode. Watched links come and go with the active view.
+ * Owner: SimNode. It monitors exactly the peers in the node's active view.
  */
 class LinkDetector {
   readonly #node: SimNode;

@@ -1,8 +1,8 @@
 /**
- * The port of a `MeshPeer` on the simulated network, with hooks for scenarios. The peer itself is the code of real
- * nodes.
+ * Implements `PeerPort`, the I/O interface of a `MeshPeer`, on the simulated network, and adds hooks for scenarios.
+ * `MeshPeer` itself is the same code that real nodes run.
  *
- * Owner: SimNode. It ends when its host stops. Bounds: those of the peer.
+ * Owner: SimNode. The port ends when its host stops. Bounds: those of the `MeshPeer`.
  */
 import {
   type DirectoryChange,
@@ -28,7 +28,10 @@ const VERSION = "0.1.0";
 /** Returns the boot nonce for one run of a host. Each run stands for a new process, so it has its own nonce. */
 export const bootNonceOf = (life: number): string => life.toString(16).padStart(16, "0");
 
-/** The port also asks the node's gate, which is undefined if the cluster has no `admission`. */
+/**
+ * A node with the admission check that `SimulatedPort` consults. `gate` is undefined if the cluster has no `admission`
+ * option.
+ */
 interface GatedNode extends NodeContext {
   readonly gate: AdmissionDriver | undefined;
 }
@@ -96,7 +99,10 @@ export class SimulatedPort implements PeerPort {
     return { shared: true, observer: this.#node.cluster.observes(this.#indexOf(peer)) };
   }
 
-  /** Returns a new lane number. One end uses even numbers and the other end odd numbers, so they never collide. */
+  /**
+   * Returns a new stream number. One end of a connection uses even numbers and the other end odd numbers, so they never
+   * collide.
+   */
   newLane(peer: string): number {
     return this.#nextLane++ * 2 + (this.#node.index < this.#indexOf(peer) ? 0 : 1);
   }
@@ -127,7 +133,10 @@ export class SimulatedPort implements PeerPort {
     return this.#node.cluster.indexOf(id);
   }
 
-  /** Lets scenarios see obituaries. While the mesh boots with copied directories, it replaces floods and syncs. */
+  /**
+   * Intercepts an output of the membership state machine, and returns false to suppress it. Obituaries are reported to
+   * the scenario. While a `DirectoryCopier` is active, it replaces record broadcasts and directory syncs.
+   */
   #onOutput(output: MembershipOutput): boolean {
     const { cluster, index, id } = this.#node;
     const { directoryCopier } = cluster;

@@ -1,6 +1,6 @@
 /**
- * An authority of the admission scenario. It signs charters and remembers who got which pass. It can therefore tell who
- * should be admitted without using the code under test.
+ * A simulated authority for the admission scenario. It signs charters and remembers which pass it has issued to which
+ * node. It can therefore determine who should be admitted without using the code under test.
  */
 import {
   type Charter,
@@ -20,11 +20,13 @@ export class SimAuthority {
   readonly mesh: string;
   readonly root: string;
   readonly #keys: KeyPair;
-  /** All charters that it signed, in the order of signing. */
+  /** All charters that this authority has signed, oldest first. */
   readonly charters: SignedCharter[] = [];
   /** The key that signed the pass of each holder. */
   readonly #issuers = new Map<string, string>();
-  /** All ids that show a pass of this authority, even if it is a copy. */
+  /**
+   * The ids of all nodes that present a pass of this authority, including nodes that have copied another node's pass.
+   */
   readonly shownBy = new Set<string>();
 
   constructor(mesh: string, keys: KeyPair, first: CharterChange) {
@@ -36,8 +38,8 @@ export class SimAuthority {
   }
 
   /**
-   * The charter that all members must end with, which is the one with the highest serial. If two charters have the same
-   * serial, the lower bytes win.
+   * The charter that all members must end up with, which is the one with the highest serial number. If two charters
+   * have the same number, the one whose bytes sort first wins.
    */
   get newest(): SignedCharter {
     return this.charters.reduce((one, other) => (isNewer(other, one) ? other : one));
@@ -63,7 +65,7 @@ export class SimAuthority {
     return signPass(pass, { mesh: this.mesh, id }, issuer.sign).bytes;
   }
 
-  /** A pass for another mesh: it ties the mesh's name to its key. */
+  /** Signs a pass for another mesh. The pass binds that mesh's name to the key of that mesh's authority. */
   vouchFor({ mesh, root }: Pick<SimAuthority, "mesh" | "root">): Uint8Array {
     const key = this.root.slice(0, KEY_PREFIX_DIGITS);
     const pass = { role: "member", types: [mesh], season: 0, issuer: key, root: key, issuedAtS: 0 } as const;

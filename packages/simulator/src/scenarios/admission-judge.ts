@@ -3,12 +3,12 @@
  * checks each decision to admit or refuse a peer.
  *
  * 1. No directory of a closed mesh lists an id without a valid pass.
- * 2. A node that both ends' charters admit is refused once at most, until the charters have been exchanged.
- * 3. Within 5 s, a revoked id is gone from every directory that is linked to a node with the new charter.
+ * 2. If the charters at both ends admit a node, it is refused at most once, before the charters have been exchanged.
+ * 3. A node drops a revoked id from its directory within 5 s of being connected to a node that has the new charter.
  * 4. A node never returns to an older charter.
  * 5. Nodes with different authorities never connect, and never list each other.
  *
- * "Valid" is what the charter of the observing node says. Owner: the scenario.
+ * Whether a pass is valid depends on the charter of the node that is being checked. Owner: the scenario.
  */
 import type { Standing } from "@meshwork/protocol";
 import { lookEveryMs } from "../core/times.js";
@@ -30,13 +30,16 @@ export class AdmissionJudge {
   refusals = 0;
   readonly #cluster: Cluster;
   readonly #authorities: readonly SimAuthority[];
-  /** Refusals in a row of a peer that should have been admitted. */
+  /** How many times in a row each node has refused a peer that it should have admitted. */
   readonly #wronged = new Map<string, number>();
-  /** Since when a directory lists an id, although a node to which it is linked knows that the id was revoked. */
+  /**
+   * For each node and revoked id, the time since which the node has listed the id despite being connected to a node
+   * that knows of the revocation.
+   */
   #listedSinceMs = new Map<string, number>();
   /** Hosts whose directory changed since the last check. */
   readonly #changed = new Set<number>();
-  /** The serial that each host had last, across its restarts. */
+  /** The latest charter serial number of each host. The entry survives restarts of the host. */
   readonly #serials = new Map<number, number>();
 
   constructor(cluster: Cluster, authorities: readonly SimAuthority[]) {
@@ -117,8 +120,8 @@ export class AdmissionJudge {
   }
 
   /**
-   * Checks that revoked ids leave the directories in time. Only nodes with an outdated charter need this check, because
-   * invariant 1 covers nodes with the newest charter.
+   * Checks that revoked ids leave the directories in time. Only nodes with an outdated charter need this check. A node
+   * with the newest charter may not list a revoked id at all (invariant 1).
    */
   #checkRevoked(): void {
     const before = this.#listedSinceMs;
@@ -136,7 +139,10 @@ export class AdmissionJudge {
     }
   }
 
-  /** The overlay without links across a split, which both ends keep until they notice it. */
+  /**
+   * Returns the graph of gossip neighbours without the edges that cross a network partition. Nodes keep listing such
+   * neighbours until they notice the partition.
+   */
   #reachableLinks(): OverlayGraph {
     const { members, views } = overlayOf(this.#cluster);
     const { paths } = this.#cluster.network;

@@ -12,7 +12,7 @@ test.each([1, 9, 22])("seed %i keeps the invariants of closed meshes", (seed) =>
   expect(runAdmission({ seed }).violations).toEqual([]);
 });
 
-/** Changes the admission of all nodes, also of those that start later. */
+/** Returns a function that applies `spoil` to the `Admission` of every node, including nodes that start later. */
 const eachAdmission = (spoil: (admission: Admission, node: SimNode) => void) => (cluster: Cluster) => {
   const boot = cluster.boot.bind(cluster);
   cluster.boot = (index, contacts) => {

@@ -1,9 +1,10 @@
 /**
- * Closed meshes under random schedules. An authority changes its charter while the mesh splits, nodes restart or stay away for
- * long, and strangers try to join. Some hosts belong to another authority's mesh of the same name. Clocks are up to ten years apart.
+ * Simulates closed meshes under random faults. An authority changes its charter while the network is partitioned, nodes
+ * restart or stay offline for a long time, and nodes without a pass try to join. Some hosts belong to another
+ * authority's mesh of the same name. Clocks are up to ten years apart.
  *
- * `AdmissionJudge` checks the invariants throughout. Then all faults end. Within a minute, all members must have the newest
- * charter, and their directories must list exactly the nodes that it admits.
+ * `AdmissionJudge` checks the invariants throughout. Then all faults end. Within a minute, all members must have the
+ * newest charter, and their directories must list exactly the nodes that this charter admits.
  */
 import type { Issuer } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
@@ -251,7 +252,8 @@ class Scenario {
     const { world, network } = this.#cluster;
     network.paths.healAll();
     for (const index of this.#members) this.#return(index);
-    // Restart the strangers with new contacts, because all nodes that they know may have been removed.
+    // Restart the hosts that have no pass for this mesh with new seeds, because all nodes that they know may have been
+    // revoked.
     for (const index of this.#strangers) this.#cluster.restart(index, this.#contacts(index));
     let wrong: string[] = [];
     const isRight = () => {

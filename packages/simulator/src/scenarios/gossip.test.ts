@@ -1,4 +1,7 @@
-/** Tests whole swarms that run only gossip: joining, single links, returning, leaving and idling. */
+/**
+ * Tests groups of nodes that run only the gossip protocol: how nodes join, repair neighbour relations, return, leave
+ * and idle.
+ */
 import { DEFAULT_GOSSIP_CONFIG } from "@meshwork/protocol";
 import { describe, expect, test } from "vitest";
 import { components, oneSidedLinks, overlayOf } from "../measure/overlay.js";
@@ -6,7 +9,10 @@ import { Cluster } from "../node/cluster.js";
 
 const MINUTE_MS = 60_000;
 
-/** Boots host 0 and then all others through it, `spacingMs` apart. Without `probeLinks`, some links would stay one-sided. */
+/**
+ * Boots host 0, and then all other hosts with host 0 as their seed, `spacingMs` apart. Without `probeLinks`, some nodes
+ * would keep a neighbour that does not list them in return.
+ */
 function swarm(seed: number, count: number, spacingMs = 0, probeLinks = true): Cluster {
   const cluster = new Cluster({ seed, probeLinks });
   cluster.addHosts(count);
@@ -36,7 +42,8 @@ describe.each([1, 212_312])("seed %i", (seed) => {
     "%i nodes that join through one contact, %i ms apart, form one swarm within 15 s, without one-sided links",
     (count, spacingMs) => {
       const cluster = swarm(seed, count, spacingMs);
-      // A contact that many nodes join through at once may be left with one-sided links. These are repaired after 9 s.
+      // If many nodes join through one seed at once, some of the seed's neighbour relations may be one-sided. These are
+      // repaired after 9 s.
       cluster.world.runFor(15_000);
       expect(partsOf(cluster)).toEqual([count]);
       cluster.world.runFor(3 * MINUTE_MS);
@@ -136,16 +143,16 @@ describe("links", () => {
     cluster.nodes[node]!.handle({ kind, peer: cluster.idOf(other) });
 
   /**
-   * Waits until no shuffle is about to happen. All nodes shuffle at the full minute, and a shuffle that crosses an
-   * answer can make a link one-sided again.
+   * Waits until no shuffle (HyParView's periodic exchange of peers) is about to happen. All nodes shuffle at the full
+   * minute, and a shuffle that coincides with a repair can make a neighbour relation one-sided again.
    */
   const betweenShuffles = ({ world }: Cluster) => {
     if (world.nowMs % MINUTE_MS > 50_000) world.runFor(MINUTE_MS + 5_000 - (world.nowMs % MINUTE_MS));
   };
 
   /**
-   * Makes one link after another one-sided, so that only the holder keeps it. Then `mend` repairs or drops it. Counts
-   * the resulting states of the links.
+   * Makes one neighbour relation after another one-sided, so that `holder` lists `loser` but not the reverse. `mend`
+   * then repairs or drops the relation. Returns how often each final state occurred.
    */
   const partAndMend = (count: number, mend: Mend): Map<string, number> => {
     const ends = new Map<string, number>();
@@ -159,7 +166,7 @@ describe("links", () => {
         const loser = cluster.indexOf(cluster.nodes[holder]!.neighbors()[seed % 3]!);
         const goodbye = { kind: "disconnect", alive: true } as const;
         cluster.nodes[loser]!.handle({ kind: "message", from: cluster.idOf(holder), message: goodbye });
-        // In a larger swarm, this fills the loser's view again.
+        // If there are enough nodes, a third node fills the free slot in the active view of `loser`.
         const third = cluster.nodes.findIndex(
           (_, index) => ![holder, loser].includes(index) && !holds(cluster, loser, index),
         );
@@ -232,7 +239,7 @@ describe("links", () => {
   test("dropping a link ends it at both ends and keeps both peers as candidates, and its place is taken again", () => {
     const cluster = swarm(3, 20);
     const { topic, world } = cluster;
-    // Wait until the shuffles have told each node about other nodes.
+    // Wait until each node has learned of other nodes through the periodic exchange of peers (shuffle).
     world.runFor(2 * DEFAULT_GOSSIP_CONFIG.shuffleIntervalMs);
     const node = cluster.nodes[4]!;
     const other = cluster.nodes[cluster.indexOf(node.neighbors()[0]!)]!;

@@ -1,7 +1,7 @@
 /**
- * Boots a mesh on a machine that is too slow for it. A new node starts every 80 ms, all through one seed, and they
- * share one processor. The nodes delay each other, so a rule that repeats requests which are still pending makes things
- * worse. No other scenario shows that.
+ * Boots a mesh on a machine that is too slow for it. A new node starts every 80 ms, all nodes join through one seed,
+ * and they share one processor. Because the nodes delay each other, retrying a request that is still pending adds to
+ * the overload. This is the only scenario that detects such retries.
  */
 
 import { Processor } from "../core/processor.js";
@@ -22,14 +22,17 @@ export interface LoadedMachineOptions {
   readonly limitMs: number;
 }
 
-/** A mesh whose nodes share one slow machine. The scenario assigns the processor to the hosts when the machine shall become slow. */
+/**
+ * Creates a cluster and one slow processor for all its nodes. The nodes become slow only when the scenario assigns the
+ * processor to their hosts.
+ */
 function loadedMachine({ seed, connectionMs, inputMs }: LoadedMachineOptions) {
   const cluster = new Cluster({
     seed,
     membership: { mesh: "sim" },
     profile: { latencyMinMs: 0.1, latencyMaxMs: 0.3, jitterMs: 0.1 },
   });
-  // QUIC answers keep-alives below the program, so they take no processor time.
+  // Datagrams cost no processor time, because QUIC answers keep-alives without involving the program.
   const workMs = { timer: TIMER_MS, input: inputMs, connection: connectionMs, datagram: 0 };
   return { cluster, processor: new Processor(cluster.world, workMs) };
 }
@@ -103,7 +106,7 @@ export function runLoadedLoss(options: LoadedMachineOptions) {
     goneAfterMs,
     falseDeaths: watch.falseDeaths.length,
     longestBacklogMs: processor.longestBacklogMs,
-    /** New connections since the loss. */
+    /** The number of connections that were opened after the nodes were killed. */
     connections: (processor.done.connection - before.connection) / 2,
     frames: processor.done.input - before.input,
     trace: world.trace.digest(),

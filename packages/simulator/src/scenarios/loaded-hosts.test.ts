@@ -34,7 +34,7 @@ test.each([
   watch.kill(world.random.sample([...cluster.nodes.keys()], KILLED));
   world.runFor(60_000);
   expect(watch.detections().missing).toBe(0);
-  // Each survivor marked exactly the dead nodes.
+  // Each survivor declared all killed nodes dead, and no other node.
   expect(watch.marks).toBe(KILLED * (NODES - KILLED));
   expect(Math.max(...watch.floodsPerDeath())).toBeLessThanOrEqual(5);
 });

@@ -1,7 +1,7 @@
 /**
- * Kills a share of a settled swarm at once. Measures how long the survivors take to become one component again, and how
- * many of them broadcasts reach (compare HyParView §5.2–5.3, figures 2 and 4). Killed processes send nothing, and nodes
- * find dead links by their own probes (3.7 s).
+ * Kills a fraction of the nodes of a settled gossip overlay at once. Measures how long the survivors take to form a
+ * connected graph again, and how many survivors a broadcast reaches (compare HyParView §5.2–5.3, figures 2 and 4).
+ * Killed processes send nothing, so nodes detect dead neighbours by their own probes, which takes 3.7 s.
  */
 import type { GossipConfig } from "@meshwork/protocol";
 import { components, overlayOf } from "../measure/overlay.js";
@@ -24,11 +24,11 @@ export interface MassFailureOptions {
 
 export interface MassFailureResult {
   /**
-   * The time from the failure until the survivors were one component again and stayed so. Undefined if that took more
-   * than two cycles.
+   * The time from the failure until the survivors formed a connected graph again and stayed connected. Undefined if
+   * that took more than two minutes (twice `CYCLE_MS`).
    */
   readonly connectedAfterMs: number | undefined;
-  /** The mean share of survivors that broadcasts reach 30 s and two cycles after the failure. */
+  /** The mean fraction of the survivors that a broadcast reaches, 30 s and two minutes after the failure. */
   readonly deliveredAfter30s: number;
   readonly deliveredAfterTwoCycles: number;
   readonly trace: string;

@@ -6,7 +6,10 @@ import { Histogram } from "../measure/histogram.js";
 import type { Stage } from "./membership-stage.js";
 
 const CRASHES = 10;
-/** How long a crash and a return are observed: three times what each may take. */
+/**
+ * How long the mesh is observed after a crash and after a restart. This is three times as long as the nodes may take to
+ * notice either.
+ */
 const AFTER_CRASH_MS = 15_000;
 const AFTER_RETURN_MS = 15_000;
 const MASS_SHARE = 0.3;
@@ -16,14 +19,20 @@ const NEWCOMER_LIMIT_MS = 10_000;
 const KNOWN_LOOK_MS = 50;
 const IDLE_MS = 600_000;
 const ORDINARY = { loss: 0.01, jitterMs: 20, freezeMs: 2_000, freezeEveryMs: 600_000 } as const;
-/** With freezes that are ten times as frequent, an hour shows what ten hours would. */
+/**
+ * The conditions of a bad network. Nodes freeze ten times as often as in `ORDINARY`, so one simulated hour has as many
+ * freezes as ten ordinary hours.
+ */
 const BAD = { loss: 0.1, jitterMs: 200, freezeMs: 2_000, freezeEveryMs: 60_000 } as const;
 const SPLIT_MS = 600_000;
 const HEAL_LIMIT_MS = 120_000;
 
 const NO_TIMES = new Histogram().data();
 
-/** The results that only some cases have. The other results are read after each case. All are plain data, which a worker can send. */
+/**
+ * The empty values of the results that only some cases measure. membership.ts adds the results that all cases have. All
+ * results are plain data, so that a worker thread can send them.
+ */
 export const NO_FINDINGS = {
   /**
    * The crash cases measure the times until the last survivor knows of each death, and until each survivor knows of it.

@@ -1,4 +1,4 @@
-/** The cases of the membership scenario (membership.ts) run on this mesh. */
+/** Sets up the simulated mesh on which the cases of the membership scenario (membership.ts) run. */
 import { SETTLE_MS } from "../core/times.js";
 import { MembershipWatch } from "../measure/membership-watch.js";
 import { Cluster } from "../node/cluster.js";
@@ -10,7 +10,7 @@ const JOIN_SPACING_MS = 50;
 const LONG_UP_SPACING_MS = 20;
 /** The pause between two cases. */
 const REST_MS = 30_000;
-/** How many seeds an observer's configuration names. */
+/** The number of seeds with which each observer starts. */
 const OBSERVERS_SEEDS = 3;
 const HOUR_MS = 3_600_000;
 
@@ -26,7 +26,10 @@ export interface StageOptions {
   readonly longUp?: boolean;
   /** How long the cases `ordinary-network` and `bad-network` last; an hour by default. */
   readonly networkMs?: number;
-  /** Breaks a rule on purpose. Only tests can use this option, because a function cannot be sent to a worker. */
+  /**
+   * Plants a bug in the membership protocol. Only tests can use this option, because the command runs scenarios on
+   * worker threads, which cannot receive functions.
+   */
   readonly spoil?: SimMembershipOptions["spoil"];
 }
 
@@ -36,7 +39,7 @@ export class Stage {
   readonly nodes: number;
   readonly longUp: boolean;
   readonly networkMs: number;
-  /** Watches the current case. `rest` replaces it. */
+  /** Records the deaths and their detection during the current case. `rest` creates a new watch for the next case. */
   watch: MembershipWatch;
 
   constructor({ seed, nodes, observers = 0, longUp, networkMs, spoil }: StageOptions) {

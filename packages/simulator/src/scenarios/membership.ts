@@ -41,7 +41,10 @@ function runCase(name: MembershipCase, stage: Stage) {
     falseExpiries: watch.falseExpiries,
     marks: watch.marks,
     suspicions: watch.suspicions,
-    /** At the end of the case: directories that do not list exactly the running members, and the state of the overlay. */
+    /**
+     * The state at the end of the case. `divergent` is the number of directories that do not list exactly the running
+     * members, and the next fields describe the gossip overlay.
+     */
     divergent: countDivergentDirectories(cluster),
     meanView: meanView(overlay),
     components: components(overlay).length,

@@ -1,6 +1,6 @@
 /**
- * Tests a few nodes that are cut off from the rest of their mesh. They cannot check all lost members at once, because
- * they have only each other as witnesses.
+ * Tests a few nodes that are cut off from the rest of their mesh. They cannot check all unreachable members at once,
+ * because a second node must confirm each death, and they can ask only each other.
  */
 import { expect, test } from "vitest";
 import { QUIC } from "../net/profile.js";
@@ -23,8 +23,8 @@ test.each([1, 2, 3, 4, 5, 6])(
 );
 
 /**
- * A newcomer's first record names only its seed as a neighbour. The seed soon replaces that neighbour with the next
- * newcomer, so the record is outdated for up to 45 s.
+ * A new node's first record lists only its seed as a neighbour. The seed soon drops that node in favour of the next
+ * node that joins, so the record is outdated for up to 45 s.
  */
 test.each([1, 2, 3, 4, 5, 6, 7, 8])(
   "a seed and two nodes that are cut off also drop the nodes that have just joined (seed %i)",

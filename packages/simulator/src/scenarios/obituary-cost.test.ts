@@ -1,6 +1,6 @@
 /**
- * A node that learns of a death must not contact the dead node. If every node sent it a Disconnect, every node would
- * have to dial it, and all would connect at once when it returned.
+ * Tests that a node does not contact a member after learning of its death. If every node sent the dead member a
+ * Disconnect, every node would have to dial it, and all these dials would succeed at once when the member returned.
  */
 import { expect, test } from "vitest";
 import { Cluster } from "../node/cluster.js";

@@ -1,4 +1,7 @@
-/** The simulator's own faults, for swarms and for soaks in virtual time. Each ends by itself, or with `healAll`. */
+/**
+ * The random faults that the swarm scenario (swarm.ts) and the soak in virtual time inject. Each fault ends by itself,
+ * or with `healAll`.
+ */
 import type { Random } from "@meshwork/protocol/testing";
 import { Processor } from "../core/processor.js";
 import type { Cluster } from "../node/cluster.js";
@@ -27,10 +30,10 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
 export interface FaultOptions {
   readonly cluster: Cluster;
   readonly random: Random;
-  /** `one` is the host that the fault hits. For a link fault, `other` is the other end of the link. */
+  /** `one` is the host that the fault hits. If the fault hits a network path, `other` is the host at its other end. */
   readonly one: number;
   readonly other: number;
-  /** Whether the mesh can do without the host. */
+  /** Whether enough other members are running that the host `one` may be taken down. */
   readonly isSpare: boolean;
   readonly durationMs: number;
   readonly clogMs: number;

@@ -1,10 +1,10 @@
 /**
- * Repeats the gossip rounds of iroh-gossip's own tests (`tests/sim.rs`, `simulations/all.toml`). All nodes join the
- * first one at the same instant, and the rounds begin 20 latencies later. A round ends when all nodes have all its
- * messages, or after 5 s.
+ * Reproduces the broadcast rounds of iroh-gossip's own tests (`tests/sim.rs`, `simulations/all.toml`). All nodes join
+ * the first node at the same instant, and the rounds begin after 20 times the maximum latency. A round ends when all
+ * nodes have all its messages, or after 5 s.
  *
- * The results are the RMR, LDH, missed deliveries and duration of each round, summarized like upstream, whose tests
- * limit the mean.
+ * Each round measures the relative message redundancy (RMR), the last delivery hop (LDH), the missed deliveries and the
+ * duration. The results are summarized as in iroh-gossip, whose tests set limits on the means.
  */
 import type { GossipConfig } from "@meshwork/protocol";
 import { PLAIN } from "../net/profile.js";

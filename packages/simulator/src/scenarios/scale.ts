@@ -1,9 +1,9 @@
 /**
- * Runs a very large mesh: it boots, broadcasts, loses 30 % of its nodes at once and recovers.
+ * Runs a very large mesh, which boots, broadcasts, loses 30 % of its nodes at once, and recovers.
  *
- * All nodes are in the overlay. A given number of them, spread evenly, are members with directories. The others watch
- * their links like nodes of other implementations. During the boot, records are copied directly into the directories
- * (`DirectoryCopier`).
+ * All nodes take part in gossip. A given number of them, spread evenly, are members with directories. The remaining
+ * nodes only monitor their neighbours, like nodes of another gossip implementation. During the boot, records are copied
+ * directly into the directories (`DirectoryCopier`).
  */
 import { countDivergentDirectories } from "../measure/divergent.js";
 import { MembershipWatch } from "../measure/membership-watch.js";
@@ -25,7 +25,10 @@ export interface ScaleOptions {
   /** How many of the nodes have directories. */
   readonly directories: number;
   readonly joinSpacingMs: number;
-  /** Breaks a rule on purpose. Only tests can use this option, because a function cannot be sent to a worker. */
+  /**
+   * Plants a bug in the membership protocol. Only tests can use this option, because the command runs scenarios on
+   * worker threads, which cannot receive functions.
+   */
   readonly spoil?: SimMembershipOptions["spoil"];
 }
 

@@ -1,6 +1,6 @@
 /**
- * Small runs of the scenarios. Each title names its seed, and `npm run sim -- replay SEED` shows a swarm run in full.
- * `npm run sim -- gates` checks upstream's limits with 20 seeds.
+ * Runs each scenario at a small size. Each test's title includes its seed, and `npm run sim -- replay SEED` prints a
+ * run of the swarm scenario in full. `npm run sim -- gates` checks the limits of iroh-gossip's own tests with 20 seeds.
  */
 import { expect, test } from "vitest";
 import { components, overlayOf } from "../measure/overlay.js";
@@ -14,7 +14,8 @@ test("seed 1: 100 nodes stay within upstream's limits", () => {
   const options = { seed: 1, nodes: 100, rounds: 10, latencyMaxMs: 100 } as const;
   const single = runRounds({ ...options, rounds: 30, senders: "single" });
   expect([single.ldh.mean < 15, single.rmr.mean < 0.2, single.missed]).toEqual([true, true, 0]);
-  // The first round floods the swarm. A maximum below 1 would mean that payloads are not counted.
+  // In the first round, every node forwards the payload to all its neighbours, so the redundancy must exceed 1. A lower
+  // value would mean that the statistics miss payloads.
   expect(single.rmr.max).toBeGreaterThan(1);
   const random = runRounds({ ...options, senders: "random" });
   expect([random.ldh.mean < 18, random.rmr.mean < 1, random.missed]).toEqual([true, true, 0]);

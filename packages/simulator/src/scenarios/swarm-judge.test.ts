@@ -1,11 +1,14 @@
-/** Tests the checks of the swarm runs. Each test breaks something that they look for, and they must report it. */
+/** Tests the checks of the swarm scenario (swarm.ts). Each test plants a bug, which the checks must report. */
 import type { TopicMessage } from "@meshwork/protocol";
 import { describe, expect, test } from "vitest";
 import type { Cluster } from "../node/cluster.js";
 import type { SimNode } from "../node/sim-node.js";
 import { runSwarm } from "./swarm.js";
 
-/** This seed gives ten nodes and only broadcasts, so nothing is wrong by itself. */
+/**
+ * This seed yields ten nodes. The runs inject only broadcasts and no faults, so any violation comes from the planted
+ * bug.
+ */
 const SEED = 27;
 const run = (spoil?: (cluster: Cluster) => void) =>
   runSwarm({ seed: SEED, kinds: ["broadcast"], ...(spoil === undefined ? {} : { spoil }) });

@@ -1,6 +1,7 @@
 /**
- * Swarm seeds that once failed, each with the fault that it found. When the rules change, a seed gives another run, but
- * with the same kinds of faults. `swarm-regressions.full.test.ts` has the larger swarms.
+ * Reruns the seeds with which the swarm scenario once failed. Each seed is listed with the bug that it found. After a
+ * change of the protocol, a seed yields a different run, but still injects the same kinds of faults.
+ * `swarm-regressions.full.test.ts` has the seeds with more nodes.
  */
 import { expect, test } from "vitest";
 import { runSwarm } from "./swarm.js";

@@ -32,16 +32,16 @@ const MAX_NODES = 50;
 const MAX_FAULTY_MS = 180_000;
 const INVARIANTS_EVERY_MS = 5_000;
 /**
- * One-sided links are repaired after 9 s and dropped after 18 s. A link that is still one-sided after this time is
- * stuck.
+ * A neighbour relation that only one node knows of is repaired after 9 s, or dropped after 18 s. If it is still
+ * one-sided after this time, the repair has failed.
  */
 const ONE_SIDED_MS = 23_000;
-/** How long obituaries from a split can have an effect after the sides have met. */
+/** How long after the end of a partition the obituaries that were issued during it can still have an effect. */
 const AFTER_SPLIT_MS = 20_000;
 
 export interface SwarmOptions {
   readonly seed: number;
-  /** The kinds to choose from. All by default. */
+  /** The kinds of faults to choose from. All by default. */
   readonly kinds?: readonly FaultKind[];
   /** The number of additional observers. Faults affect them as well. */
   readonly observers?: number;
@@ -64,10 +64,13 @@ class Swarm {
   readonly #spoil: (cluster: Cluster) => void;
   readonly #violations: string[] = [];
   readonly #unrecovered: string[] = [];
-  /** Since when each one-sided link has existed. */
+  /** For each neighbour relation that only one of its nodes knows of, the time since which it has been one-sided. */
   #oneSidedSinceMs = new Map<string, number>();
   readonly #oldOneSided = new Set<string>();
-  /** The newest version that each observing process has seen of each id, for invariant 3. */
+  /**
+   * The newest version of each member's record that each process has seen. It is used to check that versions never go
+   * backwards (invariant 3).
+   */
   readonly #seen = new Map<string, { generation: number; sequence: number }>();
   /**
    * The processes whose own record was from a former generation at the last check. A new record replaces such a record
@@ -117,7 +120,7 @@ class Swarm {
       faults: this.#faults,
       /** Violated invariants with their virtual time. */
       violations: this.#violations,
-      /** What was still wrong at the end of the liveness phase. */
+      /** The problems that remained after all faults had ended and the mesh had had time to recover. */
       unrecovered: this.#unrecovered,
       recoveredAfterMs,
       virtualMs: world.nowMs,
@@ -166,7 +169,8 @@ class Swarm {
     const isSpare = cluster.observes(one) || cluster.members().length > Math.max(2, this.#nodes / 2);
     const durationMs = random.between(100, 20_000);
     this.#faults++;
-    // Clogged frames arrive when their time is over, even if the path has healed before.
+    // Limit a delay to the rest of the fault phase. Frames that are already delayed stay delayed, even if the path
+    // heals earlier.
     const clogMs = Math.min(durationMs, Math.max(0, this.#faultyUntilMs - world.nowMs));
     injectFault(kind, { cluster, random, one, other, isSpare, durationMs, clogMs });
     if (kind === "partition" || kind === "one-way-partition")

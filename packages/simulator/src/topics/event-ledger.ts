@@ -2,7 +2,7 @@
  * Tracks which events were confirmed, which of them are on a disk, and which are allowed to be lost.
  *
  * An event may be lost if all disks that had it were lost or damaged, or if a keeper has deleted it because of its
- * limit. The schedule fails if a machine deletes a last copy for any other reason.
+ * retention limit. The simulation run fails if a machine deletes an event's last copy for any other reason.
  */
 
 import { BATCH_MARKER, batchLength, decodeBatch, eventsOf, isSigned } from "@meshwork/log";

@@ -26,7 +26,7 @@ const WEIGHTS = {
   cutFile: 1,
   jumpClock: 2,
 } as const;
-/** In some schedules, disks fail often. */
+/** The weights for the runs in which crashes and disk failures are frequent. */
 const HARSH = { loseDisk: 12, crash: 20, restore: 8, backUp: 8 } as const;
 
 type Kind = keyof typeof WEIGHTS;
@@ -34,7 +34,7 @@ export type Weights = Readonly<Record<Kind, number>>;
 
 export const pickWeights = (random: Random): Weights => (random.chance(0.3) ? { ...WEIGHTS, ...HARSH } : WEIGHTS);
 
-/** Each fault gets two random machines, and uses one of them, both or none. */
+/** The implementation of each fault. It is passed a random machine and a random keeper, and may ignore either. */
 const FAULTS: Readonly<Record<Kind, (simulation: Simulation, any: TopicMachine, keeper: TopicMachine) => void>> = {
   append: ({ world: { random, writers }, programs }, _, keeper) => {
     for (let left = random.intBetween(1, 5); left > 0; left--)
@@ -116,7 +116,7 @@ async function stopKeeping({ world, processes }: Simulation, machine: TopicMachi
   });
 }
 
-/** A member thinks for a while that a keeper is dead. */
+/** Makes `machine` wrongly consider a keeper dead for a while. */
 function misjudge({ random, clock }: TopicWorld, machine: TopicMachine, keeper: TopicMachine): void {
   const { view, life } = machine;
   const { address } = keeper.options;

@@ -1,4 +1,7 @@
-/** What must hold without faults: events are confirmed, read and passed on quickly, also after keepers have refused some or lost their disks. */
+/**
+ * Checks that, in a mesh without active faults, events are confirmed, read and replicated quickly. This must hold even
+ * after keepers have refused events or lost their disks.
+ */
 
 import { eventsOf, isSigned, Position } from "@meshwork/log";
 import { testVerify } from "@meshwork/log/testing";
@@ -36,8 +39,8 @@ async function checkWholeRead(world: TopicWorld, machine: TopicMachine, topic: s
     if (keeper !== machine && !machine.view.has(keeper.options.address)) continue;
     const log = keeper.running?.get(topic)?.log;
     for await (const batches of log?.read(new Position()) ?? []) {
-      // Skip events with an invalid signature, which no node accepts. If the disk damages a signature before it has a
-      // checksum, the log does not notice.
+      // Skip events with an invalid signature, because no other node accepts them. A log can hold such an event if the
+      // disk damaged the signature before a checksum covered it.
       const signed = batches.filter((batch) => isSigned(topic, batch, testVerify));
       for (const event of signed.flatMap((batch) => [...eventsOf(batch)]))
         if (!values.has(valueIn(event)))
@@ -70,8 +73,8 @@ async function checkRefusalByAll({ world, processes }: Simulation, topic: string
 }
 
 /**
- * One keeper refuses an event that the other keepers store, and the writer then crashes. When the keeper accepts events
- * again, it must get that event although nothing has changed on any other node.
+ * Makes one keeper refuse an event that the other keepers store, and then crashes the writer. Once that keeper accepts
+ * events again, it must fetch the event, although no change on another node prompts it.
  */
 async function checkRefusalByOne({ world, ledger, processes }: Simulation, topic: string): Promise<void> {
   const event = newEvent(world);
@@ -91,8 +94,8 @@ async function checkRefusalByOne({ world, ledger, processes }: Simulation, topic
 }
 
 /**
- * A writer is restored from a backup, and a reader then resumes at a keeper that has lost its disk. The reader's
- * position names only incarnations that this keeper has never seen. A second keeper knows these incarnations, but is
+ * Restores a writer from a backup, and then resumes a reader at a keeper that has lost its disk. The reader's position
+ * refers only to incarnations that this keeper has never seen. A second keeper knows these incarnations, but is
  * unreachable at first.
  */
 async function checkForgottenIncarnations(
@@ -126,7 +129,7 @@ async function checkForgottenIncarnations(
   links.between(one, other).isCut = false;
   await world.pass(8_000);
   links.between(reader, one).isCut = false;
-  // Keepers try again within this time.
+  // Wait until the keepers have retried reaching each other.
   await world.pass(40_000);
 }
 

@@ -1,4 +1,7 @@
-/** The network between the machines: links with a latency, which can be cut. Each process gets it as the `Network` of its replicators. */
+/**
+ * Simulates the network between the machines. Each pair of machines has a connection with a latency, and faults can cut
+ * it. `networkOf` provides the `Network` that a process's replicators use.
+ */
 
 import { forever, type Life } from "@meshwork/log/testing";
 import { decodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";

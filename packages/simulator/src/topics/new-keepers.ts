@@ -1,6 +1,7 @@
 /**
- * What the manual promises when keepers are added to a healthy mesh or replaced (docs/topic-logs.md, "Between nodes").
- * Each schedule runs one of these stories in a mesh of its own, so that it knows exactly who has which event.
+ * Checks the manual's guarantees for adding a keeper to a healthy mesh, or replacing one (docs/topic-logs.md, "Between
+ * nodes"). Each run plays one of the scenarios below in a separate mesh, so that it is known exactly which node has
+ * which event.
  */
 import { valueIn } from "./event-value.js";
 import type { Simulation } from "./simulation.js";
@@ -64,7 +65,7 @@ class Story {
   }
 }
 
-/** One or two keepers join slowly, while the writer goes on writing and may restart. */
+/** Adds one or two keepers that pull the history slowly, while the writer keeps appending and may restart. */
 async function addKeepers(simulation: Simulation): Promise<void> {
   const { world, processes } = simulation;
   const story = new Story(simulation, undefined);
@@ -84,7 +85,7 @@ async function addKeepers(simulation: Simulation): Promise<void> {
   }
 }
 
-/** A program needs a confirmation from the new keeper long before that keeper has pulled all events. */
+/** Checks that a new keeper confirms an append promptly, long before it has pulled the whole history. */
 async function needNewKeeper(simulation: Simulation): Promise<void> {
   const { world, links } = simulation;
   const story = new Story(simulation, undefined);
@@ -101,7 +102,10 @@ async function needNewKeeper(simulation: Simulation): Promise<void> {
   await story.expectAt(keeper, story.values, 0);
 }
 
-/** The old keeper dies halfway, or the new one cannot reach it. The writer then has the only copies within reach. */
+/**
+ * Kills the old keeper, or cuts it off, while the new keeper is pulling the history. The new keeper must then receive
+ * the remaining events from the writer.
+ */
 async function loseOldKeeper(simulation: Simulation): Promise<void> {
   const { world, links, processes } = simulation;
   const story = new Story(simulation, undefined);
@@ -113,7 +117,10 @@ async function loseOldKeeper(simulation: Simulation): Promise<void> {
   await story.expectAt(keeper, story.values, 60_000);
 }
 
-/** The old keeper has deleted events that the writer still has. Only a keeper with wider limits gets them. */
+/**
+ * Adds a keeper after the old keeper's retention has deleted events that the writer still has. The new keeper must
+ * receive those events only if its retention limit is larger.
+ */
 async function replaceLimitedKeeper(simulation: Simulation): Promise<void> {
   const { world, ledger } = simulation;
   const story = new Story(simulation, MAX_BYTES);

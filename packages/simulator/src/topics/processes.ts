@@ -1,4 +1,7 @@
-/** The processes of the machines: they start, find the keepers, crash, and start again. */
+/**
+ * Manages the processes of the simulated machines: starts them, informs them of the keepers, crashes them and restarts
+ * them.
+ */
 
 import type { Life } from "@meshwork/log/testing";
 import type { Invariant } from "@meshwork/replicator";
@@ -18,7 +21,7 @@ export class Processes {
   readonly #programs: Programs;
   readonly #around: Surroundings;
 
-  /** `omit` names a rule that the nodes break on purpose. */
+  /** `omit` selects an invariant of the replication protocol that the nodes violate on purpose. */
   constructor(world: TopicWorld, links: Links, ledger: EventLedger, programs: Programs, omit: Invariant | undefined) {
     this.#world = world;
     this.#links = links;
@@ -71,7 +74,7 @@ export class Processes {
     }
   }
 
-  /** A node of a linked mesh has no directory of the keepers, and asks for them. */
+  /** Simulates the search for keepers by a node of a linked mesh, whose directory does not list them. */
   async #search(machine: TopicMachine, life: Life): Promise<void> {
     const { random, clock, machines } = this.#world;
     await clock.sleep(random.intBetween(20, 2_000));

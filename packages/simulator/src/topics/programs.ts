@@ -1,4 +1,7 @@
-/** What programs do on the machines: they append events, and read a topic while they store their position together with what they have read. */
+/**
+ * Simulates the programs on the machines. They append events and read topics. A reader saves its position atomically
+ * with the values that it has read.
+ */
 import { positionFromText, positionToText } from "@meshwork/log";
 import type { MeshError } from "@meshwork/protocol";
 import type { EventLedger } from "./event-ledger.js";
@@ -7,7 +10,7 @@ import type { Links } from "./links.js";
 import type { Running, TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
 
-/** A keeper that has just started knows the other ones after this time. */
+/** Within this time after its start, a keeper has learned of all other keepers. */
 const INTRODUCED_MS = 2_000;
 
 export class Programs {
@@ -59,9 +62,9 @@ export class Programs {
   }
 
   /**
-   * Fails the schedule for an event that was read twice, unless the design allows the duplicate. A position names the
-   * last three incarnations of a writer. If no keeper knows any of them, readers get events twice. That happens if a
-   * keeper has lost its disk while the other keepers are away, or while it could store nothing.
+   * Fails the run because an event was read twice, unless the design allows the duplicate. A position records only the
+   * last three incarnations of a writer. If no keeper knows any of these incarnations, readers receive events twice.
+   * That happens if a keeper has lost its disk while the other keepers are unreachable, or while its own disk is full.
    */
   #readTwice(machine: TopicMachine, topic: string, writer: string, value: string): void {
     const { keepers, clock, healedAtMs } = this.#world;

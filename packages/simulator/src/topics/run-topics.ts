@@ -24,7 +24,7 @@ const STEPS = 70;
 
 export interface TopicsOptions {
   readonly seed: number;
-  /** The nodes break this rule, and the schedules must notice. */
+  /** An invariant of the replication protocol that the nodes violate on purpose, to prove that the checks notice it. */
   readonly omit?: Invariant | undefined;
   /**
    * If set, the trace records each fault, and the decisions of the machine with this name. A machine's name is the
@@ -82,7 +82,7 @@ function addMachines(world: TopicWorld): void {
 
 const QUIET_MS = 40_000;
 
-/** What must hold after all faults have healed: nothing that was confirmed is missing, and nobody sends anything. */
+/** Ends all faults, and then checks that no confirmed event is missing and that the idle nodes send no messages. */
 async function checkRecovery(simulation: Simulation): Promise<void> {
   await heal(simulation);
   await findLosses(simulation);
@@ -109,7 +109,10 @@ async function heal({ world, links, processes }: Simulation): Promise<void> {
   await world.pass(60_000);
 }
 
-/** The nodes have to notice what is damaged or lost before they can get it again. */
+/**
+ * Makes the nodes notice damaged and lost events, because they replicate such events again only after noticing the
+ * loss.
+ */
 async function findLosses(simulation: Simulation): Promise<void> {
   const { world, programs } = simulation;
   // A node notices damage when it reads the file.

@@ -1,4 +1,6 @@
-/** The parts of a schedule. Each one uses only those above it. */
+/**
+ * The components of one run of the topic simulation. Each component depends only on the components listed before it.
+ */
 import type { Invariant } from "@meshwork/replicator";
 import { EventLedger } from "./event-ledger.js";
 import { Links } from "./links.js";

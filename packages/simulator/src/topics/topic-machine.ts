@@ -91,9 +91,11 @@ export class TopicMachine {
   keeps: boolean;
   life: Life | undefined;
   running: ReadonlyMap<string, Running> | undefined;
-  /** The keepers that its directory lists. */
+  /** The keepers that this machine's directory lists. */
   view = new Map<string, Keeper>();
-  /** Whether its process has received the whole directory. News of single keepers can arrive earlier. */
+  /**
+   * Whether the machine's process has received the whole directory. Announcements of single keepers can arrive earlier.
+   */
   isIntroduced = false;
   boots = 0;
   startedAtMs = 0;

@@ -1,4 +1,6 @@
-/** What all parts of a schedule share: virtual time, randomness, the machines, and the first failure. */
+/**
+ * The shared state of one run of the topic simulation: virtual time, randomness, the machines, and the first failure.
+ */
 import { SimulatedDisk, VirtualClock } from "@meshwork/log/testing";
 import { Random } from "@meshwork/protocol/testing";
 import { type Disks, type MachineOptions, type Role, TopicMachine } from "./topic-machine.js";
@@ -13,7 +15,7 @@ export class TopicWorld {
   readonly trace: Trace;
   readonly topics: readonly string[];
   readonly machines: TopicMachine[] = [];
-  /** When a cut link or a full disk last recovered. Keepers cannot catch up with each other before this time. */
+  /** When a cut connection or a full disk last recovered. Keepers cannot catch up with each other before this time. */
   healedAtMs = Number.NEGATIVE_INFINITY;
   #values = 0;
   #failure: Failure | undefined;

@@ -1,4 +1,7 @@
-/** Machines that keep topics for each other, while disks, links and processes fail. `npm run sim -- topics` runs 10,000 schedules. */
+/**
+ * Tests the replication of topics between simulated machines while disks, connections and processes fail. `npm run sim
+ * -- topics` runs 10,000 random schedules.
+ */
 import { INVARIANTS } from "@meshwork/replicator";
 import { expect, test } from "vitest";
 import { runTopics } from "./run-topics.js";

@@ -1,4 +1,4 @@
-/** What happens in a schedule, in words: each fault, and what one machine decides. */
+/** Records a readable log of a simulation run, with each fault and the replication decisions of one machine. */
 import { Position } from "@meshwork/log";
 import type { VirtualClock } from "@meshwork/log/testing";
 import type { CoreEvent, Decision } from "@meshwork/replicator";

@@ -14,7 +14,7 @@ test("seed 3: callers of 20 meshes find all live members, and no removed node ge
   expect(first.violations).toEqual([]);
   expect(first.falseDeaths).toBe(0);
   expect(first.refused).toBeGreaterThan(0);
-  // Some callers met a dead speaker, and went on with the next one.
+  // Some callers first tried a dead speaker, and had to wait before they tried the next speaker.
   expect(first.longestWaitMs).toBeGreaterThan(0);
   expect(runBackbone(SMALL)).toEqual(first);
 });

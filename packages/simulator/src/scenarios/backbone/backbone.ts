@@ -1,15 +1,18 @@
 /**
- * Closed meshes call each other through a backbone, during churn, a split and removals.
+ * Simulates closed meshes that call each other through a backbone, during churn, a partition and revocations.
  *
  * | part | model |
  * |---|---|
- * | backbone | two speakers for each mesh, with real gossip, membership and admission |
- * | home meshes | four nodes each, with the same code. Each mesh has a network of its own, so only the backbone can split; a cut-off mesh stays whole |
- * | calls | take no virtual time (calls.ts); their checks are those of `MeshLinks` |
- * | documents of other meshes | `MeshLinks` of real nodes, passed on by broadcast and by sync. Speakers keep those of their callers for themselves |
- * | news of removals | speakers bring the backbone's charter to their own mesh, and that of their mesh to one node of each mesh that they reach |
+ * | backbone | It has two speakers for each mesh, which run the real gossip, membership and admission code. |
+ * | home meshes | Each has four nodes that run the same code on a separate network. Only the backbone can split. |
+ * | calls | They take no virtual time (calls.ts), and are checked by the real `MeshLinks`. |
+ * | documents of other meshes | Nodes store them in `MeshLinks`, and spread them by broadcast and sync. |
+ * | revocations | Speakers deliver the backbone's charter to their own mesh, and that mesh's charter to other meshes. |
  *
- * `BackboneJudge` has the rules. A run also measures a speaker's traffic, and how long dead speakers stay in directories.
+ * A speaker delivers a charter to one node of each mesh that it reaches. It does not spread its callers' documents.
+ *
+ * `BackboneJudge` checks the invariants. A run also measures a speaker's traffic, and how long dead speakers stay in
+ * directories.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { stepUntil } from "../../core/times.js";
@@ -33,15 +36,15 @@ const SHARE = { churn: 0.05, cut: 0.05, removed: 0.005 } as const;
  * speakers, which takes most of the time of a large run.
  */
 const MAX_AFFECTED = 10;
-/** How many meshes each intruder tries. */
+/** The number of meshes to which each revoked node tries to connect. */
 const TRIED_MESHES = 100;
 
 export interface BackboneOptions {
   readonly seed: number;
   readonly meshes: number;
   /**
-   * Breaks a node's check of guests on purpose. Only tests can use this option, because a function cannot be sent to a
-   * worker.
+   * Breaks a node's check of guests on purpose. Only tests can use this option, because the command runs scenarios on
+   * worker threads, which cannot receive functions.
    */
   readonly spoil?: (gate: GuestGate) => void;
 }
@@ -136,7 +139,7 @@ class Scenario {
     for (const mesh of this.#meshes()) this.#hearSpeakers(mesh);
   }
 
-  /** A speaker brings the backbone's charter to its own mesh. */
+  /** Makes each speaker of the mesh pass the backbone's newest charter on to that mesh. */
   #hearSpeakers(mesh: number): void {
     const home = this.#homes[mesh]!;
     for (const [host, speaker] of speakersOf(mesh).entries()) {

@@ -1,6 +1,6 @@
 /**
- * Calls between meshes, as their callers experience them. A call takes no virtual time: it looks at all nodes at one instant, and adds up how long the
- * caller would wait for dead or unreachable ones.
+ * Simulates calls between meshes from the caller's point of view. A call takes no virtual time. Instead it inspects all
+ * nodes at one instant, and adds up how long a real caller would wait for dead or unreachable nodes.
  */
 import type { Random } from "@meshwork/protocol/testing";
 import type { GuestHello } from "./guest-gate.js";
@@ -24,7 +24,7 @@ export interface CallsOptions {
 export interface Found {
   /** Members that the caller reached. */
   readonly members: ReadonlySet<number>;
-  /** How long the caller waited in vain before it reached the first one. */
+  /** How long the caller waited for unresponsive nodes before it reached the first member. */
   readonly waitedMs: number;
 }
 
@@ -35,7 +35,9 @@ export class Calls {
     this.#options = options;
   }
 
-  /** A node of one mesh looks for members of another one, and dials all that it finds. */
+  /**
+   * Makes the node `host` of the mesh `from` look up the members of the mesh `to`, and dial each member that it finds.
+   */
   find(from: number, host: number, to: number): Found {
     const { homes, random, judge } = this.#options;
     const [home, target] = [homes[from]!, homes[to]!];
@@ -60,7 +62,10 @@ export class Calls {
     return { members, waitedMs };
   }
 
-  /** A removed node, or one of a removed mesh, dials all members of another mesh. It knows their addresses from earlier calls. */
+  /**
+   * Makes a revoked node, or a node of a revoked mesh, dial all members of another mesh. The node knows their addresses
+   * from earlier calls.
+   */
   intrude(from: number, host: number, to: number): void {
     for (const member of this.#options.homes[to]!.live()) this.#dial(from, host, to, member);
   }
@@ -76,7 +81,10 @@ export class Calls {
     return speakers.ask(contact, home.helloOf(host), mesh) ?? [];
   }
 
-  /** Both sides check each other. Returns whether they got a connection. */
+  /**
+   * Simulates a dial between nodes of two meshes. Returns true if the peer is reachable and both nodes admit each
+   * other.
+   */
   #dial(from: number, host: number, to: number, peer: number): boolean {
     const { homes, reaches, judge, backbone } = this.#options;
     const [home, target] = [homes[from]!, homes[to]!];

@@ -1,17 +1,19 @@
 /**
- * What a node knows about other meshes, and how it checks a guest from one of them. All decisions are those of `MeshLinks`, as in real nodes.
+ * Holds a node's documents about other meshes, and decides whether the node admits a guest from one of those meshes.
+ * All decisions are delegated to `MeshLinks`, as in real nodes.
  *
- * Owner: a host of the scenario. It survives restarts, because real nodes keep these documents on disk. Bounds: those of `MeshLinks`.
+ * Owner: a host of the scenario. The gate survives restarts, because real nodes keep these documents on disk. Bounds:
+ * those of `MeshLinks`.
  */
 import { CHARTER_LEAD, LINKS_LEAD, MeshLinks, type MeshLinksOptions, VOUCHER_LEAD } from "@meshwork/protocol";
 
-/** What a guest shows in its hello. */
+/** The credentials that a guest presents in its handshake. */
 export interface GuestHello {
   readonly id: string;
   readonly mesh: string;
   readonly type: string;
   readonly pass: Uint8Array;
-  /** The voucher of its mesh, and then the charter. */
+  /** The document in which the backbone vouches for the guest's mesh, followed by that mesh's charter. */
   readonly documents: readonly Uint8Array[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * A closed mesh that takes part in the backbone. Its nodes run the real gossip, membership and admission. The first two are speakers: the same process
- * also runs a node in the backbone.
+ * A closed mesh that takes part in the backbone. Its nodes run the real gossip, membership and admission code. The
+ * first two nodes are speakers, so their processes also run a node in the backbone.
  *
  * Owner: the scenario.
  */
@@ -34,7 +34,7 @@ export class HomeMesh {
   readonly gates: readonly GuestGate[];
   readonly #stored: StoredMembership[] = [];
   readonly #onArrival: HomeMeshOptions["onArrival"];
-  /** The charter that a removed node shows: the last one that admits it. */
+  /** For each revoked node, the last charter that admitted it. The node keeps presenting that charter to its peers. */
   readonly #lastCharters = new Map<number, Uint8Array>();
 
   constructor({ seed, name, crypto, backbone, onArrival, spoil }: HomeMeshOptions) {
@@ -89,7 +89,10 @@ export class HomeMesh {
     this.cluster.boot(host, this.live());
   }
 
-  /** The operator revokes a node and gives the new charter to another one. Returns the charter's serial. */
+  /**
+   * Revokes a node and hands the new charter to a remaining node, as an operator would. Returns the charter's serial
+   * number.
+   */
   remove(host: number): number {
     const { newest } = this.authority;
     this.#lastCharters.set(host, newest.bytes);
@@ -106,7 +109,7 @@ export class HomeMesh {
     return { id, mesh: this.name, type: TYPE, pass, documents: [this.gates[host]!.links.voucher!, charter] };
   }
 
-  /** The members that a node offers to a guest, as hosts. */
+  /** Returns the host indexes of the members that this node would list to a guest. */
   offeredBy(host: number): number[] {
     const entries = this.cluster.nodes[host]!.membership!.directory.entries();
     return entries.filter(({ type }) => type === TYPE).map(({ id }) => this.cluster.indexOf(id));
@@ -118,7 +121,7 @@ export class HomeMesh {
     return this.gates[host]!.admits(guest);
   }
 
-  /** A node learns of a document from a peer of another mesh, and passes it on if it is new. */
+  /** Delivers a document from another mesh to a node. If the document is new to the node, the node broadcasts it. */
   learn(host: number, content: Uint8Array): void {
     if (this.#take(host, content) === true) this.cluster.nodes[host]!.broadcast(content);
   }
@@ -129,7 +132,10 @@ export class HomeMesh {
     return isNews;
   }
 
-  /** A sync has shown what the peer has. The node asks for what it lacks, as `DocumentExchange` does. Here that takes no time. */
+  /**
+   * Called when a directory sync has reported the serial numbers of a peer's documents. The node fetches the documents
+   * that it lacks, as `DocumentExchange` does, but without any delay.
+   */
   #compare(host: number, serials: readonly number[], peer: number): void {
     if (!this.gates[host]!.links.lacks(serials)) return;
     for (const document of this.gates[peer]!.links.documents()) this.#take(host, document);

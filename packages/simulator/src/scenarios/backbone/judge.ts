@@ -17,7 +17,7 @@ interface Arrival {
   readonly atMs: number;
 }
 
-/** A node of a mesh. */
+/** Identifies a node by its mesh and its host index. */
 export interface Place {
   readonly mesh: string;
   readonly host: number;
@@ -40,7 +40,7 @@ export class BackboneJudge {
   readonly #removals = new Map<string, number>();
   /** The hosts of removed nodes. They no longer pass documents on to the other nodes of their mesh. */
   readonly #removedHosts = new Set<string>();
-  /** When a host started again. It may have missed what arrived before. */
+  /** When each host last restarted. The host may have missed charters that reached its mesh before that time. */
   readonly #restarts = new Map<string, number>();
 
   constructor(now: () => number) {

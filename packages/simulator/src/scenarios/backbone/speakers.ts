@@ -57,7 +57,10 @@ export class Speakers {
     this.cluster.boot(speaker, world.random.sample(others, CONTACTS));
   }
 
-  /** The speakers of a mesh that this speaker lists, as numbers of their home nodes. Undefined if it refuses the guest. */
+  /**
+   * Answers a guest's query for the speakers of `mesh`. Returns the speakers that the queried speaker's directory
+   * lists, as host indexes in their home mesh. Returns undefined if the guest is refused.
+   */
   ask(speaker: number, guest: GuestHello, mesh: number): number[] | undefined {
     const { gate, membership } = this.cluster.nodes[speaker]!;
     const { admission: own } = gate!;
@@ -67,8 +70,8 @@ export class Speakers {
     this.#gates.set(own, guests);
     for (const document of guest.documents) guests.learn(document);
     if (!guests.admits(guest)) return undefined;
-    // Look up only the mesh's speakers, because no other member has the mesh's type. Reading the whole directory for
-    // each call would take most of a run.
+    // Look up the mesh's speakers by id instead of searching the directory by type. The result is the same, and
+    // scanning the whole directory for each call would dominate the run time.
     const found = speakersOf(mesh).flatMap((other) => membership!.directory.get(this.cluster.idOf(other)) ?? []);
     return found.map(({ record }) => Number(record.tags?.home));
   }
