@@ -1,9 +1,10 @@
 /**
- * The rules for a roster: silent sites, and a roster that is full.
+ * The alert rules for a roster: silent sites, and a roster that is full.
  *
  * 1. A silent site gets an alert of its own, and keeps that alert until the site is back.
  * 2. If a mesh would have more than `MAX_OWN` such alerts, the further sites share one alert. While the shared alert
- *    lasts, each site that falls silent joins it. So a large outage raises a few alerts, and its end raises none.
+ *    lasts, each site that falls silent joins it. A large outage therefore raises only a few alerts, and no new alerts
+ *    are raised while the sites return.
  */
 import { SITE_LIMITS } from "@meshwork/protocol";
 import type { OverdueSite, RosterFacts } from "../sites/roster-facts.js";

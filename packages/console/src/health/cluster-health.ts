@@ -1,14 +1,14 @@
 /**
  * Pure functions that sum up the cluster's health in one sentence: what is wrong, since when, and what to do next. The
- * page, the wall, `mesh status` and the API all show this sentence.
+ * dashboard, its wall display, `mesh status` and the API all show this sentence.
  *
- * 1. Alerts, deaths, suspected nodes, silent sites and whatever is not checked are findings. The sentence names the
- *    worst finding. Unacknowledged findings rank first, then errors, then lost or refused data, then the oldest
- *    finding.
- * 2. All deaths are one finding. It begins before their alerts, and lasts until the nodes are back or somebody
- *    dismisses the alerts.
- * 3. An acknowledged finding stays in the sentence, but no longer colours it. The same holds for findings that a chaos
- *    run causes.
+ * 1. Each problem is called a finding: an alert, a death, a suspected node, a silent site, or something that could not
+ *    be checked. The sentence describes the worst finding. Unacknowledged findings rank first, then errors, then lost
+ *    or refused data, then the oldest finding.
+ * 2. All deaths together are one finding. It appears even before their alerts are raised, and lasts until the nodes are
+ *    back or somebody dismisses the alerts.
+ * 3. An acknowledged finding stays in the sentence, but no longer makes the state `warn` or `bad`. The same holds for
+ *    findings that a chaos run causes.
  */
 import { ALERT_RULES, type AlertCode } from "../alerts/catalogue.js";
 import type { DeathFacts } from "../live/deaths.js";

@@ -168,7 +168,7 @@ export class LiveState {
     else this.#syncTimer = setTimeout(() => this.sync(), waitMs).unref();
   }
 
-  /** Records the state in which another node sees each member, from the directory that this node has returned. */
+  /** Records the state in which another node sees each member, according to that node's directory. */
   receiveDirectory(observerId: string, lines: readonly RemoteDirectoryEntry[]): void {
     this.#syncPending();
     this.observers.receiveDirectory(observerId, lines);

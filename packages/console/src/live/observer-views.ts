@@ -61,7 +61,7 @@ export class ObserverViews {
     if (!begins && change.kind !== "left") return;
     const { id } = change.entry;
     this.#observations.forgetMember(id);
-    // Also drop what this node has reported about other members, because those reports predate its restart or the end
+    // Also drop what the member has reported about other members, because those reports predate its restart or the end
     // of a network split.
     this.#touch(this.#observations.withdraw(id));
   }

@@ -7,7 +7,7 @@
  * 3. A keeper without a recent answer counts as unchecked. So does a keeper whose answer was truncated and may hide a
  *    problem.
  *
- * Owner: ConsoleModel. Bounds: the last answer of each live node, and `MAX_ASKING` questions at a time.
+ * Owner: ConsoleModel. Bounds: the last answer of each live node, and `MAX_ASKING` queries at a time.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MeshNode } from "@meshwork/node";

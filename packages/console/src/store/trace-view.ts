@@ -127,7 +127,7 @@ export function traceOf(trace: StoredTrace, nowMs: number, findBusy: FindBusy = 
 /**
  * Makes the boot trace from the root span `mesh.node.ready` and its steps.
  * - A step that is open after 5 s ends as stalled, and so does the root. A second root, marked late, then covers the
- *   rest. If it ends well, the node is ready after all.
+ *   rest. If the second root ends without an error, the node counts as ready.
  * - Without any root the boot is still running. `step` is then the last finished step.
  */
 export function bootTraceOf(trace: StoredTrace, name: string, nowMs: number): BootTrace {

@@ -5,7 +5,8 @@
  * - Loopback addresses are advertised only if the node listens on nothing else.
  * - Bridges for containers and virtual machines are advertised only if there is no other interface. Many hosts use the
  *   same addresses for them, so a peer would reach a node on its own host.
- * - IPv4 and IPv6 each get half of the slots, plus any slots that the other family leaves free.
+ * - A record holds only a few addresses. IPv4 and IPv6 each get half of these slots, plus any slots that the other
+ *   family leaves free.
  */
 import { knownInterfaces } from "../values/last-known.js";
 import { splitAddress } from "./host-lookup.js";

@@ -1,13 +1,13 @@
 /**
- * What members, guests and the commands of operators ask a node about admission:
+ * The admission operations that a node serves to members, guests and operators' commands:
  *
  * - `mesh.links`: a member applies the links that the operator's command sends, and answers with its current links. The
- *   command learns that they arrived, and gets newer links that another copy of its file has signed.
+ *   answer confirms delivery, and shows any newer links that were signed with another copy of the authority's file.
  * - `mesh.documents`: the mesh's links, and the charters of other meshes (`DocumentExchange`).
  * - `mesh.charter`: a guest sends the newest charter of its mesh. It is signed, so it does not matter who brings it.
- * - `mesh.admitted-with`: an issuer tells which other nodes used the ticket of a node. The operator who removes that
- *   node needs this list, because the same person may have started the other nodes. Only nodes with a pass that the
- *   authority itself signed get an answer. To answer, the issuer reads all its invitations.
+ * - `mesh.admitted-with`: an issuer lists the nodes that used the same ticket as a given node. The operator who removes
+ *   that node needs this list, because the same person may have started the other nodes. Only nodes with a pass that
+ *   the authority itself signed get an answer. To answer, the issuer reads all its invitations.
  */
 import { isNodeId, MeshError } from "@meshwork/protocol";
 import type { Handler, MeshNode } from "../api/types.js";

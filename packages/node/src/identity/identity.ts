@@ -5,14 +5,14 @@
  * - Both are in `identity.json` (mode 0600, in a directory with 0700), or the key is in a file of its own
  *   (stored-identity.ts). The file is written under a temporary name, synced and renamed, so that a crash leaves either
  *   the old file or the new one.
- * - A node does not start if the file cannot be written, unless the disk is only full and already has the key. The node
- *   then overwrites the generation in place, which needs no free space. If even that fails, the node starts anyway and
- *   retries the write.
+ * - A node does not start if the file cannot be written, unless the cause is a full disk and the file already holds the
+ *   key. The node then overwrites the generation in place, which needs no free space. If even that fails, the node
+ *   starts anyway and retries the write.
  * - A running node that needs a new generation keeps it in memory and retries the write.
  * - If that write never succeeds, the next start uses a generation that the mesh considers old. The mesh then tells the
  *   node the latest one, and the node takes a higher one (own-record.ts in `protocol`).
- * - A damaged file is an error and is never overwritten, because the node would lose its name with the key. The same
- *   applies to the key of another node.
+ * - A damaged file is an error and is never overwritten, because the node would lose its name with the key. A file that
+ *   holds another node's key is not overwritten either.
  * - If its files disappear while the node runs, it writes them again as soon as the directory is there. It does not
  *   create the directory again.
  * - `lock` names the running owner (directory-lock.ts). With two processes under one identity, peers would reach either

@@ -2,11 +2,12 @@
  * Tells code that waits for a peer whether that peer is still alive. Only `Membership` can declare a member dead. QUIC
  * needs 30 s to notice that a process was killed or a path was lost. A healthy peer gives a sign of life every second.
  *
- * Connections that look open but lead nowhere are closed, so that the next request dials again:
+ * This class also closes dead connections that still look open, so that the next request dials again. It checks a
+ * connection in three cases:
  *
  * 1. A record shows that the peer restarted after the connection was made. A killed process does not close its
  *    connections. If the old process still answers, two processes share one identity. The connection then stays,
- *    because another part decides which of them has to stop.
+ *    because the membership protocol decides which of them has to stop.
  * 2. This node's own addresses changed. Any of its connections may then have lost its path, in one direction or both.
  * 3. A peer that no mesh's failure detector watches falls silent. Such a peer has left and still finishes requests, or
  *    it belongs to a linked mesh and this node has a byte stream to it.

@@ -3,9 +3,9 @@
  * neither receive nor forward its messages. Each subscriber names its topics in its record, and everybody finds the
  * others in the directory.
  *
- * - Each subscriber links to the subscriber with the next id, and links again whenever that successor changes. The
- *   links then form one ring, also after a split. Until its link is up, a subscriber hands each message directly to the
- *   next subscriber.
+ * - Each subscriber becomes a neighbour of its successor, the subscriber with the next higher id, and repeats this
+ *   whenever the successor changes. The subscribers thus form one ring, even after a network split. Until the two are
+ *   neighbours, a subscriber sends each message directly to its successor.
  * - A publisher that does not subscribe hands its message to a subscriber, and tries another subscriber if the first
  *   does not answer.
  *

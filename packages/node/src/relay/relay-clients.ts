@@ -1,8 +1,8 @@
 /**
- * The clients of a relay and the datagrams between them.
+ * Tracks a relay's clients, and forwards datagrams between them.
  *
- * 1. Members may send to all members. A stranger may only exchange datagrams with issuers, and slowly: that is enough
- *    to redeem a ticket.
+ * 1. Members may send to all members. A stranger (a client that is not a member) may exchange datagrams only with
+ *    issuers, and at a low rate. That is enough to redeem a ticket.
  * 2. If an id connects again, the older connection stays open and is notified. It gets the datagrams again if the newer
  *    one ends first. If the relay closed the older connection, its client would dial again at once, and two connections
  *    would replace each other for ever.

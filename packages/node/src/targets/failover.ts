@@ -1,5 +1,5 @@
 /**
- * Sends a request to one node of a selection after another, until one of them answers.
+ * Sends a request to the nodes that match a selector, one after another, until one of them answers.
  *
  * - If a node has certainly not seen the request, the next one gets it. This applies if the node is not connected, has
  *   no handler, is overloaded or is closing.

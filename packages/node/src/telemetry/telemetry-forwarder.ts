@@ -2,10 +2,11 @@
  * Sends telemetry over the mesh (tag 0x05) to a console, which stores it. Also receives
  * batches from other nodes, and stores them or forwards them to a console.
  *
- * 1. A sender must share a topic with this node, as a member or an observer of one of its meshes.
+ * 1. A batch is accepted only from a member or an observer of one of this node's meshes.
  * 2. A console is a node of type `console` that is in a directory or is connected. A
  *    node that knows none asks some of its peers, which forward the batch once.
- * 3. Telemetry names the members of all meshes of this node. Only a peer that may use all of them gets it.
+ * 3. Telemetry contains names from all of this node's meshes, so it is sent only to a peer that is admitted to all of
+ *    these meshes.
  * 4. The number of batches in progress is limited. Above the limit, the answer is `later`, and the sender keeps the batch.
  *
  * Owner: the node. A stream ends with the answer or with its timeout: 5 s for the sender, 10 s for the receiver.
