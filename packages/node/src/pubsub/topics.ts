@@ -45,10 +45,13 @@ import { checkedKey, TopicGossip, type TopicGossipOptions } from "./topic-gossip
 import { TopicSubscription } from "./topic-subscription.js";
 
 export const PUBLISH_OPERATION = "mesh.publish";
-/** How long a subscriber may take to accept a message, and how many are asked. */
+/**
+ * A publisher without gossip neighbours sends its message directly to a subscriber. These are the timeout for one
+ * subscriber, and the most subscribers that are tried.
+ */
 const HANDOVER_MS = 1_500;
 const MAX_HANDOVERS = 4;
-/** This many messages may be on their way to subscribers that are not linked yet. */
+/** The most messages that may be in flight directly to subscribers that are not gossip neighbours yet. */
 const MAX_PASSING = 256;
 const MAX_RECENT = 4_096;
 /** The most topics whose counters are kept. Above it, the counters of a topic without a subscription are dropped. */
@@ -86,7 +89,8 @@ export class Topics {
     this.#options = options;
     const gossip = gossipFor((swarm, content, from, hops) => {
       const key = this.#gossip.keyOf(swarm);
-      // Without a hop in between, the connection proves the publisher.
+      // If the message was not forwarded, the sender is its publisher, and the connection has already proven the
+      // sender's id.
       if (key !== undefined) this.received(key, content, hops === 0 ? from : undefined);
     });
     this.#gossip = new TopicGossip(options, gossip);
@@ -180,7 +184,8 @@ export class Topics {
       this.#countsOf(key).published++;
       const isSubscribed = this.#subscriptions.has(key);
       if (isSubscribed) this.#spread(key, content, identity.id);
-      // A new subscription has no neighbours yet.
+      // Send the message directly to a subscriber if gossip cannot carry it, because this node does not subscribe or
+      // has no neighbours yet.
       if (!isSubscribed || this.#gossip.neighbors(key).length === 0) await this.#handOver(key, content);
     });
   }
@@ -207,7 +212,10 @@ export class Topics {
     await calls.request(() => introduce(transport, entry), PUBLISH_OPERATION, message, { timeoutMs: HANDOVER_MS });
   }
 
-  /** Hands the message to the next subscriber if gossip has no link to it yet. A failed handover is not repeated. */
+  /**
+   * Sends the message directly to the subscriber that is about to become this node's gossip neighbour, if there is one.
+   * A failure is not retried.
+   */
   #passAlong(key: string, content: Uint8Array): void {
     const next = this.#gossip.joining(key);
     if (next === undefined || this.#passing >= MAX_PASSING) return;
@@ -309,7 +317,10 @@ function readPublished(content: Uint8Array): SignedPublished | undefined | "malf
   }
 }
 
-/** Encodes a handover as the length of the topic's name, the name, and the content of the broadcast. */
+/**
+ * Encodes a message that is sent directly to a subscriber: the length of the topic's name, the name, and the content to
+ * broadcast.
+ */
 function encodeHandover(topic: string, content: Uint8Array): Uint8Array {
   return Buffer.concat([Uint8Array.of(topic.length), Buffer.from(topic), content]);
 }

@@ -30,7 +30,7 @@ export class RelayClient {
   /** The clients that have received datagrams from this client. They are notified when it disconnects. */
   readonly sentTo = new Set<RelayClient>();
   heardAtMs: number;
-  /** How many bytes the client may send now. The limit applies only to strangers. */
+  /** The client's token bucket: how many bytes it may send now. It applies only to clients that are not members. */
   allowanceBytes: number;
 
   constructor(id: string, socket: WebSocket, connection: Socket, nowMs: number, allowanceBytes: number) {
@@ -162,8 +162,8 @@ export class RelayClients {
   }
 
   /**
-   * Pings all clients, disconnects silent or revoked clients, and refills the allowances. `sinceMs` is the time since
-   * the last call.
+   * Pings all clients, disconnects silent or revoked clients, and refills the clients' token buckets. `sinceMs` is the
+   * time since the last call.
    */
   tend(sinceMs: number): void {
     const nowMs = this.#now();

@@ -12,7 +12,7 @@ export const DEFAULT_RELAY_LIMITS = {
   maxUnproven: 256,
   /** The most clients that are not members, such as nodes that redeem a ticket. */
   maxStrangers: 64,
-  /** Bytes per second that a stranger may send, and the burst above it. */
+  /** The rate limit and the burst size for a client that is not a member. */
   strangerBytesPerSecond: 64 << 10,
   strangerBurstBytes: 256 << 10,
   /**

@@ -1,4 +1,7 @@
-/** What the relay passes on must suit iroh's own client, which ends its connection to the relay at the first frame that it cannot read. */
+/**
+ * Tests that iroh's own client can read every frame that the relay forwards. That client disconnects from the relay at
+ * the first frame that it cannot read.
+ */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { bindIrohEndpoint } from "@meshwork/transport";
@@ -14,7 +17,7 @@ const bytes = (...parts) => Buffer.concat(parts.map((part) => (typeof part === "
 
 /** Starts a relay that admits every client, and connects an iroh endpoint to it. */
 async function clientOfIroh() {
-  // iroh connects to relays that answer its requests.
+  // Answer every HTTP request, because iroh probes a relay over HTTP before it connects.
   const http = createServer((_, response) => response.end()).listen(0, "127.0.0.1");
   const server = new WebSocketServer({ server: http, path: "/relay", handleProtocols: () => "iroh-relay-v2" });
   await once(http, "listening");

@@ -55,7 +55,7 @@ export function refusedFrame(reason: string): Buffer {
   return frame(FRAME.refused, Uint8Array.of(text.length), text);
 }
 
-/** Tells a client that the same id has connected again. Only the second version of the protocol knows it. */
+/** The frame that tells a client that its id has connected again. It exists only in version 2 of the protocol. */
 export const REPLACED = frame(FRAME.status, Uint8Array.of(1));
 
 /**

@@ -1,4 +1,4 @@
-/** Clients of the tests speak the relay protocol themselves, as iroh's client does. tests/networks has real nodes. */
+/** Tests the relay with clients that speak the relay protocol directly. tests/networks tests it with real nodes. */
 import { once } from "node:events";
 import { connect as openSocket } from "node:net";
 import { afterEach, expect, test } from "vitest";

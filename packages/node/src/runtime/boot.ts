@@ -138,8 +138,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
         hooks.bindEndpoint?.(identity.id) ??
         (await bindIrohEndpoint({
           secretKey: identity.secretKey,
-          // Accept these protocols from the start. Peers may already dial, and after a refusal they would take this
-          // node for another implementation.
+          // Accept these protocols from the start, because peers may already dial. A peer that was refused would
+          // conclude that this node runs plain iroh-gossip instead of meshwork.
           alpns: [ALPN_MESHWORK, ALPN_LEAF],
           leafKeepAliveMs: isLeaf ? resolved.keepAliveMs : undefined,
           relays: usesRelays(resolved.bind, resolved.network),
@@ -166,7 +166,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
       const topics = swarmsOfMeshes(resolved.mesh, resolved.observe, hash);
       span.setAttributes({ [ATTR.topic]: topics.map((topic) => topic.topic).join(",") });
       const verifier = new Verifier();
-      // A guest whose network blocks UDP reaches its issuer only through the relay in the ticket.
+      // Enable the tickets' relays, because a node whose network blocks UDP can reach its issuer only through them.
       const ticketRelays = resolved.tickets.flatMap(({ seeds }) => seeds.flatMap(({ relay }) => relay ?? []));
       if (ticketRelays.length > 0 && !isLeaf) await endpoint.network?.setRelays([...new Set(ticketRelays)]);
       const ask: AskIssuer = (id, addresses, request, timeoutMs) =>
@@ -237,7 +237,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           discovery,
           bucket,
           hash,
-          // An in-process network has no host names that lead to several nodes.
+          // Skip the address check on an in-process network, where no host name resolves to several nodes.
           answersAt: async (id, address) =>
             hooks.bindEndpoint !== undefined || (await answersAt(id, address, resolved.bind)),
         });

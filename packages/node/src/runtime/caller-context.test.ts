@@ -1,6 +1,6 @@
 /**
- * Programs keep their user, tenant or span in an AsyncLocalStorage. In these tests, Alice is the first caller of each
- * API. Later callbacks for other users must not inherit her context.
+ * Tests that a node does not leak one caller's AsyncLocalStorage context, in which programs keep their user, tenant or
+ * span. Alice is the first caller of each API, and later callbacks for other users must not inherit her context.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { text } from "node:stream/consumers";

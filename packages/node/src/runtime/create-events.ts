@@ -112,7 +112,8 @@ function networkOf(
     const limits = { signal: undefined, timeoutMs: OPENING_MS };
     const entry = await finder.find(id, { operation, ...limits });
     const stream = await streams.open(entry, operation, { body, isEndless: true, ...limits });
-    // The user of the channel gets the stream's error. Without a listener, that error would also end the process.
+    // Add an empty error listener, because an unhandled `error` event would end the process. The channel still reports
+    // the error to its caller.
     return channelOf(stream.on("error", () => {}));
   };
   return {
@@ -127,7 +128,7 @@ function networkOf(
     compression: options.isLeaf && options.compress === "auto" ? "on" : options.compress,
     isFar: (id) => {
       const { path, rttMs = 0 } = transport.peer(id) ?? {};
-      // On a busy machine, even a round trip over loopback can take longer than `NEAR_MS`.
+      // Never compress over loopback, although on a busy machine its round trip can take longer than `NEAR_MS`.
       return path?.kind === "relay" || (rttMs > NEAR_MS && !isLoopback(path?.address ?? ""));
     },
   };
@@ -157,7 +158,8 @@ function accessOf({ identity, admissions, transport, topics }: NodeParts, links:
     isFromAuthority: (mesh, id) => admissions.isFromAuthority(mesh, id, transport.peer(id)?.hello),
     credentialOf: (mesh, id) => {
       if (id === identity.id) return admissions.passOf(mesh);
-      // Guests and visitors that append have no record in the directory.
+      // Look for the pass in the peer's hello first, because some writers, such as guests, have no record in the
+      // directory.
       const shown = transport.peer(id)?.hello?.credentials?.find((credential) => credential.mesh === mesh);
       return shown?.pass ?? links.member.directories.of(mesh)?.get(id)?.record.credential;
     },

@@ -32,7 +32,7 @@ export function membershipOptions(
     nextGeneration: (atLeast: number) => identity.nextGeneration(atLeast),
     describe: ownDescription(parts, labels, member),
     sign: (message: Uint8Array) => identity.sign(message),
-    // A record that is too large is not published. The mesh keeps the last one, and the operator is told why.
+    // Called if the record is too large to publish. The mesh keeps the previous record, so warn the operator.
     unpublishable: (error: unknown) => {
       if (!(error instanceof MeshError)) throw error;
       warn(new MeshError(error.code, `${name}: ${error.detail}`, { cause: error }));

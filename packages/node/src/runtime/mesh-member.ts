@@ -1,6 +1,7 @@
 /**
- * The node as a member and observer of its meshes: gossip, membership, seeds, admission and the networks between them. It creates these
- * parts, connects them, and starts and stops them in the right order. What programs do over the mesh is in `NodeRuntime`.
+ * Makes the node a member of its own mesh, and an observer of other meshes. This class creates the components for
+ * gossip, membership, seeds, admission and networking, connects them, and starts and stops them in the right order.
+ * `NodeRuntime` implements the API that programs use.
  *
  * Owner: NodeRuntime.
  */
@@ -26,7 +27,8 @@ import { NodeNetwork } from "./node-network.js";
 import type { NodeParts } from "./node-parts.js";
 
 /**
- * Gossip for a program's topics holds back its IHAVE announcements, so that they do not delay the messages themselves.
+ * For publish/subscribe topics, gossip delays its IHAVE announcements (lists of message ids), so that they do not slow
+ * the messages themselves.
  */
 const TOPIC_CONFIG = { ihaveDispatchDelayMs: 50 } as const;
 /** The most discovered members that are dialled at the same time. */
@@ -207,7 +209,10 @@ export class MeshMember {
     this.#gossip.broadcast(this.#parts.topics[0]!, content);
   }
 
-  /** Whether this node knows the members of a mesh: one of them has named the others, or there is nobody to ask. */
+  /**
+   * Whether this node has learned who belongs to a mesh. That is so once a member has sent it the member list, or if
+   * there is no seed to ask and discovery has had time to search.
+   */
   knows(mesh: string): boolean {
     const { transport, discovery } = this.#parts;
     if (this.#membership.isIntroduced(mesh)) return true;

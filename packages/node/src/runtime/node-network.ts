@@ -20,7 +20,10 @@ import { RelayChoice } from "../network/relay-choice.js";
 import { pingRelay } from "../network/web-request.js";
 import type { NodeParts } from "./node-parts.js";
 
-/** Every node answers this operation with the address at which it sees the caller. It is empty if there is no direct path. */
+/**
+ * Every node answers this operation with the address at which it sees the caller. The answer is empty if there is no
+ * direct path.
+ */
 const PING_OPERATION = "mesh.ping";
 /**
  * How often the node polls for new addresses, paths and relays, for which there are no events. One timer polls all
@@ -91,7 +94,7 @@ export class NodeNetwork {
     this.#paths = new PathWatch(transport, neighbors, events.pathChanged);
   }
 
-  /** What the node publishes: the addresses that it knows by itself, and those that peers have reported. */
+  /** The addresses that the node publishes: its own addresses, and the public addresses that peers have reported. */
   get addresses(): readonly string[] {
     return [...new Set([...this.#own.list(), ...this.#observed.list()])].slice(0, MAX_ADDRESSES);
   }

@@ -1,4 +1,4 @@
-/** What a node consists of before it runs. `boot.ts` creates these parts in their order. */
+/** The components that `boot.ts` creates, and from which `NodeRuntime` builds a running node. */
 import type { Hello } from "@meshwork/protocol";
 import type { Telemetry } from "@meshwork/telemetry";
 import type { Transport } from "@meshwork/transport";
@@ -25,11 +25,11 @@ export interface NodeParts {
   readonly topics: readonly Swarm[];
   readonly hello: Hello;
   readonly verifier: Verifier;
-  /** What the node knows of the authorities of its meshes, by mesh. */
+  /** The stored authority, pass and charter of each of the node's meshes that has an authority. */
   readonly followed: ReadonlyMap<string, StoredMesh>;
   readonly admissions: MeshAdmissions;
   readonly discovery: NodeDiscovery;
-  /** Set if the node keeps topics and has an archive. */
+  /** The archive's bucket. It is set only if the node keeps topics and has an archive. */
   readonly bucket: OpenedBucket | undefined;
   readonly hash: Hash;
   readonly answersAt: (id: string, address: string) => Promise<boolean>;

@@ -1,4 +1,7 @@
-/** How a node works with the program around it: its logger, its tracer, and handlers that still run when it closes. */
+/**
+ * Tests how a node uses the program's logger and tracer, and how it treats handlers that are still running when it
+ * closes.
+ */
 import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Context, context, INVALID_SPAN_CONTEXT, type Span, type SpanOptions, trace } from "@opentelemetry/api";
@@ -45,7 +48,7 @@ test("a tracerProvider gets the node's spans, below those of the program", async
 });
 
 describe("A node that closes", () => {
-  /** Starts a shop that waits an hour for its handlers, and calls one that runs until `finish`. */
+  /** Starts a node with a `drainMs` of one hour, and calls a handler there that runs until the test calls `finish`. */
   async function startPacking() {
     const { shop, caller } = await startWith({ drainMs: HOUR_MS });
     const handled = new Promise<{ signal: AbortSignal; finish: (body: string) => void }>((resolve) => {
@@ -119,7 +122,7 @@ describe("A node that closes", () => {
     await left;
     nodes.network.kill(shop.id);
     expect(await reply).toBe("MESH_E_UNREACHABLE");
-    // QUIC itself would have kept the connection for 30 s.
+    // The caller has already dropped the connection. QUIC's own idle timeout would have taken 30 s.
     expect(caller.stats().sizes.leavers).toBe(0);
     finish("");
     await closed;

@@ -1,8 +1,9 @@
 /**
- * A running node. `MeshMember` makes it a part of its meshes. This class adds what programs do over them: requests, figures, profiles and
- * telemetry.
+ * Implements `MeshNode`, a running node. `MeshMember` handles its membership in meshes. This class adds the API for
+ * programs, such as requests, stats, profiles and telemetry.
  *
- * `close()` ends the node. It leaves the mesh, drains its handlers, closes its connections and flushes telemetry. Each step has a time limit.
+ * `close()` ends the node. It leaves the mesh, drains its handlers, closes its connections and flushes telemetry. Each
+ * step has a time limit.
  */
 import type { Duplex } from "node:stream";
 import type { Events } from "@meshwork/events";
@@ -94,7 +95,7 @@ export interface AttachedPart {
   drain?(drainMs: number): Promise<void>;
   close(): Promise<void>;
   sizes?(): Readonly<Record<string, number>>;
-  /** Messages that met a full queue, by queue. */
+  /** Returns how many messages found a queue full, by the queue's name. */
   overflows?(): Readonly<Record<string, number>>;
 }
 
@@ -175,7 +176,7 @@ export class NodeRuntime implements MeshNode {
     this.#greetings = new Greetings(this.type, admissions.links, transport, this.#remote, broadcast, [
       ...options.keep.keys(),
     ]);
-    // Linked meshes cannot connect to a leaf, so it need not tell them where it is.
+    // A leaf does not announce its address to linked meshes, because they cannot connect to a leaf anyway.
     if (options.isLeaf) this.#greetings.stop();
     this.#member.onCaller = (content) => this.#greetings.told(content);
     const leafParts = { ...parts, directories, labels: this.#labels, calls: this.#calls };
@@ -242,7 +243,10 @@ export class NodeRuntime implements MeshNode {
     this.#unsubscribe = transport.onEvent((event) => this.#onTransportEvent(event));
   }
 
-  /** The fourth boot step. Registers all stream handlers first and joins the topics last, so that nothing arrives without a handler. */
+  /**
+   * Runs the fourth boot step. It registers all stream handlers before it joins the gossip, so that no stream arrives
+   * without a handler.
+   */
   startGossip(): void {
     const { transport, options, topics } = this.#parts;
     const { admission } = this.#member;
@@ -485,7 +489,8 @@ export class NodeRuntime implements MeshNode {
   async #close(reason: string, drainMs: number): Promise<void> {
     const { telemetry, transport, identity, spool } = this.#parts;
     const startedAtMs = performance.now();
-    // Drain the attached parts first, because external clients finish their jobs through them.
+    // First drain the groups and the attached components, such as the HTTP server, which external clients need to
+    // finish their jobs.
     if (this.#attached.length > 0)
       await allSettled([
         this.events.groups.close(drainMs),

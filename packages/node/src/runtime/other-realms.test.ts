@@ -1,6 +1,6 @@
 /**
- * A program's promises, buffers, errors and signals need not be instances of this realm's classes. They can come from
- * `vm` contexts, test runners, polyfills and other libraries.
+ * Tests that the API accepts promises, buffers, errors and signals for which `instanceof` fails. Such values can come
+ * from `vm` contexts, test runners, polyfills and other libraries.
  */
 import { text } from "node:stream/consumers";
 import { runInNewContext } from "node:vm";
@@ -9,7 +9,7 @@ import type { Handler, MeshNode, StreamHandler } from "../api/types.js";
 import { resolveOptions } from "../config/options.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 
-/** Runs an expression in a realm with classes of its own. */
+/** Evaluates an expression in a new `vm` context, which has its own built-in classes. */
 const foreign = (code: string) => runInNewContext(`(${code})`, { setTimeout });
 /** A minimal thenable, which is not a real promise. */
 const thenable: (value: unknown) => PromiseLike<unknown> = foreign(

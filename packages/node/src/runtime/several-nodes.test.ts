@@ -1,4 +1,4 @@
-/** Programs with several nodes in one process. */
+/** Tests programs that run several nodes in one process. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

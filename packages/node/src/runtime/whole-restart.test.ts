@@ -1,4 +1,4 @@
-/** One node outlives a restart of all others. */
+/** Tests a node that keeps running while all other nodes of its mesh restart. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -48,7 +48,7 @@ test("a reader finds a restarted mesh again and goes on, although its only seed 
   await office.append("sales", "before");
   await expect.poll(() => texts).toEqual(["before"]);
   await Promise.all([lost.close(), office.close()]);
-  // The library closes its socket a moment later than the node.
+  // Wait for the port, because the QUIC library closes its socket shortly after the node has closed.
   await untilFree(Number(office.seed.split(":").at(-1)));
   const again = await start("office", "office");
   expect(again.seed).toBe(office.seed);

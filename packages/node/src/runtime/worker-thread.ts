@@ -21,7 +21,10 @@ export function warnInWorkerThread(binding: LinkEndpoint["binding"]): void {
   warnOnce("worker thread", new MeshError("MESH_E_WORKER_THREAD", MESH_ERRORS.MESH_E_WORKER_THREAD.hint));
 }
 
-/** Returns a function to call when the node has closed. */
+/**
+ * In a worker thread, arranges that the node's lock is released when the thread exits. Call the returned function when
+ * the node has closed.
+ */
 export function enterWorkerThread(identity: Identity): () => void {
   if (isMainThread) return () => {};
   identities.add(identity);

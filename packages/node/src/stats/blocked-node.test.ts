@@ -1,4 +1,7 @@
-/** A node cannot answer its subscribers while its event loop is blocked. */
+/**
+ * Tests that a stats subscriber learns afterwards how long a node's event loop was blocked. The node cannot report this
+ * while it is blocked.
+ */
 import { afterAll, expect, test } from "vitest";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 

@@ -56,7 +56,7 @@ export class DiskWatch {
       await writeFile(path, Buffer.alloc(TRIAL_BYTES), { mode: 0o600 });
       this.#hasFailed = false;
     } catch {
-      // The next reading tries again.
+      // The test write has failed. A later call of `read` repeats it.
     }
     await rm(path, { force: true }).catch(() => {});
   }

@@ -11,8 +11,8 @@ const RESOLUTION_MS = 100;
 /** The cause of a delay is reported only if the delay is at least this long. */
 const LATE_MS = 100;
 /**
- * A delay of at least this length is reported again for `REPEATED_MS`, because the blocked node may have lost its
- * subscribers.
+ * A delay of at least this length stays in the stats for `REPEATED_MS`, so that subscribers that disconnected during
+ * the stall still see it when they return.
  */
 const LONG_MS = 1_000;
 const REPEATED_MS = 4_000;

@@ -1,4 +1,4 @@
-/** The examples of RFC 7396, appendix A, and the round trip from two objects to a patch and back. */
+/** Tests the examples of RFC 7396, appendix A, and that applying a generated patch reproduces the target object. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { applyMergePatch, createMergePatch, type JsonObject } from "./merge-patch.js";

@@ -15,7 +15,7 @@ import { RateWindow } from "./rate-window.js";
 /** How long the event loop is still measured after the last subscriber has gone. */
 const UNWATCHED_MS = 30_000;
 
-/** What other parts of the node count. */
+/** The figures that the node's other components contribute to its stats. */
 export interface PartFigures {
   readonly activeViews: NodeStats["activeViews"];
   readonly relayedLinks: NonNullable<NodeStats["relayedLinks"]>;

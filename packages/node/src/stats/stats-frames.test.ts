@@ -1,4 +1,4 @@
-/** The frames of a stats stream: whole figures and patches, and the errors for invalid input. */
+/** Tests the encoding of a stats stream's frames (full stats and patches), and the errors for invalid frames. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { NodeStats } from "../api/types.js";

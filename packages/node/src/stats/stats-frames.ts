@@ -21,7 +21,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 export interface Subscription {
-  /** From 250 to 60,000. */
+  /** The time between two updates, from 250 to 60,000. */
   readonly intervalMs: number;
   readonly patches: boolean;
 }

@@ -1,4 +1,4 @@
-/** Subscribers of a node's figures. The streams arrive at once, as they do on one connection. */
+/** Tests the server for stats subscriptions with streams that all arrive at once, as they do on one connection. */
 import { peerUser, Shares } from "@meshwork/protocol";
 import type { InboundStream } from "@meshwork/transport";
 import { expect, test } from "vitest";
@@ -8,7 +8,7 @@ import { StatsServer } from "./stats-server.js";
 
 const shares = new Shares();
 
-/** Subscribes, and stays until `leave`. */
+/** Opens a fake subscription, which lasts until the test calls `leave`. */
 function subscriber(server: StatsServer, peerId: string) {
   const share = shares.open(peerUser(peerId));
   let leave = () => {};

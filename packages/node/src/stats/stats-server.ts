@@ -9,7 +9,7 @@ import { decodeSubscription, StatsEncoder } from "./stats-frames.js";
 
 /** How long a new stream may take to send its subscription. */
 const OPENING_MS = 10_000;
-/** A subscriber with more unsent bytes than this gets no new figures until it has read. */
+/** If more than this many bytes are queued for a subscriber, updates are skipped until it has caught up. */
 const MAX_BEHIND_BYTES = 64 * 1024;
 
 const encoder = new TextEncoder();

@@ -1,4 +1,4 @@
-/** Subscribers receive only changes to the stats. These must include changes of the node's neighbours. */
+/** Tests that the patches that a stats subscriber receives include changes of the node's neighbours. */
 import { afterAll, expect, test } from "vitest";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 
@@ -12,7 +12,7 @@ test("a subscriber learns of neighbours that come later", async () => {
   expect(await neighbors()).toEqual([watcher.id]);
   const newcomer = await nodes.start("c", { seeds: [watched.seed] });
   await expect.poll(() => watched.neighbors()).toContain(newcomer.id);
-  // Up to four older readings may wait.
+  // Skip outdated stats, because up to four older updates may still be queued.
   for (let reading = 0; reading < 8; reading += 1) await neighbors();
   expect(await neighbors()).toContain(newcomer.id);
   await figures.return?.();

@@ -35,7 +35,10 @@ const SHORT_BYTES = 4 * 1024;
  * buffer limits count only bytes.
  */
 const TINY_BYTES = 256;
-/** How long a failed write waits for the peer's reason, which can arrive after the news that it stopped reading. */
+/**
+ * How long a failed write waits for the peer's error message. That message can arrive after QUIC has reported that the
+ * peer stopped reading.
+ */
 const REASON_MS = 1_000;
 /** After a caller has read the whole answer, it counts as done once it has written nothing for this long. */
 const QUIET_MS = 1_000;
@@ -45,7 +48,7 @@ export interface ByteStreamOptions extends StreamEnd {
   readonly recv: FramedReader;
   /** The other node's name, for errors. */
   readonly peer: string;
-  /** Default: `BUFFER_BYTES`. */
+  /** The buffer size in each direction. Default: `BUFFER_BYTES`. */
   readonly bufferBytes?: number;
   /** Called when a source that is piped into the stream fails. By default, the stream is destroyed. */
   readonly onSourceFailed?: (error: Error) => void;
@@ -69,7 +72,7 @@ export class ByteStream extends Duplex {
    */
   takeShort: (chunk: Buffer) => boolean = () => false;
   #isControlNext = false;
-  /** These chunks have arrived in this turn, and are not pushed yet. */
+  /** Tiny chunks that arrived in this turn of the event loop. They are joined before they enter the read buffer. */
   readonly #tiny: Buffer[] = [];
   #tinyBytes = 0;
   /** Resolves a read loop that waits until the program wants more. */
@@ -100,7 +103,8 @@ export class ByteStream extends Duplex {
     let quiet: NodeJS.Timeout | undefined;
     const end = () => {
       if (this.#sources.isFeeding || this.writableLength > 0 || this.writableEnded) return;
-      // Data that the program has written but not ended must not look complete to the peer.
+      // If the program has written data without calling `end`, destroy the stream, so that the peer does not mistake
+      // the data for complete.
       if (this.sentBytes === 0) this.end();
       else this.destroy();
     };
@@ -109,7 +113,8 @@ export class ByteStream extends Duplex {
       clearTimeout(quiet);
       quiet = setTimeout(end, QUIET_MS).unref();
     };
-    // `pipeline` with a generator waits for `drain` instead of using `pipe`. So do programs that write in a loop.
+    // A `drain` listener means that the program may still be writing, from a loop or from `pipeline` with a generator.
+    // In that case, wait until the writes stop.
     this.once("end", () => {
       if (this.listenerCount("drain") > 0) this.#onWritten();
       else end();
@@ -137,7 +142,7 @@ export class ByteStream extends Duplex {
   }
 
   async #readAll(): Promise<void> {
-    // The constructor returns before the first frame is handled, so that its caller can add listeners.
+    // Yield once, so that the constructor's caller can add listeners before the first frame is handled.
     await undefined;
     try {
       await this.#options.recv.each((frame) => this.#onFrame(frame));
@@ -155,7 +160,7 @@ export class ByteStream extends Duplex {
     if (isControl) this.#control(frame);
     if (isControl || frame.length === 0) return undefined;
     this.receivedBytes += frame.length;
-    // Node's streams take a Buffer. This one shares the memory of the frame.
+    // Wrap the frame in a Buffer without copying it, because Node's streams expect Buffers.
     const chunk = Buffer.from(frame.buffer, frame.byteOffset, frame.length);
     const waitingBytes = this.readableLength + this.#tinyBytes;
     const isNext = chunk.length <= SHORT_BYTES && waitingBytes === 0 && !this.#hasEnded && !this.destroyed;
@@ -241,7 +246,10 @@ export class ByteStream extends Duplex {
     return send.tryWrite(EMPTY) && send.tryWrite(frame);
   }
 
-  /** A loop over the stream leaves it open, so that a handler can answer after the last byte. A caller that leaves the loop early wants nothing further. */
+  /**
+   * Unlike Node's default, a `for await` loop leaves the stream open, so that a handler can still answer after the last
+   * byte. But if the side that opened the stream leaves its loop early, the stream is destroyed.
+   */
   override [Symbol.asyncIterator](): NodeJS.AsyncIterator<unknown> {
     const iterator = this.iterator({ destroyOnReturn: false });
     const leave = iterator.return?.bind(iterator);
@@ -349,7 +357,7 @@ interface StreamEnd {
   readonly operation: string;
   /** Whether this end has opened the stream. */
   readonly isCaller: boolean;
-  /** The other end belongs to a linked mesh. */
+  /** Whether the other end belongs to a linked mesh. */
   readonly isLinked?: boolean;
 }
 

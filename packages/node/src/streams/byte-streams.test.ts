@@ -1,4 +1,4 @@
-/** Byte streams between two nodes in one process, as programs use them. */
+/** Tests byte streams through the public API, between two nodes in one process. */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { type Duplex, PassThrough, Readable } from "node:stream";

@@ -1,6 +1,6 @@
 /**
- * Opens byte streams to other nodes, and serves those that they open. The first frame of a stream is a request, the answer to it a reply
- * (docs/protocol/messages.proto). What follows belongs to `ByteStream`.
+ * Opens byte streams to other nodes, and serves the streams that they open. A stream begins with a request frame, which
+ * the other node answers with a reply frame (docs/protocol/messages.proto). `ByteStream` handles all later frames.
  *
  * Owner: the node, which ends all streams with `drain`.
  */
@@ -33,12 +33,18 @@ import { BUFFER_BYTES, ByteStream, isRefusal } from "./byte-stream.js";
 import { OpenStreams } from "./open-streams.js";
 
 const OPENING_ID = 1;
-/** The buffer size of a stream whose peer's share has no room for full buffers. Such a stream is slower. */
+/**
+ * The reduced buffer size that a stream gets if its peer has used up its share of buffer memory. Such a stream is
+ * slower.
+ */
 const SMALL_BUFFER_BYTES = 32 * 1024;
 /** An opening body of up to this size does not count towards the peer's memory share. */
 const SHORT_BODY_BYTES = 1024;
 const OPENING_MS = 10_000;
-/** How long an endless stream may stay on a connection that has been replaced. */
+/**
+ * How long a stream opened with `isEndless` may keep using a replaced connection. It is then broken, so that its caller
+ * reopens it on the new connection.
+ */
 const MOVE_MS = 10_000;
 
 export class ByteStreams {
@@ -105,7 +111,7 @@ export class ByteStreams {
       if (isEndless) channel.onRetired(() => loseLater(stream));
       return stream;
     } catch (error) {
-      // The stream may open only after the caller has given up.
+      // Close the stream even if it opens after the caller has given up.
       opening.then(({ send, recv }) => [send.reset(0), recv.stop(0)]).catch(() => {});
       const failure = asMeshError(error);
       span.setStatus({ code: SpanStatusCode.ERROR, message: failure.message });
@@ -138,7 +144,8 @@ export class ByteStreams {
   }
 
   accept(stream: InboundStream): void {
-    // The byte stream needs its own share of resources, because its buffered data can outlive the QUIC stream.
+    // Open a separate `Share` to charge the peer for the byte stream's resources, because its buffered data can outlive
+    // the QUIC stream.
     const share = this.#options.transport.shares.open(stream.share.user);
     this.#accept(stream, share).catch(() => {
       share.close();
@@ -175,7 +182,10 @@ export class ByteStreams {
     await this.#serve(handler, stream, request, send, share);
   }
 
-  /** Reads what the peer wants. Refuses the stream and returns undefined if it is not to be served. */
+  /**
+   * Reads the stream's opening request and finds its handler. If the stream must not be served, refuses it and returns
+   * undefined.
+   */
   async #opened({ peerId, recv, send }: InboundStream) {
     if (send === undefined) return void recv.stop(0);
     const giveUp = setTimeout(() => recv.stop(0), OPENING_MS).unref();
@@ -214,7 +224,7 @@ export class ByteStreams {
     const span = telemetry.startSpan(name, { kind: SpanKind.SERVER, attributes }, parent);
     const traced = trace.setSpan(parent, span);
     const buffers = share.tryHold("streamBuffers", 2 * BUFFER_BYTES);
-    // The stream emits its events in the context in which it was created.
+    // Create the stream inside the trace's context, because it emits its events in the context in which it was created.
     const stream = context.with(
       traced,
       () =>
@@ -281,7 +291,10 @@ function loseLater(stream: ByteStream): void {
   stream.once("close", () => clearTimeout(timer));
 }
 
-/** Whether something has ended because of this signal. Some functions throw its reason, and others an error of their own. */
+/**
+ * Whether `error` was caused by the aborted signal. Some functions throw the signal's reason, and others throw their
+ * own `AbortError`.
+ */
 function isAbort(error: unknown, signal: AbortSignal): boolean {
   return error === signal.reason || (error as { readonly name?: unknown } | undefined)?.name === "AbortError";
 }

@@ -1,4 +1,7 @@
-/** Stream handlers that return before their work is done, or whose work fails. Half a file must never look whole. */
+/**
+ * Tests stream handlers that return before their work is done, or whose work fails. The caller must never mistake a
+ * partial transfer for a complete one.
+ */
 import { createReadStream, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

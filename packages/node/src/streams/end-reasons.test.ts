@@ -1,4 +1,4 @@
-/** What each end of a byte stream learns about the other one, if a program gives up or a node closes. */
+/** Tests which error each end of a byte stream receives when the other end's program gives up, or its node closes. */
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { MeshError } from "@meshwork/protocol";

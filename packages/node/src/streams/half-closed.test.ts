@@ -1,4 +1,4 @@
-/** Byte streams of which one half has ended, or whose node closes. */
+/** Tests byte streams after one direction has ended, and while their node closes. */
 import { once } from "node:events";
 import { Duplex } from "node:stream";
 import { buffer, text } from "node:stream/consumers";

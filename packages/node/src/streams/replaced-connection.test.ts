@@ -1,4 +1,7 @@
-/** Another connection to the same node replaces the one on which a stream runs. The old one stays open as long as a stream uses it. */
+/**
+ * Tests streams whose connection is replaced by a new connection to the same node. The old connection stays open as
+ * long as a stream uses it.
+ */
 import { encodeReply } from "@meshwork/protocol";
 import { trace } from "@opentelemetry/api";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";

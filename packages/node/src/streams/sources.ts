@@ -1,6 +1,7 @@
 /**
- * The streams that a program pipes into a byte stream. A source often lasts longer than the function that pipes it, and
- * then decides when the byte stream ends. If a source fails, Node's `pipe` would leave the byte stream open for good.
+ * Tracks the readable streams (sources) that a program pipes into a byte stream. A source often outlives the handler
+ * that piped it, so the byte stream must stay open until the source ends. This class also detects a failed source,
+ * after which Node's `pipe` would leave the byte stream open for ever.
  *
  * Owner: ByteStream. A source is removed when it ends, fails or is unpiped.
  */

@@ -1,4 +1,4 @@
-/** The filter that a caller of another mesh sends in `mesh.directory`, and what the answering node makes of any body. */
+/** Tests how a node answers `mesh.directory` requests that have a filter, or an invalid body. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Directories } from "../directory/directories.js";

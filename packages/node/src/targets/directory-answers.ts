@@ -48,7 +48,7 @@ export class DirectoryAnswers {
     return encodeRemoteDirectory(live, performance.now(), departed);
   }
 
-  /** A few members of this node's own mesh, for a node that only calls them. */
+  /** Returns a few matching members of this node's own mesh, for a peer that calls the mesh without joining it. */
   #find(peerId: string, filter: MemberFilter): string {
     const { views, mesh } = this.#options;
     return views.of(peerId).hasMesh(mesh) ? this.#sample(filter) : "[]";

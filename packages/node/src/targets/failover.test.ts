@@ -1,4 +1,7 @@
-/** Requests to any of several nodes, some of which are closing, missing a handler, failing or dead. */
+/**
+ * Tests that a request to a selector fails over to another node if the chosen node is closing, lacks the handler, is
+ * failing or is dead.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { type DirectoryEntry, MeshError } from "@meshwork/protocol";
@@ -155,7 +158,7 @@ test("A node that waits for members that never come is told how many came", asyn
   });
 });
 
-/** Three nodes of a selection that only answer when the test says so. */
+/** Starts a request with failover among three fake nodes, which answer only when the test tells them to. */
 function startSilent(more: Partial<Parameters<typeof withFailover>[0]> = {}) {
   const entries = ["a", "b", "c"].map((id) => ({ id })) as DirectoryEntry[];
   const asked = new Map<string, { resolve: (value: string) => void; reject: (error: MeshError) => void }>();

@@ -16,7 +16,7 @@ const LOOK_MS = 250;
 
 export interface FailoverOptions<T, N extends { readonly id: string }> {
   readonly first: N;
-  /** Another node of the selection that was not tried. Returns undefined if there is none. */
+  /** Returns another matching node that has not been tried yet, or undefined if there is none. */
   readonly next: (tried: ReadonlySet<string>) => N | undefined;
   readonly ask: (node: N, signal: AbortSignal) => Promise<T>;
   readonly isIdempotent: boolean;
@@ -78,7 +78,7 @@ export function withFailover<T, N extends { readonly id: string }>(options: Fail
       const isReplaced = controller !== newest && running.size > 0;
       const isSafe = error.mayHaveRun !== true || (isIdempotent && error.code === "MESH_E_UNREACHABLE");
       if ((isGivenUp || (isSafe && TRANSIENT.includes(error.code))) && (isReplaced || moveOn())) return;
-      // The error of a handler is an answer, too.
+      // An error from the handler is a final answer, so it ends the call even while other attempts are running.
       const isAnswer = error.mayHaveRun === true && !SILENCE.includes(error.code);
       if (running.size > 0 && !isAnswer) return;
       reject(isGivenUp ? GIVEN_UP : error);
@@ -97,12 +97,12 @@ export function withFailover<T, N extends { readonly id: string }>(options: Fail
       let lookedMs = startMs;
       const timer = setInterval(() => {
         const nowMs = performance.now();
-        // If this process itself has stalled, it has not read yet what the node sent meanwhile.
+        // If this process has stalled, restart the silence timer, because the peer's packets may be waiting unread.
         if (nowMs - lookedMs > 2 * LOOK_MS) startMs = nowMs;
         lookedMs = nowMs;
         if (!liveness.isSilent(peerId, startMs) || next(tried) === undefined) return;
         clearInterval(timer);
-        // Without a connection, the request has not left this node.
+        // Without a connection, the request was never sent, so it is safe to abandon this attempt and try another node.
         if (!liveness.isConnected(peerId)) controller.abort(GIVEN_UP);
         else if (isIdempotent) moveOn();
       }, LOOK_MS);

@@ -1,4 +1,4 @@
-/** Which targets are looked up in this node's own directories, and which in other meshes. */
+/** Tests which targets `Finder` looks up in this node's own directories, and which it searches for in other meshes. */
 import type { Transport } from "@meshwork/transport";
 import { expect, test } from "vitest";
 import type { Target } from "../api/types.js";

@@ -1,4 +1,7 @@
-/** Two linked meshes of which one has no address of the other: with real nodes, and then the rules one by one. */
+/**
+ * Tests that two linked meshes find each other although one has no address of the other. The first test uses real
+ * nodes, and the others test each rule of `Greetings` with fakes.
+ */
 import { decodeCaller, encodeCaller, type Link, parseSeed, type Seed } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
 import type { Transport } from "@meshwork/transport";

@@ -27,7 +27,10 @@ import type { RemoteMeshes } from "./remote-meshes.js";
 
 const SOON_MS = 500;
 const EVERY_MS = 60_000;
-/** A disconnected caller counts as gone after this time, in which it has missed several greetings. */
+/**
+ * A disconnected node of a linked mesh counts as gone after this time. If it were alive, it would have connected about
+ * once a minute.
+ */
 const GONE_MS = 4 * EVERY_MS;
 /** The minimum time between two broadcasts about a linked mesh whose nodes call from different hosts. */
 const NEXT_HOST_MS = 10_000;
@@ -45,7 +48,7 @@ export class Greetings {
   #timer: NodeJS.Timeout | undefined;
   #isBusy = false;
   #isStopped = false;
-  /** The serial of the links document at the last round of greetings. */
+  /** The serial of the links document when this node last connected to the linked meshes to announce its address. */
   #serial: number | undefined;
 
   /** `broadcast` sends to the other members of this node's own mesh. `keeps` lists the topics that this node keeps. */
@@ -75,7 +78,7 @@ export class Greetings {
 
   /** Called when a node of a linked mesh has dialled this node. */
   called({ peerId: id, linked, address }: Extract<TransportEvent, { kind: "guest-called" }>): void {
-    // The node of a command is gone in a moment, so its address would only displace useful ones.
+    // Ignore the short-lived node of `mesh revoke`, whose address would only displace useful addresses.
     if (bringsRevocations(linked)) return;
     const nowMs = performance.now();
     if (!this.#remote.called(linked.mesh, { id, address }) || address === undefined) return;

@@ -8,7 +8,7 @@ import { type Seed, setNewest } from "@meshwork/protocol";
 
 export interface RemoteNode {
   readonly id: string;
-  /** Begins with the name that this node uses for the mesh. */
+  /** The remote node's name. Its first part is the name under which this node knows the remote mesh. */
   readonly name: string;
   readonly mesh: string;
   readonly type: string;
@@ -17,7 +17,7 @@ export interface RemoteNode {
    * that member.
    */
   readonly relayNode?: string | undefined;
-  /** For a speaker in a backbone, the seed of its home node, which can be asked for the members of its mesh. */
+  /** Set if the node is a speaker in a backbone. It is the seed of a node in the mesh that the speaker represents. */
   readonly home?: Seed | undefined;
 }
 
@@ -37,7 +37,7 @@ export class RemoteAnswers {
     return this.#answers.size;
   }
 
-  /** Empty if there is no answer that is young enough. */
+  /** Returns the cached nodes for a query, or an empty list if there is no entry or it has expired. */
   get(question: string): readonly RemoteNode[] {
     const answer = this.#answers.get(question);
     if (answer === undefined || answer.untilMs > performance.now()) return answer?.nodes ?? [];

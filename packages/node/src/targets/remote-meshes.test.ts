@@ -1,4 +1,7 @@
-/** Finds and dials nodes of other meshes. The test decides how each of them answers. */
+/**
+ * Tests how `RemoteMeshes` finds and dials nodes of other meshes. The nodes are fakes, whose answers each test
+ * controls.
+ */
 import { formatSeed, MeshError, type Seed } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
 import type { ConnectOptions, PeerInfo, Transport } from "@meshwork/transport";
@@ -26,15 +29,15 @@ const seedOf = (number: number): Seed => ({ id: idOf(number), address: `10.0.0.$
 
 /** A mesh that calls itself "market". This node knows it as "shop". */
 function shop(members: readonly RemoteDirectoryEntry[], contacts: readonly number[] = [1], backbone?: string) {
-  /** Members that got the question. */
+  /** The ids of the members that were queried. */
   const asked: string[] = [];
   /** The meshes that became reachable because one of their nodes called. */
   const reachable: string[] = [];
   /** All nodes that were dialled, whether for a search or for a call. */
   const dialled: string[] = [];
-  /** What happens instead of an answer or a connection. */
+  /** The nodes that fail, each with the function that runs instead of connecting or answering. */
   const failing = new Map<string, (signal?: AbortSignal) => Promise<never>>();
-  /** Since when each connected node was heard. */
+  /** When each connected node was last heard. */
   const connected = new Map<string, number>();
   const clock = { nowMs: 0 };
   vi.spyOn(performance, "now").mockImplementation(() => realNow() + clock.nowMs);

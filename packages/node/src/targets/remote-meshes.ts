@@ -1,15 +1,16 @@
 /**
- * Finds nodes of meshes that this node only calls. Every member knows its whole mesh, so this node can ask a contact or
- * any node of an earlier answer. It then dials a node from the answer, and the connection proves that node's id.
+ * Finds nodes of meshes that this node calls without joining them. Every member knows its whole mesh, so this node can
+ * query a contact or any node from an earlier answer. It then dials a node from the answer, and the connection proves
+ * that node's id.
  *
  * A mesh's link code may have no addresses, or outdated ones. Nodes of that mesh that have called this mesh (`called`)
- * are therefore asked too.
+ * are therefore queried too.
  *
- * For a mesh without contacts, this node looks up the mesh's speakers in the backbone. They name nodes to ask, and the
- * called node proves which mesh it belongs to.
+ * For a mesh without contacts, this node looks up the mesh's speakers in the backbone. Each speaker publishes the seed
+ * of a node to query. That node must then prove which mesh it belongs to.
  *
- * A node that fails or refuses is forgotten, and the next node of the answer is dialled. If none is left, a member is
- * asked again.
+ * A node that fails or refuses is forgotten, and the next node from the answer is dialled. If none is left, the query
+ * is repeated.
  *
  * Owner: the node. Bounds: those of `RemoteAnswers`, and `MAX_HELPERS` ids for each of `MAX_MESHES`. A search ends
  * after 4 s.
@@ -79,9 +80,11 @@ interface Caller {
 interface Known {
   /** The ids of members that can be asked, starting with the member that answered last. */
   helpers: readonly string[];
-  /** Monotonic time at which this node last chose one of its nodes for a call. */
+  /** The monotonic time at which this node last called a node of the remote mesh. */
   calledAtMs: number | undefined;
-  /** Nodes that speakers named. Empty if there are contacts. */
+  /**
+   * The seeds that the mesh's speakers have published in the backbone. Empty if this node has contacts for the mesh.
+   */
   homes: readonly Seed[];
   /** The nodes that have called this mesh, most recent first. */
   callers: readonly Caller[];
@@ -149,7 +152,7 @@ export class RemoteMeshes {
     ];
   }
 
-  /** Returns a node that matches, and to which there is a connection. */
+  /** Finds a matching node in another mesh, connects to it, and returns it. */
   async select(mesh: string, filter: MemberFilter): Promise<RemoteNode> {
     // A link may have ended since the last answer.
     if (!this.#contacts().has(mesh) && this.#backbone === undefined) throw this.#unknownMesh(mesh);
@@ -161,7 +164,7 @@ export class RemoteMeshes {
     return this.#reachOneOf(await this.find(mesh, filter));
   }
 
-  /** Asks for nodes that match. There may be no connection to them yet. */
+  /** Queries another mesh for matching nodes, without connecting to the nodes that it finds. */
   find(mesh: string, filter: MemberFilter): Promise<readonly RemoteNode[]> {
     const question = questionOf(mesh, filter);
     const search =
@@ -208,7 +211,7 @@ export class RemoteMeshes {
     return known;
   }
 
-  /** Another node of the last answer, for a call whose node has failed. */
+  /** Returns another node from the cached search result, for a call whose first node has failed. */
   another(mesh: string, filter: MemberFilter, except: ReadonlySet<string>): RemoteNode | undefined {
     const others = this.#answers.get(questionOf(mesh, filter)).filter(({ id }) => !except.has(id));
     return sample(others, 1, Math.random)[0];
@@ -233,7 +236,10 @@ export class RemoteMeshes {
     throw failure;
   }
 
-  /** Connects, or checks an old connection. With `hasOthers`, it does not wait long, because there are other nodes to try. */
+  /**
+   * Connects to the node, or checks that an existing connection is alive. `hasOthers` means that the caller has other
+   * nodes to try, and shortens the timeout.
+   */
   async reach(
     { mesh, id, relayNode }: { readonly mesh: string; readonly id: string; readonly relayNode?: string | undefined },
     hasOthers = false,
@@ -253,7 +259,7 @@ export class RemoteMeshes {
     this.#knownOf(mesh).calledAtMs = performance.now();
   }
 
-  /** Connects to a node that was in no answer, and takes its type from its hello. */
+  /** Connects to a node that no search has returned, and reads its type from its hello. */
   async #reachMember(mesh: string, id: string): Promise<RemoteNode> {
     await this.reach({ mesh, id });
     const hello = this.#options.transport.peer(id)?.hello;
@@ -295,7 +301,8 @@ export class RemoteMeshes {
       if (backbone !== undefined) this.#answers.set(questionOf(backbone, { type: mesh }), []);
       throw error;
     });
-    // A member may also observe other meshes, and earlier versions name their nodes, too.
+    // Keep only nodes of the answering member's own mesh, because earlier versions also list the meshes that they
+    // observe.
     const theirMesh = transport.peer(from)?.hello?.mesh;
     const isWanted = (entry: RemoteDirectoryEntry) =>
       entry.mesh === theirMesh && LIVE.includes(entry.state) && matchesFilter(entry, filter);
@@ -337,7 +344,7 @@ export class RemoteMeshes {
             return { from: id, entries: decodeRemoteDirectory(body) };
           } catch (error) {
             if (!signal.aborted) failures.set(id, asMeshError(error));
-            // Whatever is wrong with this member, another one may answer.
+            // Report every failure as MESH_E_UNREACHABLE, so that the failover tries the next member.
             throw SILENT;
           }
         },
@@ -355,12 +362,15 @@ export class RemoteMeshes {
     return admissions.links.of(options.mesh);
   }
 
-  /** The contact that is the backbone of this mesh. */
+  /** The name of this mesh's backbone, if it has one. */
   get #backbone(): string | undefined {
     return this.#ownLinks?.backbone?.name;
   }
 
-  /** Members to ask, by the name that this node uses for their mesh. They may change at any time. Contacts of a linked mesh add to those of its link. */
+  /**
+   * Returns the seeds of other meshes, by the name that this node uses for each mesh. It merges the option `contacts`
+   * with the seeds in the links, which may change at any time.
+   */
   #contacts(): ReadonlyMap<string, readonly Seed[]> {
     const { options, admissions } = this.#options;
     const all = new Map(options.contacts);
@@ -368,12 +378,17 @@ export class RemoteMeshes {
     return all;
   }
 
-  /** Returns undefined if this node has not asked for the mesh yet. */
+  /**
+   * Returns a mesh's seeds, from its contacts or from an earlier lookup in the backbone. Returns undefined if there are
+   * neither.
+   */
   #seedsOf(mesh: string): readonly Seed[] | undefined {
     return this.#contacts().get(mesh) ?? (this.#backbone === undefined ? undefined : this.#known.get(mesh)?.homes);
   }
 
-  /** Asks the backbone for the mesh's speakers, and returns their home nodes. Throws if there are none. */
+  /**
+   * Queries the backbone for the mesh's speakers, and returns the seeds that they publish. Throws if there are none.
+   */
   async #seedsFromBackbone(mesh: string): Promise<readonly Seed[]> {
     const backbone = this.#backbone;
     if (backbone === undefined) throw this.#unknownMesh(mesh);

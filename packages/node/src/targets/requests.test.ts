@@ -1,4 +1,4 @@
-/** A node of another mesh is gone, and the next one of the answer has no pass for that mesh. */
+/** Tests failover in another mesh, where the first node is gone and the next candidate has no pass for that mesh. */
 import { MeshError } from "@meshwork/protocol";
 import { expect, test, vi } from "vitest";
 import type { PeerLiveness } from "../mesh/peer-liveness.js";

@@ -1,6 +1,6 @@
 /**
- * Requests and one-way messages to whatever a program names. `Finder` turns the target into a node, and `Calls` calls it. If a node of a selection fails,
- * the next one gets the request.
+ * Sends a program's requests and one-way messages. `Finder` resolves the target to a node, and `Calls` calls that node.
+ * If the target is a selector and the node fails, the request is sent to another matching node.
  */
 import { type DirectoryEntry, isNodeId, isThenable, type MeshError, parseName, toName } from "@meshwork/protocol";
 import { ATTR } from "@meshwork/telemetry";
@@ -74,7 +74,7 @@ export class Requests {
     });
   }
 
-  /** Asks one node of a selection, and others if that fails. */
+  /** Sends the request to `first`, and fails over to other nodes that match the selector. */
   #askAny(target: Exclude<Target, string>, first: Callee, call: Call): Promise<Reply> {
     return withFailover({
       first,
@@ -112,10 +112,10 @@ export class Finder implements TargetFinder {
     this.#transport = transport;
   }
 
-  /** `call` limits the search for a node of another mesh. */
+  /** Resolves a target to a node. If that needs a search in another mesh, the timeout and signal of `call` apply. */
   find(target: Target, call: TimeLimit): Callee | Promise<Callee> {
     const id = typeof target === "string" ? target : target?.id;
-    // Most callers use the same few targets, and an id needs no search among the names.
+    // Fast path: look the target up as a full id, which needs no search among the names.
     const known = id === undefined ? undefined : this.#directories.byId(id);
     if (known !== undefined) return introduce(this.#transport, known);
     if (
@@ -147,7 +147,7 @@ export class Finder implements TargetFinder {
     }
   }
 
-  /** A node in this node's own directories. */
+  /** Resolves a target in this node's own directories, and passes its addresses to the transport. */
   listed(target: Target): DirectoryEntry {
     return introduce(this.#transport, this.#directories.select(target));
   }
@@ -164,7 +164,10 @@ export class Finder implements TargetFinder {
     else await this.#remote.reach(node);
   }
 
-  /** Returns undefined if the target is in a mesh of this node. */
+  /**
+   * Converts a target in another mesh into a search filter. Returns undefined if the target is in one of this node's
+   * own meshes.
+   */
   #elsewhere(target: Target): (MemberFilter & { readonly mesh: string }) | undefined {
     if (typeof target !== "string") {
       if (target?.id !== undefined || typeof target?.mesh !== "string") return undefined;

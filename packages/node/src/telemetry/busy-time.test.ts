@@ -4,7 +4,7 @@ import { INVALID_SPAN_CONTEXT, type Span, type SpanOptions, trace } from "@opent
 import { afterAll, expect, test } from "vitest";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 
-/** The attributes of all spans that have them, by the span's name and operation. */
+/** The recorded span attributes, by attribute name and then by the span's name and operation. */
 const noted = new Map<string, Map<string, unknown>>();
 const note = (key: string, span: string, value: unknown) => {
   noted.set(key, (noted.get(key) ?? new Map<string, unknown>()).set(span, value));

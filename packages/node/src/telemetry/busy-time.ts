@@ -12,7 +12,7 @@ export class BusyTime {
   readonly #startMs = performance.now();
   readonly #idleMs = performance.nodeTiming.idleTime;
 
-  /** Returns undefined if nobody will see the span. */
+  /** Starts a measurement for the span. Returns undefined if the span is not recorded. */
   static during(span: Span): BusyTime | undefined {
     return span.isRecording() ? new BusyTime() : undefined;
   }

@@ -6,7 +6,7 @@ import { MeshError } from "@meshwork/protocol";
 import type { ExportReport } from "@meshwork/telemetry";
 import { warn } from "../logging/warn.js";
 
-/** Where the URL and the key of a sink come from. options.ts names the sinks. */
+/** The variables that configure each telemetry destination's URL and key, by the destination's name in options.ts. */
 const SETTINGS: Readonly<Record<string, { readonly url: string; readonly key: string }>> = {
   console: { url: "MESH_TELEMETRY_URL", key: "MESH_TELEMETRY_TOKEN" },
   otlp: { url: "OTEL_EXPORTER_OTLP_ENDPOINT", key: "OTEL_EXPORTER_OTLP_HEADERS" },

@@ -20,7 +20,7 @@ export class NodeReports {
   readonly #node: string;
   readonly #directories: Directories;
   readonly #members = new LineLimit((line) => log("info", this.#node, () => line));
-  /** What the node published last. */
+  /** The addresses and the relay that the node published last. */
   #addresses: readonly string[] | undefined;
   #relayUrl: string | undefined;
 

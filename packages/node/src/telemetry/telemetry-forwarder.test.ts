@@ -1,4 +1,7 @@
-/** Delivers batches over real transports on an in-process network: directly to the console, through another node, and from strangers. */
+/**
+ * Tests the delivery of telemetry batches over an in-process network: directly to the console, through another node,
+ * and from nodes of other meshes.
+ */
 import {
   decodeTelemetryAnswer,
   encodeTelemetryBatch,
@@ -122,7 +125,7 @@ test("a peer that opens many streams keeps no place from the others", async () =
   );
   forwarder.open();
   forwarder.storeWith(() => true);
-  /** Sends a batch, and reads the answer or not. */
+  /** Simulates a peer that sends a batch. `reads` decides whether it reads the answer. */
   const send = (peerId: string, reads: boolean) =>
     new Promise<string>((resolve) => {
       const write = async (frame: Uint8Array) => {

@@ -79,7 +79,7 @@ export class TelemetryForwarder {
     };
   }
 
-  /** Returns `later` if no peer accepted the batch. */
+  /** Offers a batch to one peer after another. Returns `later` if no peer accepted or refused it. */
   async deliver(kind: TelemetryKind, body: Uint8Array): Promise<TelemetryAnswer> {
     const batch = { kind, hops: 0, body };
     for (const peer of this.#candidates()) {
@@ -107,7 +107,7 @@ export class TelemetryForwarder {
     return [...new Set([...listed, ...met.map(({ id }) => id)])].filter((id) => id !== this.#transport.id);
   }
 
-  /** Returns the connected peers that share a topic with this node. */
+  /** Returns the connected peers that share a mesh with this node. */
   #peers(): PeerInfo[] {
     return this.#transport.peers().filter(({ hello }) => hello !== undefined && this.#sharesTopic(hello.topics));
   }

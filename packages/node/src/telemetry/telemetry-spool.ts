@@ -1,9 +1,9 @@
 /**
- * The route by which a telemetry sink sends batches over the mesh. It makes one attempt per batch. The sink keeps
- * batches that no console has accepted, and retries them.
+ * Lets the telemetry exporter send batches over the mesh instead of HTTP. This class makes one attempt per batch. The
+ * exporter keeps batches that no console has accepted, and retries them.
  *
- * Owner: the node, which creates it before its endpoint, because the sinks need it for the boot trace. It ends when the
- * node closes.
+ * Owner: the node, which creates it before its endpoint, because the exporter needs it for the boot trace. It ends when
+ * the node closes.
  */
 import { MAX_TELEMETRY_BATCH_BYTES, type TelemetryAnswer, type TelemetryKind } from "@meshwork/protocol";
 import type { BatchRoute, RouteAnswer, TelemetrySink } from "@meshwork/telemetry";
@@ -76,7 +76,10 @@ export class TelemetrySpool implements BatchRoute {
   }
 }
 
-/** Adds the mesh as a second way to the console's sink, or makes it the only way, depending on `telemetryMesh`. */
+/**
+ * Returns the telemetry destinations. Depending on `telemetryMesh`, the console is reached over HTTP, over the mesh, or
+ * both ways.
+ */
 export function sinksOverMesh({ sinks, telemetryMesh }: ResolvedOptions, route: BatchRoute): readonly TelemetrySink[] {
   if (telemetryMesh === "off") return sinks;
   const others = sinks.filter(({ name }) => name !== CONSOLE_SINK);

@@ -1,19 +1,20 @@
 /**
- * One timer for many time limits. Nearly all requests end long before their limit, and setting and clearing a timer for
- * each would take a few percent of their time.
+ * Runs many timeouts (`Limit`s) on a single timer. Nearly all requests finish long before their timeout, and setting
+ * and clearing a timer for each would take a few percent of their time.
  *
- * A limit is removed by `stop` or when it expires. The timer stays armed for later limits until it fires or is closed.
+ * A timeout is removed by `stop` or when it expires. The timer stays armed for later timeouts until it fires or is
+ * closed.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { MeshError } from "@meshwork/protocol";
 import { type Linked, LinkedList } from "../limits/linked-list.js";
 
-/** A limit counts as due this much before its time, because Node's timers may fire early. */
+/** A timeout counts as expired this much before its time, because Node's timers may fire early. */
 const EARLY_MS = 1;
 /** The longest delay that Node's timers support. A timer with a longer delay fires at once. */
 export const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
-/** A limit that has been started. */
+/** A pending timeout of a `SharedTimer`. */
 export interface Limit extends Linked<Limit> {
   readonly atMs: number;
   readonly onTime: () => void;
@@ -29,7 +30,7 @@ export class SharedTimer {
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   readonly #keepsProcess: boolean;
   #timer: NodeJS.Timeout | undefined;
-  /** When the timer fires. That may be the time of a limit that has been stopped since. */
+  /** When the timer fires next. The timeout for which it was armed may have been cancelled since. */
   #firesAtMs = Number.POSITIVE_INFINITY;
 
   /** With `keepsProcess`, a pending limit keeps the process alive. */

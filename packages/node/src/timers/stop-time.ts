@@ -1,4 +1,7 @@
-/** How long a node may take to close. Process managers have to give it this time, and its successor waits for it (identity/handover.ts). */
+/**
+ * Time limits for the steps of closing a node. Process managers must allow their total, and a new process in the same
+ * data directory waits that long (identity/handover.ts).
+ */
 import { DEFAULT_LIMITS } from "@meshwork/transport";
 
 /** The time limit for sending the last telemetry over the mesh, before the node leaves. */
@@ -8,8 +11,8 @@ export const MESH_FLUSH_MS = 500;
  */
 export const HAND_OVER_MS = 1_000;
 /**
- * A leaf waits for this share of `drainMs` instead of `HAND_OVER_MS`, because it may have to dial a dead home before a
- * live one.
+ * A closing leaf waits for this fraction of `drainMs` for keepers to confirm its events. It needs longer than
+ * `HAND_OVER_MS`, because it may dial a dead home before it reaches a live one.
  */
 export const LEAF_HAND_OVER_PART = 0.9;
 export const DISCOVERY_CLOSE_MS = 1_000;

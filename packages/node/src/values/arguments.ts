@@ -10,7 +10,7 @@ const SELECTION = ["id", "mesh", "type", "tags", "pick", "includeSelf"];
 const DEFAULT_TIMEOUT_MS = 5_000;
 const MAX_TIMEOUT_MS = 3_600_000;
 
-/** When and how to give up on a call. */
+/** The timeout, abort signal and retry policy of a call. */
 export interface CallLimits {
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
@@ -37,7 +37,7 @@ export function checkTarget(target: Target): void {
   if (tags !== undefined && (typeof tags !== "object" || tags === null))
     throw invalid("tags", tags, 'an object such as { gpu: "yes" }');
   if (pick !== undefined && !PICKS.includes(pick)) throw invalid("pick", pick, "random, others or least-loaded");
-  // An entry of the directory is a target, too, and has further fields.
+  // Do not warn about unknown fields if the target has an id, because it may be a whole directory entry.
   if (id === undefined) warnOfUnknown("the selection of a node", Object.keys(target), SELECTION);
 }
 

@@ -1,4 +1,7 @@
-/** A node of a linked mesh has asked for something that its link does not offer. The caller gets MESH_E_NOT_ADMITTED, and its handler did not run. */
+/**
+ * Builds and recognises the refusal for a guest that calls something that its link does not offer. The handler does not
+ * run, and the guest receives MESH_E_NOT_ADMITTED.
+ */
 import { type MeshErrorCode, OUTCOME_ERRORS, type ReplyFrame } from "@meshwork/protocol";
 
 const CODE = "MESH_E_NOT_ADMITTED";

@@ -1,4 +1,4 @@
-/** A reply and any other body treat the values of a program alike. */
+/** Tests that a handler's return value is encoded in the same way as a request's body. */
 import { Readable } from "node:stream";
 import { toBody } from "@meshwork/events/values";
 import { expect, test } from "vitest";

@@ -7,8 +7,9 @@ const EMPTY = new Uint8Array(0);
 const RETURNED_BY_ACCIDENT = /^\[object (Object|(Async)?Function|(Weak)?(Map|Set))\]$/;
 
 /**
- * A handler returns `{ body }`, or the body itself. An object without fields means an empty reply, if a handler may
- * have returned it by accident. Like `toBody`, this returns a string if JSON would lose the content.
+ * Encodes a handler's return value, which is `{ body }` or the body itself. An object without fields that was probably
+ * returned by accident, such as a Map, becomes an empty reply. If JSON would lose the content, this returns a string
+ * that describes the problem, as `toBody` does.
  */
 export function replyBytes(returned: unknown): Uint8Array | string {
   const itself = toBytes(returned);

@@ -24,7 +24,10 @@ export class TextLines {
   #isFirst = true;
   #hasLineFeed = false;
 
-  /** `advice` says how the user can name a character set. Without one, the text is UTF-8 or UTF-16. */
+  /**
+   * `advice` is added to decoding errors, and tells the user how to specify a character set. Without `charset`, the
+   * input must be UTF-8 or UTF-16.
+   */
   constructor(advice: string, charset?: string) {
     this.#advice = advice;
     this.#charset = charset;

@@ -1,4 +1,4 @@
-/** Paths as people write them in flags, variables and options. */
+/** Parses the paths that users write in flags, variables and options. */
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
@@ -24,7 +24,7 @@ export function pathList(text: string, cwd = "."): string[] {
   return paths;
 }
 
-/** Reads the files and public keys in MESH_AUTHORITY. The value `off` names none. */
+/** Parses the list of paths and public keys in MESH_AUTHORITY. The value `off` means an empty list. */
 export function authorityList(text: string | undefined, cwd = "."): string[] {
   return text?.trim().toLowerCase() === "off" ? [] : pathList(text ?? "", cwd);
 }
