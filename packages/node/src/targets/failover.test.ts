@@ -1,6 +1,6 @@
 /**
- * Tests that a request to a selector fails over to another node if the chosen node is closing, lacks the handler, is
- * failing or is dead.
+ * Tests when a request to a selector is retried at another node, and when it is not. The chosen node is closing, lacks
+ * the handler, has a failing handler, or is dead.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,6 +1,6 @@
 /**
  * Time limits for the steps of closing a node. Process managers must allow their total, and a new process in the same
- * data directory waits that long (identity/handover.ts).
+ * data directory waits until the old node has closed (identity/handover.ts).
  */
 import { DEFAULT_LIMITS } from "@meshwork/transport";
 
