@@ -1,4 +1,7 @@
-/** A real hub with an HTTP port: which headers programs can set, clients that expire, and the log of refusals. */
+/**
+ * Tests a real hub that also has an HTTP port: which event headers programs can set, how clients expire, and how
+ * refusals are logged.
+ */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -52,7 +55,10 @@ const post = (key: string, headers: Record<string, string>, bearer = token, body
   });
 
 type Headers = Record<string, string>;
-/** HTTP refuses `Event-Idempotency-Key`. */
+/**
+ * Converts event headers into HTTP headers. It omits `idempotency-key`, because the server refuses
+ * `Event-Idempotency-Key`.
+ */
 const overHttp = ({ "idempotency-key": _, ...headers }: Headers): Headers =>
   Object.fromEntries(Object.entries(headers).map(([name, value]) => [`event-${name}`, value]));
 
@@ -137,7 +143,7 @@ test("a client that expires is warned of, cut off, refused and logged", { timeou
   const expiresAtMs = Date.now() + 3_600_000;
   const rights = { append: ["devices"], read: ["devices"], mqtt: ["#"] };
   const brief = addClient(dataDir, "brief", rights, { expiresAtMs, password: "secret" });
-  // An earlier version takes these strings for a digest and a hash, which nothing matches.
+  // An earlier version would read the prefix as part of the digest or hash, and so refuse every token and password.
   const stored = JSON.parse(readFileSync(join(dataDir, "clients.json"), "utf8")).clients.at(-1);
   for (const text of [stored.token, stored.password]) expect(text).toMatch(`until:${expiresAtMs}:`);
   await vi.waitFor(async () => expect((await post("a", {}, brief)).status).toBe(201), { ...WAIT, interval: 300 });

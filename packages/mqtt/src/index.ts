@@ -3,8 +3,8 @@
  * has the option `mqtt`.
  *
  * `listeners/` accepts connections, `packets/` decodes their packets, and `connection/` handles the packets of one
- * client. `broker/` connects all clients with the topic, `sessions/` holds what each client gets, and `retained/` holds
- * the retained messages.
+ * client. `broker/` connects all clients with the topic, `sessions/` holds each client's subscriptions and send queue,
+ * and `retained/` holds the retained messages.
  *
  * @module @meshwork/mqtt
  */

@@ -13,7 +13,7 @@ export interface HubLimits {
   /** The number of messages with QoS 1 and 2 that a client may send before the first one is confirmed. */
   readonly unconfirmedMessages: number;
   readonly topicAliases: number;
-  /** This many messages and bytes wait in memory for a slow client. */
+  /** The maximum number and total size of the messages that are queued in memory for a slow client. */
   readonly queuedMessages: number;
   readonly queuedBytes: number;
   readonly retainedMessages: number;
@@ -34,7 +34,7 @@ const TABLE: Readonly<Record<LimitName, Row>> = {
   subscriptions: ["whole", 10_000, 1, 1_000_000],
   // The maximum is 1,000, because a node takes part in at most 1,000 groups.
   sharedSubscriptions: ["whole", 200, 1, 1_000],
-  // The maximum stays well below the 64 MiB that a log lets wait for its disk.
+  // The maximum stays well below the 64 MiB of pending writes that a log accepts.
   packetBytes: ["bytes", 4 * MIB, 1_024, 32 * MIB],
   unconfirmedMessages: ["whole", 1_000, 1, 10_000],
   topicAliases: ["whole", 10, 0, 1_000],
@@ -54,7 +54,10 @@ export const USUAL_LIMITS = Object.fromEntries(NAMES.map((name) => [name, TABLE[
 /** Turns `packetBytes` into `packet-bytes`. */
 const flagOf = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
-/** Takes an object, or a list such as `subscriptions=20000,packet-bytes=16MiB`. Throws MESH_E_BAD_OPTION. */
+/**
+ * Parses the limits from an object, or from a list such as `subscriptions=20000,packet-bytes=16MiB`. Throws
+ * MESH_E_BAD_OPTION.
+ */
 export function readLimits(given: Readonly<Record<string, number | string>> | string = {}): HubLimits {
   const pairs = typeof given === "string" ? listItems(given).map((item) => item.split("=")) : Object.entries(given);
   const limits = { ...USUAL_LIMITS };

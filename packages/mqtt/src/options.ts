@@ -1,4 +1,4 @@
-/** Where devices reach a node over MQTT, from its options and variables. */
+/** Parses and validates a hub's options, such as `--mqtt` and `--mqtt-expire`. */
 import { isLoopback, listenAddress, type TlsFiles, tlsFiles } from "@meshwork/clients";
 import { readSwitch } from "@meshwork/node";
 import { DEFAULT_MQTT_TOPIC, isOperationName, listItems, MeshError, readQuantity } from "@meshwork/protocol";

@@ -46,7 +46,7 @@ export async function sharedFilters(
     .topic(sessionsTopicOf(topic), mesh)
     .read({ ...query, key: "+/+/+", includeExpired: true })) {
     for (const { key, from, changedAtMs, id, labels } of batch) {
-      // Accept a session only from the hub that its key names, because other nodes can append events with any key.
+      // Accept a session only if its key begins with its writer's id, because any node can append events with any key.
       if (!key?.startsWith(`${from.id}/`) || from.id === except) continue;
       const record = labels === undefined || isExpired(labels, events.clock) ? undefined : readSession(labels.body);
       const filters =

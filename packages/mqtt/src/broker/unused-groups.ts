@@ -15,7 +15,7 @@ import { isSharedGroup, sharedFilters } from "./shared-groups.js";
 const UNUSED_MS = 100_000;
 /**
  * The sessions of a hub that never comes back are never marked as ended. So a group is also deleted once it has been
- * idle for longer than this time, and for longer than the expiry interval of each session that names it.
+ * idle for longer than this time, and for longer than the expiry interval of every session with that subscription.
  */
 const ABANDONED_MS = 31 * 86_400_000;
 const ANSWER_MS = 5_000;

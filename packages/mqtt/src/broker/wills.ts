@@ -1,8 +1,8 @@
 /**
- * Holds the wills of clients that have disconnected unexpectedly. A will waits for its delay and for its user's turn on
- * the CPU, because hundreds of wills are due at once when a network fails.
+ * Holds the wills of clients that have disconnected unexpectedly, until their delay has passed. Publishing them also
+ * counts against each MQTT user's CPU time, because hundreds of wills are due at once when a network fails.
  *
- * Owner: the registry, which ends it with `close`. Bound: one will for each client, and the pool `stored`.
+ * Owner: the session registry, which ends it with `close`. Bound: one will for each client, and the pool `stored`.
  */
 import { clientUser, type Hold, type Shares } from "@meshwork/protocol";
 import type { Will } from "../packets/packet.js";
@@ -48,7 +48,7 @@ export class Wills {
     return this.#waiting.size;
   }
 
-  /** Returns whether the will has to wait for its delay. */
+  /** Publishes or schedules a will. Returns true if the will has to wait for its delay. */
   send(last: LastWill, delayMs: number): boolean {
     const { clientId } = last;
     const share = this.#shares.open(clientUser(userOf(clientId)));
@@ -67,8 +67,8 @@ export class Wills {
   }
 
   /**
-   * Call this when a client reconnects. Resuming the session cancels a delayed will, and starting a new session sends
-   * it now.
+   * Call this when a client reconnects. If the client resumes its session, a delayed will is cancelled. If it starts a
+   * new session, the will is published now.
    */
   returned(clientId: string, isResumed: boolean): void {
     this.#end(clientId, isResumed);

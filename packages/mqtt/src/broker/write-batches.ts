@@ -15,7 +15,10 @@ export class WriteBatches {
   readonly #batchMs: number;
   #writes: (() => void)[] = [];
   #bytes = 0;
-  /** Each batch moves this time on by `batchMs`. It is in the past while the hub is quiet. */
+  /**
+   * The state of the rate limit for writes. Each batch advances this time by `batchMs`, so it lies in the past while
+   * the hub is quiet.
+   */
   #paidUntilMs = Number.NEGATIVE_INFINITY;
   #cancel: (() => void) | undefined;
 

@@ -1,4 +1,4 @@
-/** What a client may do. A program of the hub's machine that has no user may do everything. */
+/** The rights of a connected MQTT client. A local client that needs no login has all rights. */
 export interface Access {
   /** The user name. It is empty for programs without one. */
   readonly user: string;

@@ -2,7 +2,9 @@
 import { type Ack, PacketError, Reason } from "../packets/packet.js";
 import type { Peer } from "./peer.js";
 
-/** Takes a PUBACK, PUBREC or PUBCOMP. Throws a PacketError if it does not fit the message. */
+/**
+ * Handles a PUBACK, PUBREC or PUBCOMP. Throws a PacketError if the packet does not match the message's QoS or state.
+ */
 export function takeAcknowledgement(peer: Peer, { type, packetId, reason }: Ack): void {
   const { session } = peer;
   const { outbox } = session;

@@ -1,23 +1,29 @@
 /**
- * Charges the memory of one connection to its user. If the user's memory is used up, the hub ends the user's connection
- * that holds the most.
+ * Charges the memory of one connection to its MQTT user. If the user's memory is used up, the hub closes the user's
+ * connection that holds the most.
  *
  * A message to many clients exists in memory only once, but a small message can keep a large chunk of the log alive. So
- * each large buffer counts once for a user, however many of its connections refer to it. Finding these buffers takes a
- * walk through all waiting messages. Between two walks, the sizes of new messages are simply added.
+ * each large buffer is charged once per user, however many of the user's connections refer to it. Finding these buffers
+ * requires a scan of all queued messages (`#walk`). Between two scans, the sizes of new messages are simply added.
  *
  * Owner: a connection, which ends it with `close`.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 
-/** Buffers from this size on count as shared. Smaller buffers come from Node's pool, or belong to one message. */
+/**
+ * A buffer of at least this size is charged only once, even if several messages refer to it. Smaller buffers come from
+ * Node's pool, or belong to one message.
+ */
 const SHARED_FROM_BYTES = 16 * 1024;
 /** This much memory is not counted, because the connection's fixed memory charge covers it. */
 const FREE_BYTES = 2 * 1024;
-/** A walk is due when the messages have grown by this much, and by `WALK_BYTES_EACH` for each message that it visits. */
+/**
+ * The queued messages are recounted exactly when their size has grown by this much, plus `WALK_BYTES_EACH` for each
+ * message.
+ */
 const WALK_BYTES = 64 * 1024;
 const WALK_BYTES_EACH = 256;
-/** A client that has taken none of its messages for this long is stalled. */
+/** A client is considered stalled if it has read none of its queued messages for this long. */
 const STALLED_MS = 500;
 
 export interface MemorySource {
@@ -30,15 +36,15 @@ export interface MemorySource {
 }
 
 export class ClientMemory {
-  /** Whether the user has used half of its memory. The connection then keeps only what it needs to go on. */
+  /** Whether the MQTT user has used half of its memory. The connection then shrinks its buffers to the minimum. */
   isTight = false;
   readonly #share: Share;
   readonly #source: MemorySource;
   readonly #hold: Hold;
-  /** `messageBytes` at the last walk, and the part of it that the shared buffers stand for. */
+  /** The value of `messageBytes` at the last exact count, and how much of it was in shared buffers. */
   #walkedBytes = 0;
   #sharedBytes = 0;
-  /** `messageBytes` at the last count, and the time at which the client has last taken a message or had none. */
+  /** The value of `messageBytes` at the last count, and when the client's queue last shrank or was empty. */
   #countedBytes = 0;
   #movedAtMs = 0;
   #isDue = false;
@@ -59,7 +65,7 @@ export class ClientMemory {
     process.nextTick(this.#count);
   }
 
-  /** Recounts the memory exactly, to correct the estimates since the last walk. Call this every second. */
+  /** Recounts the memory exactly, to correct the estimates made since the last exact count. Call this every second. */
   check(): void {
     if (this.#hasChanged && this.#source.messages() > 0) this.#walk();
     if (this.#hasChanged || this.isTight) this.#count();

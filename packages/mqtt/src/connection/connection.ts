@@ -45,19 +45,19 @@ const CONNECTION_BYTES = POOLS.mqttConnections.within!.bytes;
 /** Payloads from this size on are written without being copied, so that all receivers share one buffer. */
 const UNCOPIED_BYTES = 16 * 1024;
 /**
- * The budget for a closing connection's last packets, which cannot wait for CPU time. Its unit is the work of one
- * delivery.
+ * Limits the work spent on the remaining packets of a closing connection, which must be handled without yielding the
+ * CPU. One unit is the work of delivering one message to one subscriber.
  */
 const REST_WORK = 10_000;
 const PACKET_WORK = 10;
-/** The cost of one packet against `REST_WORK` if its user's disk queue is already full. */
+/** How much of `REST_WORK` one packet uses up if the MQTT user's disk queue is already full. */
 const CROWDED_PACKET_WORK = 2_500;
 
 export interface ConnectionOptions {
   readonly stream: Duplex;
   readonly framing?: Framing | undefined;
   readonly broker: Broker;
-  /** The connection counts against this user until its client has logged in. */
+  /** The anonymous identity whose limits apply to the connection until the client has logged in. */
   readonly stranger: User;
   /** Returns a promise if the hub needs time to check the password. */
   readonly prepareLogin?: (connect: Connect, share: Share) => Promise<unknown> | undefined;
@@ -67,7 +67,9 @@ export interface ConnectionOptions {
   readonly login: (connect: Connect, clientId: string) => Access;
   /** Called when the client has logged in. An earlier connection of the same client has to end now. */
   readonly onConnected: (clientId: string) => void;
-  /** Called when a fault ends the connection, or when the hub has refused what `about` names. */
+  /**
+   * Called when an error ends the connection, or when the hub refuses a request. `about` describes the refused request.
+   */
   readonly onFault: (fault: Fault, about?: string) => void;
   readonly onEnd: () => void;
   readonly newClientId: () => string;
@@ -133,7 +135,8 @@ export class Connection implements SessionClient {
       onEnd: () => this.#close(),
     });
     stream.once("close", () => this.#lingers());
-    // Count the connection's memory explicitly, because it gets a slot that covers this memory only at its login.
+    // Charge the connection's memory explicitly. A slot in `mqttConnections` would include this memory, but only
+    // logged-in connections have a slot.
     if (this.#share.tryHold("overhead", CONNECTION_BYTES) === undefined)
       queueMicrotask(() => this.fail(noRoom(this.#share, "overhead", CONNECTION_BYTES)));
   }
@@ -281,7 +284,8 @@ export class Connection implements SessionClient {
     const access = login(connect, given);
     if (will !== undefined && (isReserved(will.topic) || !access.mayPublish(will.topic)))
       throw new PacketError(Reason.notAuthorized, `the client may not publish its will to ${shown(will.topic)}`);
-    // Refuse now a will that does not fit into an event, because the client cannot be told when the will is due.
+    // Check now that the will fits into an event. By the time the will is published, the client can no longer be told
+    // of an error.
     if (will !== undefined) eventOf(given, { ...will, packetId: undefined });
     if (Buffer.byteLength(given) > MAX_CLIENT_ID_BYTES)
       throw new PacketError(Reason.clientIdNotValid, "a client id has at most 1,024 bytes");
@@ -370,8 +374,8 @@ export class Connection implements SessionClient {
   // The following methods end the connection.
 
   /**
-   * Called when the socket has closed, which frees its slot. Received packets may still wait, so this method goes on
-   * counting the connection's memory.
+   * Called when the socket has closed. The connection's slot no longer covers its memory then, but received packets may
+   * still be queued, so this method charges that memory separately.
    */
   #lingers(): void {
     const { session } = this;
@@ -468,7 +472,8 @@ export class Connection implements SessionClient {
       // An error in one session must not end the hub.
       this.#options.onFault(error as Error, "its session is not stored");
     }
-    // Drop the parts, which no share counts any more. The socket can keep this object alive for a moment.
+    // Release the session and handlers now, because their memory is no longer accounted for. The socket can keep this
+    // object alive for a moment.
     this.#parts = undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** A hub that needs a copy of each message, while no other hub runs. */
+/** Tests a hub that requires a second hub to confirm each message (`--mqtt-copies`), while no other hub is running. */
 import { Duplex } from "node:stream";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";

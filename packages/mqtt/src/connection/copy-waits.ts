@@ -1,9 +1,9 @@
 /**
- * Counts a client's messages that wait to be copied to another hub (`--mqtt-copies`). That wait has no time limit, and
- * a device that gets no answer reconnects and resends its messages. So the messages are charged to the user's account,
- * which outlives the connection.
+ * Limits a client's messages that wait to be copied to another hub (`--mqtt-copies`). That wait has no time limit, and
+ * a device that gets no answer reconnects and resends its messages. So the messages are charged to the MQTT user's
+ * long-lived share, which outlasts the connection.
  *
- * Owner: a connection's publications. Bound: the pool `mqttCopyWaits`.
+ * Owner: a connection's `Publications`. Bound: the pool `mqttCopyWaits`.
  */
 import { type Hold, isThenable, type Share } from "@meshwork/protocol";
 
@@ -26,7 +26,10 @@ export class CopyWaits {
     return this.#room !== undefined || this.#share.hasRoom("mqttCopyWaits", WAIT_BYTES);
   }
 
-  /** Returns a promise if the next message has to wait. Call it before the message takes room in any other pool. */
+  /**
+   * Reserves memory for the next message, and returns a promise if that has to wait. Call this before reserving
+   * anything else for the message.
+   */
   waitForRoom(): Promise<unknown> | undefined {
     if (this.#room !== undefined) return undefined;
     const room = this.#share.queue("mqttCopyWaits", WAIT_BYTES);

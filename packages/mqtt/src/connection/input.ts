@@ -1,10 +1,11 @@
 /**
- * The packets that a client has sent, in their order. A packet that has to wait holds back those behind it.
+ * Queues the packets that a client has sent, and handles them in order. A packet that has to wait blocks all later
+ * packets.
  *
- * The end of the stream comes after all packets. A battery sensor publishes and closes without waiting for an answer,
- * and its last packets still count.
+ * The end of the stream is handled only after all packets. A battery sensor publishes and disconnects without waiting
+ * for an answer, and its last packets must not be lost.
  *
- * Owner: a connection. Bounds: one packet that arrives, and `MAX_AHEAD_BYTES` behind a packet that waits.
+ * Owner: a connection. Bounds: one incomplete packet, and `MAX_AHEAD_BYTES` behind a waiting packet.
  */
 
 import type { Duplex } from "node:stream";
@@ -23,7 +24,7 @@ const LARGE_BYTES = 128 * 1024;
 const READ_BYTES = 80 * 1024;
 /** A chunk takes about this much memory besides its bytes. */
 const CHUNK_OBJECT_BYTES = 200;
-/** A socket that is read again delivers its waiting bytes within this time. */
+/** After a paused socket is resumed, its buffered bytes are assumed to arrive within this time. */
 const SETTLE_MS = 100;
 /**
  * For this long after a pause, arriving bytes may be an old backlog from socket buffers. The value is an estimate for a
@@ -41,7 +42,7 @@ export interface InputOptions {
   readonly isTight: () => boolean;
   /** Called when `bytes` may have changed. */
   readonly onChange: () => void;
-  /** Returns a promise if the packet cannot be handled yet. The input asks again when the promise has resolved. */
+  /** Returns a promise if the packet cannot be handled yet. It is called again when the promise has resolved. */
   readonly waitFor: (packet: ClientPacket) => Promise<unknown> | undefined;
   readonly handle: (packet: ClientPacket) => void;
   readonly onBytes: (bytes: number) => void;
@@ -52,23 +53,29 @@ export interface InputOptions {
 
 export class Input {
   /**
-   * When fresh bytes last arrived, by the monotonic clock. A backlog after a pause does not count. A will gets this
-   * time.
+   * When fresh bytes last arrived, by the monotonic clock. Bytes that were buffered during a pause do not update it. It
+   * becomes the timestamp of the client's will.
    */
   heardMs: number = performance.now();
-  /** The keep-alive counts from this time, at which the hub has last read any bytes or has ended a pause. */
+  /** The start of the keep-alive timeout: when the hub last read any bytes, or resumed reading after a pause. */
   silentSinceMs: number = this.heardMs;
   readonly #options: InputOptions;
   readonly #chunks: Buffer[] = [];
   #bytes = 0;
-  /** The size of the chunk whose packets are being handled, and of a packet that it has completed. */
+  /** The size of the chunk that is being handled, including the earlier bytes of a packet that ends in this chunk. */
   #currentBytes = 0;
-  /** The memory of the objects of the packet that was decoded last. The splitter holds it until the next one. */
+  /**
+   * The memory of the most recently decoded packet object, which the splitter keeps alive until it decodes the next
+   * packet.
+   */
   #objectBytes = 0;
   #packets: Generator<ClientPacket> | undefined;
-  /** The packet that waits. */
+  /** The next packet to handle, if it could not be handled immediately. */
   #next: ClientPacket | undefined;
-  /** The room for the large packet that is arriving. The connection's share gives it back at the end. */
+  /**
+   * The memory reservation for the large packet that is arriving. If the connection ends first, closing its share
+   * releases the reservation.
+   */
   #room: Hold | undefined;
   #isWaiting = false;
   #socketPauses = 0;
@@ -183,7 +190,10 @@ export class Input {
     else if (stream.isPaused()) this.#resume();
   }
 
-  /** Returns a promise if the rest of a large packet must not be read yet, because its user is sending many others. */
+  /**
+   * Returns a promise if the rest of a large packet must not be read yet, because the same MQTT user is sending many
+   * other large packets.
+   */
   #reserve(): Promise<unknown> | undefined {
     const length = this.#options.splitter.unfinishedLength;
     if (length <= LARGE_BYTES || this.#room !== undefined || this.#hasEnded) return undefined;
@@ -210,7 +220,10 @@ export class Input {
     }, this.#options.onError);
   }
 
-  /** Returns a promise if packets may wait here or in the socket. Ask again when the promise has resolved. */
+  /**
+   * Returns a promise if unhandled packets may still be queued here or in the socket. Call it again when the promise
+   * has resolved.
+   */
   whileBehind(): Promise<void> | undefined {
     if (!this.#isWaiting && !this.isPaused && performance.now() - this.#resumedMs > SETTLE_MS) return this.#behind;
     this.#behind ??= new Promise((resolve) => {

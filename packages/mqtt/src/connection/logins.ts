@@ -1,4 +1,4 @@
-/** Decides who a client is, and what it may do. Owner: the server. Bound: that of `PasswordChecks`. */
+/** Authenticates MQTT clients and determines their rights. Owner: the server. Bound: see `PasswordChecks`. */
 
 import {
   type Client,
@@ -61,7 +61,7 @@ export class Logins {
     };
   }
 
-  /** Returns undefined for a program of this machine that needs no user. */
+  /** Authenticates the client. Returns undefined for a local client that needs no login. */
   #userOf({ isLocal, isOpenTo }: Incoming, { username, password }: Connect): Client | undefined {
     const found = password && this.#withPassword(username, password);
     // While no MQTT user exists, a local client may send any user name, such as one from its previous broker. It gets

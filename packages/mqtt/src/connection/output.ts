@@ -30,7 +30,7 @@ export class Output {
   /** The packets collected for the client in this tick. */
   #unsent: Buffer[] = [];
   #unsentBytes = 0;
-  /** Counts the answers that were sent although there was no room. */
+  /** The bytes of responses that were queued although the send buffer was full. */
   #answerBytes = 0;
   /** Counts the writes that the stream has not finished. */
   #writes = 0;
@@ -74,7 +74,7 @@ export class Output {
   }
 
   #sendUncopied(shared: Uint8Array): void {
-    // The same message can wait here twice, so each write has a view of its own.
+    // Create a separate view for each write, because the same payload can be queued twice and `uncopied` is a set.
     const payload = shared.subarray();
     this.#stream.cork();
     this.#flush();
@@ -106,7 +106,8 @@ export class Output {
     const bytes = this.#unsent.length === 1 ? this.#unsent[0]! : Buffer.concat(this.#unsent, this.#unsentBytes);
     this.#unsent = [];
     this.#unsentBytes = 0;
-    // If the system takes all bytes at once, the stream emits no `drain`.
+    // Signal the free space explicitly, because the stream emits no `drain` if the operating system accepts all bytes
+    // at once.
     if (this.#isOpen && this.#write(bytes) && wasFull) setImmediate(this.#drained);
   }
 

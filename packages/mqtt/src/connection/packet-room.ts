@@ -1,9 +1,12 @@
-/** Makes a large packet wait before it is read, so that a burst of them slows their senders down and ends no connection. */
+/**
+ * Delays reading a large packet until there is memory for it. A burst of large packets then slows the senders down
+ * instead of disconnecting them.
+ */
 import type { Hold, Share } from "@meshwork/protocol";
 
 /**
- * A large packet stops waiting if the hub has received little for this long, which means that the packets ahead of it
- * are on slow connections.
+ * A large packet stops waiting for memory if the hub has received little data for this long. The packets ahead of it
+ * are then evidently on slow connections.
  */
 const WAIT_MS = 3_000;
 const MAX_WAITS = 10;

@@ -5,7 +5,7 @@ import type { Packet, Version } from "../packets/packet.js";
 import type { Session } from "../sessions/session.js";
 import type { Access } from "./access.js";
 
-/** A client that has logged in, as the parts of its connection know it. */
+/** The state of a logged-in client that the packet handlers of its connection share. */
 export interface Peer {
   readonly broker: Broker;
   readonly session: Session;
@@ -22,5 +22,5 @@ export interface Peer {
   readonly onFault: (fault: Fault, about?: string) => void;
 }
 
-/** Shows a topic name or a filter in the log. */
+/** Shortens and quotes a topic name or a filter for a log message. */
 export const shown = (text: string): string => JSON.stringify(text.slice(0, 80));

@@ -1,4 +1,4 @@
-/** Messages from clients, while their hub has trouble or their connection has ended. */
+/** Tests how a hub handles published messages when it fails or restarts, or when the publisher disconnects. */
 import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { addressUser } from "@meshwork/protocol";
@@ -82,7 +82,7 @@ test("a message with QoS 2 that is stored while the hub stops is not stored agai
   const sensor = await first.connect({ clientId: "sensor" });
   sensor.publish("t", "1", { qos: 2, packetId: 7 });
   sensor.send({ type: "disconnect", reason: Reason.success });
-  // The node closes its topics before the hub can add the message to the session's record.
+  // Simulate a node that closes its topics before the hub can add the message to the stored session.
   await new Promise((resolve) => process.nextTick(resolve));
   first.isDiskFull = true;
   await first.close({ keepsFiles: true });

@@ -1,8 +1,8 @@
 /**
- * Passes a client's messages to the broker's intake, and acknowledges them in order.
+ * Passes a client's published messages to the broker (`Intake`), and acknowledges them in order.
  *
  * Owner: a connection. Bounds: `MAX_UNSTORED_BYTES`, the hub's limits of unconfirmed messages and topic aliases, and
- * the 65,535 packet ids of messages with QoS 2 that the client has not released.
+ * the 65,535 packet ids of QoS 2 messages that await their PUBREL.
  */
 
 import type { MeshError } from "@meshwork/protocol";
@@ -25,7 +25,7 @@ const MESSAGE_BYTES = 500;
  * hub's limit.
  */
 const LEAST_UNCONFIRMED = 2_000;
-/** A message that is not confirmed or released takes about this much memory. */
+/** The approximate memory for tracking one message that awaits its acknowledgement or its PUBREL. */
 const OPEN_BYTES = 200;
 
 const sizeOf = ({ topic, payload, properties }: Publish): number =>
@@ -41,7 +41,7 @@ export class Publications {
   /** Counts the messages that wait for copies. Undefined if the hub needs no copies. */
   readonly #copyWaits: CopyWaits | undefined;
   #aliasBytes = 0;
-  /** The intake's count after the client's last message. */
+  /** The value of `Intake.count` after this client's last message. */
   #lastCount = 0;
   #maxUnconfirmed: number;
   #wake: (() => void) | undefined;
@@ -60,8 +60,8 @@ export class Publications {
   }
 
   /**
-   * Lifts the limit of unacknowledged messages, so that a closed connection's last packets and its will do not wait for
-   * earlier copies.
+   * Lifts the limit of unacknowledged messages after the socket has closed. Otherwise the client's last packets and its
+   * will would have to wait until other hubs confirm its earlier messages.
    */
   socketClosed(): void {
     if (this.#copyWaits === undefined) return;
@@ -75,7 +75,10 @@ export class Publications {
     this.#copyWaits?.close(connectionBytes + outbox.memoryBytes + (will === undefined ? 0 : memoryOfWill(will)));
   }
 
-  /** Whether the packet needs copies, and too many messages of its user already wait for theirs. */
+  /**
+   * Whether the packet needs a confirmation from other hubs while too many messages of the same MQTT user are already
+   * waiting for one.
+   */
   exceedsCopyWaits(packet: ClientPacket): boolean {
     return packet.type === "publish" && packet.qos > 0 && this.#copyWaits?.hasRoom === false;
   }
@@ -84,8 +87,8 @@ export class Publications {
   waitFor(packet: ClientPacket): Promise<unknown> | undefined {
     const { broker, session } = this.#peer;
     if (this.needsRecall(packet)) return broker.received.recall(session);
-    // Wait until the client's earlier messages are dispatched. A new subscription then gets the retained ones among
-    // them, and none of the rest.
+    // Wait until the client's earlier messages are dispatched. A new subscription then receives those messages only if
+    // they were retained.
     if ((packet.type === "subscribe" || packet.type === "unsubscribe") && !broker.intake.isOffered(this.#lastCount))
       return new Promise<void>((resolve) => broker.intake.afterAll(resolve));
     if (packet.type !== "publish") return undefined;
@@ -108,8 +111,8 @@ export class Publications {
   }
 
   /**
-   * Whether the packet has to wait until the hub has looked up the QoS 2 messages that it stored before a crash. Some
-   * clients do not set DUP when they resend.
+   * Whether the packet has to wait until the hub has looked up the QoS 2 messages that it stored before a crash. The
+   * DUP flag is ignored, because some clients do not set it when they resend.
    */
   needsRecall(packet: ClientPacket): boolean {
     return (
@@ -158,7 +161,10 @@ export class Publications {
     }
   }
 
-  /** Throws if the user has no room for further unreleased packet ids, which are stored with the session. */
+  /**
+   * Throws if the MQTT user has no room for another QoS 2 packet id that awaits its PUBREL. Such ids are stored with
+   * the session.
+   */
   #checkUnreleased(): void {
     const { session, share } = this.#peer;
     if (

@@ -1,14 +1,15 @@
 /**
- * Makes a publisher wait while its user has too much pending work: bytes that wait for the disk, or deliveries that the
- * hub has yet to make. All clients get their messages in one order, so this limits how long one user delays other
- * users.
+ * Makes a publisher wait while its MQTT user has too much pending work: bytes that wait for the disk, or deliveries
+ * that the hub has yet to make. The hub dispatches all messages through one queue, so this limits how long one user can
+ * delay other users.
  *
- * Owner: a connection's publications. Messages outlive their connection, so they are charged to the user's account.
+ * Owner: a connection's `Publications`. Messages outlive their connection, so they are charged to the user's long-lived
+ * share.
  */
 import { type Hold, isThenable, type Share } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
 
-/** The bytes are counted in steps of this size, so that a small message costs no further work. */
+/** Bytes are charged in steps of this size, so that most small messages need no update of the share. */
 const STEP_BYTES = 8 * 1024;
 /** A message with up to this many subscribers is charged only for its bytes, and not for its deliveries. */
 const FEW_DELIVERIES = 8;
@@ -63,7 +64,7 @@ export class PublishPace {
     return 2 * this.unstoredBytes;
   }
 
-  /** Charges the unstored messages to the user's account, because the connection's share has closed. */
+  /** Charges the unstored messages to the MQTT user's long-lived share, because the connection's share has closed. */
   close(): void {
     this.#leftBehind = this.#share.account.count("memory", this.memoryBytes);
   }

@@ -1,8 +1,8 @@
 /**
- * Writes a line for each refusal, at a limited rate. The first refusal by each limit also causes a warning, which the
- * operator sees without a log.
+ * Logs each refusal, at a limited rate. The first time that each limit is hit, it also emits a warning, which the
+ * operator sees even if logging is off.
  *
- * Owner: the server. Bounds: those of `LimitedLog`.
+ * Owner: the server. Bounds: see `LimitedLog`.
  */
 import { LimitedLog } from "@meshwork/clients";
 import { type Fault, LimitError, type LimitName } from "../limits.js";
@@ -23,7 +23,7 @@ export class RefusalLog {
     return this.#log.size;
   }
 
-  /** `who` names the client, and `about` what it has asked for. */
+  /** Logs a refusal. `who` identifies the client, and `about` describes the refused request. */
   add(who: string, fault: Fault, about?: string): void {
     const line = [who, about, typeof fault === "string" ? fault : fault.message].filter(Boolean).join(": ");
     if (fault instanceof LimitError && !this.#warned.has(fault.limit)) {

@@ -1,4 +1,4 @@
-/** Clients that the hub makes wait. */
+/** Tests connections whose packets the hub cannot handle immediately. */
 import { duplexPair } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KnownClients } from "@meshwork/clients";
@@ -15,7 +15,7 @@ const CONNECT = { type: "connect", version: 5, clientId: "a", cleanStart: true, 
 const MESSAGE = { topic: "t", payload: Buffer.alloc(10_000), qos: 0, retain: false, properties: {} } as const;
 const BACKLOG: Packet[] = Array(50).fill({ type: "publish", ...MESSAGE });
 
-/** Messages wait until the test releases `diskQueue`. */
+/** Starts a hub whose disk queue is full, so that messages wait until the test releases `diskQueue`. */
 async function start() {
   const hub = await TestHub.start();
   const lines: string[] = [];

@@ -21,7 +21,10 @@ import type { RefusalLog } from "./refusal-log.js";
 const CHECK_MS = 1_000;
 /** If the periodic check runs this much too late, the hub was stalled and could not read from its clients. */
 const PAUSE_MS = 500;
-/** A CONNECT waits at most this long for its client's earlier connection. That is half of the time for a login. */
+/**
+ * How long a CONNECT waits for the same client's earlier connection to finish its packets. This is half of the login
+ * timeout.
+ */
 const TAKEOVER_MS = 5_000;
 /** The server remembers this many disconnected clients for the console. */
 const MAX_LEFT = 100;
@@ -62,7 +65,7 @@ export class Server {
     return { mqttClients, mqttClientsLeft: this.#left.size, mqttPasswords: logins.size, mqttRefusals: refusals.size };
   }
 
-  /** What the console shows. */
+  /** The statistics about MQTT clients that the console shows. */
   get figures(): MqttFigures {
     const { store, dispatcher } = this.#options.broker;
     const connected = [...this.#connections].flatMap(clientOf);

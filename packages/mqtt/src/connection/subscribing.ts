@@ -1,6 +1,7 @@
 /**
- * Takes a client's SUBSCRIBE and UNSUBSCRIBE packets. Each takes effect at once, and is answered when it is stored.
- * Such packets that follow each other share their writes. Any other packet waits until they are answered.
+ * Handles a client's SUBSCRIBE and UNSUBSCRIBE packets. Each packet takes effect immediately, and is acknowledged when
+ * the session is stored. Consecutive packets share one write. Packets of other types wait until these acknowledgements
+ * are sent.
  *
  * Owner: a connection. Bound: `MAX_UNANSWERED` packets.
  */

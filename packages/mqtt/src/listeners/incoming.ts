@@ -5,7 +5,10 @@ import type { Client } from "@meshwork/clients";
 export interface Framing {
   /** Counts the bytes of unfinished frames, and of unsent ones. */
   readonly bufferedBytes: () => number;
-  /** The listener is called for each read from the socket. The socket is not read until its promise has resolved. */
+  /**
+   * Registers a listener for each read from the socket. If the listener returns a promise, the socket is paused until
+   * that promise resolves.
+   */
   readonly onRead: (listener: () => Promise<void> | undefined, spend: (ms: number) => void) => void;
 }
 

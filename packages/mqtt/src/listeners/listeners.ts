@@ -24,7 +24,10 @@ export interface ListenersOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** If the node has an HTTP port, `serveClients` must have resolved. Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND. */
+/**
+ * Opens the MQTT listeners. If the node has an HTTP port, await `serveClients` first. Throws MESH_E_BAD_OPTION,
+ * MESH_E_PORT_TAKEN or MESH_E_BIND.
+ */
 export async function openListeners(
   node: MeshNode,
   settings: MqttSettings,

@@ -1,6 +1,6 @@
 /**
- * Limits the number of connections. Before its login, a connection gets little time and memory, so that strangers
- * cannot exhaust the hub.
+ * Limits the number of MQTT connections. Before its login, a connection has tight limits on time and memory, so that
+ * unauthenticated clients cannot exhaust the hub.
  *
  * Owner: the listeners. A connection frees its slot when its socket closes.
  */
@@ -24,7 +24,7 @@ const LOGIN_BYTES = 128 * 1024;
 export type OnRefused = (address: string, fault: Fault) => void;
 
 export interface Place {
-  /** Ends the connection if this stream brings too much before the login. */
+  /** Closes the connection if more than `LOGIN_BYTES` arrive on this stream before the login. */
   limit(stream: Duplex): void;
   /** Marks the connection as logged in. Returns false if its user has too many connections. */
   trust(user: string, isReplacing?: boolean): boolean;

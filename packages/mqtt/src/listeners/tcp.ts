@@ -1,4 +1,4 @@
-/** The port for MQTT over TCP or TLS. */
+/** Listens for MQTT connections over TCP or TLS. */
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, type Server as TlsServer } from "node:tls";
 import { Certificate, isLoopback, listenAt } from "@meshwork/clients";
@@ -38,8 +38,8 @@ export class TcpListener {
       });
       return;
     }
-    // A connection gets its slot before the TLS handshake, which creates a second socket. The remote address and port
-    // link the two.
+    // A slot is assigned to the TCP socket before the TLS handshake creates a second socket object. This map finds the
+    // slot again by remote address and port.
     const byEnd = new Map<string, Place>();
     this.#server = createTlsServer({ ...SOCKET_OPTIONS, ...this.#certificate.read() }, (socket) => {
       const place = byEnd.get(endOf(socket));
@@ -63,7 +63,7 @@ export class TcpListener {
     return port;
   }
 
-  /** Resolves when its connections have ended, too. */
+  /** Stops listening, and resolves when all accepted connections have ended. */
   async close(): Promise<void> {
     this.#certificate?.stop();
     // The callback runs even if the server has never listened.

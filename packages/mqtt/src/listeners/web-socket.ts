@@ -1,4 +1,4 @@
-/** MQTT over WebSocket, at the node's HTTP port. Browsers can use nothing else. */
+/** Serves MQTT over WebSocket on the node's HTTP port, because browsers cannot open plain TCP connections. */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { ClientError, serveWebSockets, type Upgrade } from "@meshwork/clients";
@@ -19,14 +19,17 @@ const PACKETS_OF_FRAME = 2;
 const FRAME_HEAD_BYTES = 6;
 /** The answer to a ping takes about this much memory while the client does not read it. */
 const PONG_BYTES = 600;
-/** A fragment of a message, or what one read brings of it, takes about this much memory besides its bytes. */
+/** The approximate memory overhead of one buffered WebSocket fragment, or of one chunk from the socket. */
 const PIECE_BYTES = 250;
 /** Libraries cut a message into fragments of at least this size. */
 const USUAL_FRAGMENT_BYTES = 4 * 1024;
 /** The approximate CPU time that the WebSocket library needs for one frame. */
 const FRAME_MS = 0.001;
 
-/** The WebSockets that are paused until their user gets CPU time, although their streams want more data. */
+/**
+ * The WebSockets that are paused because their MQTT user has used up its CPU time. They stay paused even if their
+ * stream asks for more data.
+ */
 const waitingForTime = new WeakSet<WebSocket>();
 
 /** Returns false if the node has no HTTP port. */

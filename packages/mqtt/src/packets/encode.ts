@@ -104,7 +104,7 @@ function encodeSuccess({ type, packetId }: Ack): Buffer {
   return buffer;
 }
 
-/** Returns a PUBLISH without its payload, which has to follow. */
+/** Encodes a PUBLISH without its payload. The caller must send the payload right after it. */
 export const encodeHead = (packet: Publish, version: Version): Buffer => encodePublish(packet, version, false);
 
 /** Encodes a PUBLISH with a single allocation, because a message is encoded again for each subscriber. */

@@ -1,10 +1,13 @@
-/** The kinds of fields that packets consist of (section 1.5 of MQTT 5). */
+/** Reads and writes the data types that MQTT packets consist of (section 1.5 of MQTT 5). */
 
 import { PacketError, Reason } from "./packet.js";
 
 const MAX_TEXT_BYTES = 65_535;
 const MAX_VARIABLE = 268_435_455;
-/** A payload is copied if its buffer exceeds it by more than this. Node's pool for small buffers has the same size. */
+/**
+ * A payload is copied if the underlying buffer is more than this many bytes larger than the payload. Node's pool for
+ * small buffers has the same size.
+ */
 const MAX_EXCESS_BYTES = 8_192;
 
 /** Reads the fields of one packet. Whatever is missing or malformed throws a PacketError. */

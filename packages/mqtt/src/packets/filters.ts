@@ -1,4 +1,4 @@
-/** Topic names, topic filters, and which of them match (section 4.7 of MQTT 5). */
+/** Validates MQTT topic names and topic filters, and matches names against filters (section 4.7 of MQTT 5). */
 import { keyMatcher } from "@meshwork/protocol";
 
 /** Matches control characters and non-characters, which the standard lets a server refuse in names. */
@@ -52,7 +52,10 @@ interface Node<T> {
  */
 export class FilterTree<T> {
   readonly #root: Node<T> = {};
-  /** A filter without wildcards is a single child of this node, because building its levels would only take time. */
+  /**
+   * Filters without wildcards are stored whole, as direct children of this node. Splitting them into levels would only
+   * take time.
+   */
   readonly #exact: Node<T> = {};
   #size = 0;
 
@@ -119,7 +122,10 @@ export class FilterTree<T> {
     return visited <= FREE_NODES ? count : count + Math.floor(visited / NODES_PER_MATCH);
   }
 
-  /** Calls `found` once for each matching filter of a value. Wildcards at the first level do not match `$SYS` and the like. */
+  /**
+   * Calls `found` with each value whose filter matches the topic, once per filter. A wildcard at the first level does
+   * not match topics that begin with `$`.
+   */
   match(topic: string, found: (value: T) => void): void {
     this.#visit(topic, (values) => {
       for (const value of values) found(value);

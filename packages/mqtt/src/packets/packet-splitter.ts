@@ -22,7 +22,7 @@ export class PacketSplitter {
   readonly #maxBytes: number;
   readonly #maxFilters: number;
   #state: "ready" | "reading" | "ended" = "ready";
-  /** The header of the packet that arrives. */
+  /** The parsed fields of the fixed header of the packet that is currently arriving. */
   #first: number | undefined;
   #length = 0;
   #lengthBytes = 0;
@@ -31,7 +31,7 @@ export class PacketSplitter {
   #body = nothing;
   #bodyBytes = 0;
   #isTooLarge = false;
-  /** The rest of a packet that is too large. */
+  /** How many bytes of an oversized packet still have to be discarded. */
   #bytesToSkip = 0;
 
   /**
@@ -60,11 +60,11 @@ export class PacketSplitter {
   }
 
   /**
-   * The packets that the chunk completes, in order. Each is decoded when the caller asks for it, so all packets before a bad one are
-   * handled before the PacketError. After the error, or if the caller leaves the loop, further chunks are ignored. Take all packets
-   * of a chunk before you push the next one.
+   * Yields the packets that the chunk completes, in order. Each packet is decoded on demand, so all packets before a
+   * malformed packet are handled before the PacketError. After the error, or if the caller leaves the loop, further
+   * chunks are ignored. Consume all packets of a chunk before you push the next chunk.
    *
-   * Payloads can refer to the chunk, so nobody may write to it.
+   * Payloads can be views of the chunk, so the chunk must not be modified.
    */
   *push(chunk: Uint8Array): Generator<ClientPacket, void, undefined> {
     if (this.#state === "ended") return;

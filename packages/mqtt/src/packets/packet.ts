@@ -191,7 +191,10 @@ export function reasonFor(type: keyof typeof NOT_IN, reason: number): number {
   return reason === Reason.serverShuttingDown ? Reason.serverUnavailable : Reason.protocolError;
 }
 
-/** The peer breaks the standard, so its connection ends. */
+/**
+ * An error with an MQTT reason code. It is thrown when a client violates the protocol, or when the hub refuses a
+ * request.
+ */
 export class PacketError extends Error {
   readonly reason: number;
   constructor(reason: number, message: string) {

@@ -193,7 +193,8 @@ test("random and mutated bytes give packets or a PacketError", () => {
   for (let round = 0; round < 10_000; round++) {
     const [version, packets] = streams[below(streams.length)]!;
     const splitter = new PacketSplitter(300);
-    // Half of the rounds begin with a good CONNECT, so that the other packets have their turn.
+    // Half of the rounds begin with a valid CONNECT, because the splitter decodes other packet types only after a
+    // CONNECT.
     if (round % 2 === 0) outcomes.packets += [...splitter.push(encodePacket(packets[0]!, version))].length;
     const bytes = bytesOf([packets[below(packets.length)]!, packets[below(packets.length)]!], version);
     for (let changes = below(4); changes > 0; changes--) bytes[below(bytes.length)] = below(256);

@@ -1,4 +1,4 @@
-/** Our codec and `mqtt-packet`, the codec of the `mqtt` client, understand each other's random packets. */
+/** Tests with random packets that our codec is compatible with `mqtt-packet`, the codec of the `mqtt` client. */
 import { Random } from "@meshwork/protocol/testing";
 import { generate, type Packet as PeerPacket, parser } from "mqtt-packet";
 import { expect, test } from "vitest";
@@ -10,7 +10,7 @@ const CASES = 300;
 const VERSIONS: Version[] = [3, 4, 5];
 const FLAGS = ["payloadFormatIndicator", "requestProblemInformation", "retainAvailable"];
 
-/** Draws valid packets. Each has the same form that our decoder returns. */
+/** Generates random valid packets, in the same form that our decoder returns. */
 class RandomPackets {
   readonly #random: Random;
   readonly #version: Version;

@@ -163,7 +163,10 @@ function valueSize(kind: Kind, value: Value): number {
   return kind === "flag" ? 1 : kind.endsWith("uint16") ? 2 : 4;
 }
 
-/** Writes the properties after their length, which is `propertiesSize`. Returns the position after them. */
+/**
+ * Writes the length prefix `size`, as computed by `propertiesSize`, and then the properties. Returns the offset after
+ * them.
+ */
 export function writeProperties(buffer: Buffer, at: number, properties: Properties, size: number): number {
   at = writeVariable(buffer, at, size);
   for (const name in properties) {

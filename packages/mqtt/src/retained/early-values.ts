@@ -1,13 +1,13 @@
 /**
  * Delays retained values that arrive before their events. A retained message from another hub arrives twice: as an
- * event, and as a value of `<topic>.retained`. Only the event is ordered among the other messages, so a value that
- * arrives first waits for it.
+ * event in the main topic, and as a value in `<topic>.retained`. Only the event is ordered among the other messages, so
+ * a value that arrives first waits for its event.
  *
- * The event may never come, for example because retention has deleted it during a long outage. The value then becomes
- * due, and is sent to subscribers instead.
+ * The event may never come, for example because retention has deleted it during a long outage. After a timeout, the
+ * value is then sent to subscribers instead.
  *
- * Owner: RetainedMessages, which ends it with `close`. Bounds: `MAX_VALUES` and `MAX_BYTES`; beyond them the oldest
- * values become due.
+ * Owner: RetainedMessages, which ends it with `close`. Bounds: `MAX_VALUES` and `MAX_BYTES`; beyond them, the oldest
+ * values are sent without further waiting.
  */
 import { writerOfId } from "@meshwork/protocol";
 import type { Value } from "../topics/stored-values.js";
@@ -55,7 +55,10 @@ export class EarlyValues {
     this.#values.delete(topic);
   }
 
-  /** Call this with each event of another node. A value goes on waiting while older events of its hub arrive. */
+  /**
+   * Call this for each event from another node. A delayed retained value does not time out while older events from the
+   * same hub are still arriving.
+   */
   eventArrived(node: string, writtenMs: number): void {
     if (this.#values.size > 0) this.#progress.set(node, { atMs: performance.now(), writtenMs });
   }

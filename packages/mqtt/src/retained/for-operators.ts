@@ -1,9 +1,9 @@
 /**
- * Lists and deletes retained messages from a node that need not be a hub. A deletion is a value in `<topic>.retained`,
- * like that of another hub, so it needs the right to append to the hubs' topic. Hubs announce it when no event has
- * followed (`early-values.ts`).
+ * Lists and deletes retained messages from a node that need not be a hub. A deletion is appended to `<topic>.retained`,
+ * so it needs the right to append to the hubs' topic. Hubs send the deletion to their subscribers after waiting in vain
+ * for a matching event (`early-values.ts`).
  *
- * Owner: one call. Bound: the beginning of each retained message.
+ * Owner: one call. Bound: the first `TEXT_BYTES` of each retained message.
  */
 import { checkWritable, type Events, isExpired } from "@meshwork/events";
 import { isLaterChange } from "@meshwork/protocol";
@@ -51,7 +51,10 @@ export async function listRetained(events: OfNode, query: RetainedQuery) {
   return [...newest].flatMap(([name, { content, changedAtMs: atMs }]) => (content ? { name, atMs, ...content } : []));
 }
 
-/** Resolves with false if the MQTT topic has no retained message. `copies` is 0 if this node is a hub, and else 1. */
+/**
+ * Deletes an MQTT topic's retained message, or resolves with false if there is none. Pass 0 as `copies` if this node is
+ * a hub, and otherwise 1.
+ */
 export async function deleteRetained(events: OfNode, query: RetainedQuery, name: string, copies: number) {
   const topic = events.topic(retainedTopicOf(query.topic), query.mesh);
   checkWritable(topic);

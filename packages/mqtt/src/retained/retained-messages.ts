@@ -29,7 +29,7 @@ import { EarlyValues } from "./early-values.js";
 import { memoryOfLevels, TopicIndex } from "./topic-index.js";
 import { ValueWrites } from "./value-writes.js";
 
-/** A search pauses after this many topics. */
+/** A search for retained messages yields the CPU after visiting this many topics. */
 const PORTION = 500;
 const EMPTY = new Uint8Array(0);
 
@@ -37,9 +37,9 @@ export interface RetainedOptions extends Pick<StoredValuesOptions, "topic" | "cl
   readonly lifetimes: Lifetimes;
   readonly shares: Shares;
   readonly limits: Pick<HubLimits, "retainedMessages" | "retainedBytes">;
-  /** Whether clients get no events from this time, because the hub did not exist yet. */
+  /** Whether the time is before the hub's first start. Events from that period are not delivered to clients. */
   readonly isHistory: (timeMs: number) => boolean;
-  /** Sends subscribers a retained change that has arrived without its event. */
+  /** Sends subscribers a change that has arrived in `<topic>.retained` without a matching event in the main topic. */
   readonly announce: (message: Message) => void;
 }
 
@@ -62,9 +62,9 @@ export class RetainedMessages {
   readonly #options: RetainedOptions;
   readonly #values: StoredValues;
   readonly #index = new TopicIndex();
-  /** Holds the time of the last change that this hub has begun for a topic, until that change has ended. */
+  /** For each MQTT topic, the timestamp of this hub's latest retained change that is still in progress. */
   readonly #begun = new Map<string, number>();
-  /** Holds the room that the changes of `#begun` will take, so that many changes at once do not exceed a share. */
+  /** The memory reservations for the changes in `#begun`, so that many concurrent changes cannot exceed a share. */
   readonly #coming = new Map<string, readonly Hold[]>();
   #visited = 0;
 
@@ -107,11 +107,15 @@ export class RetainedMessages {
 
   // The following methods handle changes by this hub's clients.
 
-  /** Takes the room for a new message of a client, until `ended`. Throws a PacketError if its user has no room. */
+  /**
+   * Reserves memory for a client's new retained message, until `ended` is called. Throws a PacketError if the MQTT
+   * user's share is full.
+   */
   reserve(topic: string, value: Value): void {
     const { self, shares } = this.#options;
     const share = shares.open(ownerOf(self, value));
-    // The deletion of a known message frees room. Any other deletion is remembered, and takes room like a message.
+    // Deleting an existing retained message needs no reservation. Deleting an unknown message does, because it leaves a
+    // tombstone.
     if (value.body === undefined && this.#values.lastOf(topic) !== undefined) return;
     const growth = this.#values.growthBy(topic, value);
     const [keys, bytes] = [this.#coming.has(topic) ? 0 : growth.keys, Math.max(0, growth.bytes)];
@@ -133,10 +137,11 @@ export class RetainedMessages {
   }
 
   /**
-   * Returns the time for a new change, which wins against all known changes of the topic. Call `ended` afterwards.
+   * Returns a timestamp for a new retained message that is later than all known changes of the topic. Call `ended`
+   * afterwards.
    *
-   * For a will, pass `heardAtMs`, the time at which its client was last heard. A will wins against this hub's changes,
-   * but not against a later change at another hub, to which the device may have moved.
+   * For a will, pass `heardAtMs`, the time at which its client was last heard. A will overrides this hub's changes, but
+   * not a later change at another hub, to which the device may have moved.
    */
   begin(topic: string, heardAtMs?: number): number {
     const { self, clock } = this.#options;
@@ -169,14 +174,17 @@ export class RetainedMessages {
 
   // The following methods handle changes from all hubs.
 
-  /** Returns the message for subscribers. Returns undefined if a client of another site has changed the topic since. */
+  /**
+   * Applies a retained message, and returns the message to send to subscribers. Returns undefined if another hub has a
+   * newer retained message for the topic.
+   */
   take(message: Message, value: Value): Message | undefined {
     const { topic } = message;
     const newest = this.#values.take(topic, value);
     const early = this.early.get(topic);
     if (early !== undefined && !isNews(early, value)) this.early.delete(topic);
     if (newest !== undefined && writerOfId(newest.id) !== writerOfId(value.id)) return undefined;
-    // A message that waits for a slow client shares the copy that is stored here.
+    // Use the stored payload, so that a message in a slow client's queue needs no memory of its own.
     return newest?.id === value.id && newest.body !== undefined ? { ...message, payload: newest.body } : message;
   }
 
@@ -217,8 +225,8 @@ export class RetainedMessages {
   // The following methods find the retained messages for new subscriptions.
 
   /**
-   * Yields the messages that match now, as slowly as the caller likes. It leaves out topics that change after the call.
-   * It yields undefined when the caller should let other work run.
+   * Lazily yields the retained messages that match the filter now. Topics that change after the call are left out. It
+   * yields undefined when the caller should let other work run.
    */
   matching(filter: string): Iterable<Message | undefined> {
     return isKeyFilter(filter) ? this.#matching(filter, this.#values.changes) : [];
@@ -244,8 +252,8 @@ export class RetainedMessages {
 type Stamp = Pick<Value, "changedAtMs" | "id">;
 
 /**
- * Whether a change is newer than the known one. The event and the value of one change count as the same: their ids
- * differ, but their hub and time are equal.
+ * Whether `change` is newer than `known`. One retained message is stored in two topics under different event ids, so
+ * changes with the same hub and time are treated as equal.
  */
 function isNews(change: Stamp, known: Stamp | undefined): boolean {
   if (known === undefined) return true;

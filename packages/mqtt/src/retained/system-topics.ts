@@ -1,6 +1,6 @@
 /**
- * The topics below `$SYS`, in which a hub tells about itself and about the hubs that it knows. They are retained
- * messages of this hub alone, and are never stored.
+ * Provides the topics below `$SYS`, which report a hub's statistics and the state of the other hubs that it knows. They
+ * behave like retained messages, but exist only at this hub and are never stored.
  *
  * Owner: the broker, which ends it with `close`. Bound: a fixed list of topics, and one topic for each known hub.
  */
@@ -19,8 +19,8 @@ const KNOWN_MS = 90 * DAY_MS;
 const MAX_HUBS = 10_000;
 
 /**
- * Whether clients are forbidden to publish to this topic. The one exception below `$SYS` is where another broker's
- * bridge reports its state.
+ * Whether clients are forbidden to publish to this topic. Below `$SYS`, they may publish only to the topic on which
+ * another broker's bridge reports its connection state.
  */
 export const isReserved = (topic: string): boolean =>
   topic[0] === "$" && /^\$(SYS|share)(\/|$)/.test(topic) && !/^\$SYS\/broker\/connection\/[^/]+\/state$/.test(topic);
@@ -76,7 +76,7 @@ export class SystemTopics {
     this.update();
   }
 
-  /** Announces each topic whose text has changed. */
+  /** Recomputes the `$SYS` topics, and sends the changed values to subscribers. */
   update(): void {
     const { name, figures, announce } = this.#options;
     const before = this.#texts;
@@ -105,7 +105,7 @@ export class SystemTopics {
     for (const [key, { body, id }] of this.#hubs.entries()) {
       const node = key.slice(0, key.indexOf("/"));
       const name = nameIn(body);
-      // Accept a name only from the node that its key names, because any node can append events with any key.
+      // Accept an entry only if its key begins with its writer's id, because any node can append events with any key.
       if (name !== undefined && id.startsWith(`${node}/`))
         yield [topicOf(name), alive.has(node) ? "online" : "offline"];
     }

@@ -41,8 +41,9 @@ export class TopicIndex {
   }
 
   /**
-   * Yields all names that match, and some deep ones that do not. It yields undefined for each other level that it
-   * visits, so that the caller can pause a long search. Names may be added and removed meanwhile.
+   * Yields all topic names that match. Names deeper than `MAX_DEPTH` may be yielded without matching. It yields
+   * undefined for every other tree node that it visits, so that the caller can pause a long search. Names may be added
+   * and removed meanwhile.
    */
   candidates(filter: string): Generator<string | undefined> {
     return candidatesBelow(this.#root, filter.split("/"), 0);

@@ -1,12 +1,12 @@
 /**
- * Writes the retained messages of this hub's clients to `<topic>.retained`, after their events. If the hub crashes in
- * between, it finds the changes again among its last events.
+ * Writes the retained messages of this hub's clients to `<topic>.retained`, after they were appended to the main topic.
+ * If the hub crashes in between, it recovers the changes from its last events in the main topic.
  *
  * Owner: RetainedMessages, which ends it with `close`. Bound: one change for each retained topic.
  */
 import type { StoredValues, Value } from "../topics/stored-values.js";
 
-/** A change with QoS 0 waits this long for further changes. */
+/** A retained message with QoS 0 is written only after this delay, so that further changes can share the write. */
 const LAZY_MS = 30_000;
 /** A change that the disk has refused is written again after this time. */
 const RETRY_MS = 3_000;

@@ -11,11 +11,14 @@ export interface Delivery {
   readonly retain: boolean;
   /** The identifiers of the subscriptions that match. */
   readonly identifiers: readonly number[] | undefined;
-  /** The id of the message's event, if the client gets the message again from the log when it does not confirm it. */
+  /**
+   * The id of the message's event. It is set only if the message can be resent from the log when the client does not
+   * acknowledge it.
+   */
   readonly eventId: string | undefined;
   /** The packet id with which an earlier connection has already sent the message, if any. */
   readonly packetId?: number;
-  /** Set if a shared subscription has chosen this client. */
+  /** Set if the message is delivered through a shared subscription. */
   readonly share?: Share;
 }
 
@@ -68,7 +71,7 @@ export function packetOf(
   return { type: "publish", topic, payload, qos, retain, dup, packetId, properties };
 }
 
-/** Returns the range of one event, as the methods of a position take it. */
+/** Converts an event id into the arguments for `Position.add` and `Position.remove`. */
 function rangeOf(eventId: string): [writer: string, incarnation: string, first: number, last: number] {
   const [node = "", incarnation = "", n] = eventId.split("/");
   return [writerOf(node), incarnation, Number(n), Number(n)];

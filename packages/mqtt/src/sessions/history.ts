@@ -1,10 +1,10 @@
 /**
- * Tells which messages are history, which means that they were sent before this hub first ran with its disk. The hub's
- * clients do not get them.
+ * Decides which messages were published before this hub first ran with its current disk. Such messages are called
+ * history here, and are not delivered to the hub's clients.
  *
- * At first, timestamps decide. But another hub's clock may be far behind, and its new messages must not count as old.
- * So after its first complete pull from a node, this hub records which events of that node it has. Events of that node
- * that arrive later never count as history.
+ * At first, the decision is based on timestamps. But another hub's clock may be far behind, and its new messages must
+ * not be mistaken for history. So after its first complete pull from a node, this hub records which events of that node
+ * it has. Events of that node that arrive later are never history.
  *
  * Owner: the broker, which ends it with `close`. Bounds: one position, and `MAX_MET` nodes.
  */
@@ -51,12 +51,12 @@ export class History {
     this.#options = options;
   }
 
-  /** `stored` holds the events that this disk had before any could come from other nodes. */
+  /** `stored` holds the events that were on the local disk at startup, before any replication. */
   start(stored: Position): void {
     const { store, self, directory } = this.#options;
     const note = store.readNote<Note>(BEGUN);
-    // A hub can have run without storing this record, if it had an earlier version or was killed during its first
-    // start.
+    // A hub may have run before without storing its first start time, if it had an earlier version or was killed during
+    // its first start.
     const hasServed = note !== undefined || store.count > 0 || stored.endsOf(writerOf(self)).length > 0;
     const isKnown = hasServed && (stored.count > 0 || (note !== undefined && store.isOfThisDisk));
     this.#events = new Position(new Incarnations(stored.incarnations));
@@ -87,7 +87,7 @@ export class History {
       for await (const _ of topic.read({ last: 0, signal }));
       this.#meet(others.slice(0, MAX_MET), await topic.position());
     } catch {
-      // A keeper does not answer.
+      // A keeper has not answered. The pull is retried below.
     }
     this.#isPulling = false;
     // Another keeper may have come meanwhile.
@@ -101,8 +101,8 @@ export class History {
   }
 
   /**
-   * Marks a new node that is not a keeper as known, without a pull. Its events are new, unless a new keeper is bringing
-   * old events.
+   * Treats all events of a newly seen node that is not a keeper as new, without a pull. This is skipped while a new
+   * keeper may still deliver old events of that node.
    */
   #meetIfProgram(id: string): void {
     if (this.#met.size === 0 || this.#met.size >= MAX_MET) return;
@@ -124,8 +124,8 @@ export class History {
   /** Whether this time is before the hub's first start. */
   isBefore(timeMs: number): boolean {
     if (timeMs >= this.#begunMs) return false;
-    // Correct the time of the first start if the clock was ahead then. It cannot be later than the start of this
-    // process.
+    // Correct the stored time of the hub's first start if the clock was ahead then. The first start cannot be later
+    // than the start of this process.
     const latestMs = Date.now() - (performance.now() - this.#startedAtMs) - CLOCKS_MS;
     if (latestMs < this.#begunMs - CLOCKS_MS) this.#begin(latestMs);
     return timeMs < this.#begunMs;

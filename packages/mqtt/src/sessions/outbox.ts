@@ -1,5 +1,5 @@
 /**
- * Sends a client what its queue holds, and remembers which messages the client has not confirmed.
+ * Sends the queued messages to a client, and tracks which of them the client has not acknowledged.
  *
  * Owner: a session, as long as its client is connected. Bounds: the client's Receive Maximum, `MAX_IN_FLIGHT`, and the
  * hub's limit of queued bytes.
@@ -12,7 +12,10 @@ export const MAX_IN_FLIGHT = 1_000;
 const PACKET_IDS = 65_535;
 /** The approximate memory overhead of a waiting message, which the queue's limits do not count. */
 const OBJECT_BYTES = 250;
-/** While its user is short of memory, a client gets further messages only below this many unconfirmed bytes. */
+/**
+ * While the MQTT user is short of memory, a client is sent further messages only if it has fewer unacknowledged bytes
+ * than this.
+ */
 const TIGHT_BYTES = 64 * 1024;
 
 /** Sends packets to the client. */
@@ -25,7 +28,10 @@ export interface Sender {
   turn(): Promise<void>;
   /** Called when the messages that wait for the client have changed. */
   onQueued(): void;
-  /** Returns false if the client does not accept such a message, and never will. */
+  /**
+   * Sends a PUBLISH. Returns false if the message can never be sent to this client, for example because it is too
+   * large.
+   */
   publish(delivery: Delivery, packetId: number | undefined, dup: boolean): boolean;
 }
 
@@ -40,7 +46,7 @@ export interface OutboxOptions {
   readonly receiveMaximum: number;
   /** The packet ids that an earlier connection has left in use, by the ids of their events. */
   readonly earlier: Map<string, number>;
-  /** The packet ids of QoS 2 that the client has received on an earlier connection, but not released. */
+  /** The QoS 2 packet ids from an earlier connection for which the client has sent a PUBREC, but no PUBCOMP. */
   readonly unreleased: Set<number>;
   /**
    * The last packet id in use. New ids continue after it, because a client would ignore a message with an id that it
@@ -105,7 +111,10 @@ export class Outbox {
     return [...this.inFlight.map(([, delivery]) => delivery), ...this.queue.deliveries()];
   }
 
-  /** The packet ids of events that the client may have got, so that the events come again with the same ids. */
+  /**
+   * The packet id of each unacknowledged event. These ids are stored, so that the events can be resent with the same
+   * ids.
+   */
   get packetIds(): readonly (readonly [event: string, packetId: number])[] {
     const own = this.inFlight.flatMap(([packetId, { eventId }]) => (eventId ? [[eventId, packetId] as const] : []));
     return [...this.#options.earlier, ...own];
@@ -122,7 +131,7 @@ export class Outbox {
     this.pump();
   }
 
-  /** Sends as much as the client takes. */
+  /** Sends queued messages until the send buffer or the client's receive window is full. */
   pump(): void {
     this.#sendAll();
     if (this.size > 0 || this.#hadMessages) this.#sender.onQueued();

@@ -24,14 +24,17 @@ const MAX_EVENTS = 1_000;
 const MAX_LATEST = 50_000;
 const MAX_CANCELLED = 1_000;
 const MAX_UNROLLED = 1_000;
-/** Limits the work of `unroll`: it stops after its searches for retained messages have asked for this many pauses. */
+/**
+ * Limits the work of `unroll`, which cannot yield the CPU. It stops once the searches for retained messages have asked
+ * to yield this many times.
+ */
 const MAX_UNROLL_PAUSES = 40;
 const TIGHT_BYTES = 64 * 1024;
-/** A search that waits, and a retained change that shares its payload, take about this much memory. */
+/** The approximate memory of a queued search for retained messages, and of a retained message queued by `addLatest`. */
 const RUN_BYTES = 3_000;
 const LATEST_BYTES = 600;
 
-/** The retained messages for one filter. */
+/** A lazy search for the retained messages that match one filter. */
 export interface RetainedRun {
   readonly filter: string;
   /** Yields undefined when other work should run first. */
@@ -97,7 +100,7 @@ export class SendQueue {
   readonly #isTight: () => boolean;
   #cancelled = 0;
 
-  /** `isTight` tells whether the client's user is short of memory. The queue then takes only `TIGHT_BYTES`. */
+  /** `isTight` returns whether the MQTT user is short of memory. The queue is then limited to `TIGHT_BYTES`. */
   constructor(limits: Pick<HubLimits, "queuedMessages" | "queuedBytes">, isTight = () => false) {
     this.#isTight = isTight;
     this.#limits = limits;
@@ -129,7 +132,7 @@ export class SendQueue {
     return count < share * MAX_EVENTS && bytes < share * this.#maxBytes;
   }
 
-  /** Whether the queue takes a message that cannot wait in the log. */
+  /** Whether the queue has room for a message that cannot be read from the log later, such as a QoS 0 message. */
   get hasRoom(): boolean {
     return this.#ready.count + this.#held.count < this.#limits.queuedMessages && this.bytes < this.#maxBytes;
   }
@@ -139,7 +142,10 @@ export class SendQueue {
     this.#push({ delivery, run: undefined, bytes: bytesOf(delivery), after });
   }
 
-  /** Takes a retained change for which there is no room. Returns false if too many topics wait. */
+  /**
+   * Queues a topic's newest retained message although the queue is full. Returns false if `MAX_LATEST` topics are
+   * already queued this way.
+   */
   addLatest(delivery: Delivery, after: Position | undefined): boolean {
     if (this.#latest.size >= MAX_LATEST) return false;
     this.#latest.set(delivery.message.topic, this.#push({ delivery, run: undefined, bytes: 0, after }));
@@ -226,7 +232,10 @@ export class SendQueue {
     this.#latest.clear();
   }
 
-  /** Releases the held items that came before this event. Without an event, it releases all of them. */
+  /**
+   * Makes the held-back entries that precede this event ready to send. Without `eventId`, it does so for all held-back
+   * entries.
+   */
   release(eventId?: string): void {
     for (let entry = this.#held.entries.first; entry !== undefined; entry = this.#held.entries.first) {
       if (eventId !== undefined && hasEvent(entry.after!, eventId)) return;
@@ -260,12 +269,12 @@ export class SendQueue {
     else entry.delivery = undefined;
   }
 
-  /** Returns the waiting deliveries, without those of runs. */
+  /** Returns the queued deliveries, excluding the results of unfinished searches for retained messages. */
   deliveries(): Delivery[] {
     return [...this.#ready.entries, ...this.#held.entries].flatMap(({ delivery, run }) => (!run && delivery) || []);
   }
 
-  /** The filters whose retained messages the client has not got completely. */
+  /** The filters whose retained messages have not all been sent yet. */
   get filters(): Iterable<string> {
     return this.#runs.keys();
   }

@@ -1,6 +1,7 @@
 /**
- * The parts of a session that would make its record too large: further pages of subscriptions, and the messages with
- * QoS 2 that are pinned to the client. Each part is a value of its own, and the record names its parts.
+ * Encodes the parts of a session that would make its stored record too large: further pages of subscriptions, and
+ * unacknowledged QoS 2 messages that cannot be reread from the log. Each part is stored under its own key, and the
+ * session's record lists its parts.
  */
 import type { Delivery } from "./delivery.js";
 import {
@@ -28,7 +29,10 @@ export function pagePart(index: number, subscriptions: readonly StoredSubscripti
   return [pageName(index), bytesOf({ subscriptions })];
 }
 
-/** Returns all pages, the record's own one first. Returns undefined if a page is lost. */
+/**
+ * Returns all pages of a session's subscriptions, starting with the page inside the record. Returns undefined if a page
+ * is lost.
+ */
 export function readPages(record: SessionRecord, read: ReadPart): (readonly StoredSubscription[])[] | undefined {
   const pages = [record.subscriptions];
   for (let index = 1; index <= (record.pages ?? 0); index++) {

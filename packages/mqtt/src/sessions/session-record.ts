@@ -12,7 +12,10 @@ export interface StoredSubscription extends Subscription {
   readonly identifier?: number | undefined;
   /** The events that came before the subscription. It is set if the client subscribed while it was catching up. */
   readonly after?: string | undefined;
-  /** The client has changed the QoS before it had read everything. The events up to `until` keep this QoS. */
+  /**
+   * Set if the client changed the subscription's QoS before it had caught up. The events up to `until` are delivered
+   * with the previous `qos`.
+   */
   readonly earlier?: { readonly qos: Subscription["qos"]; readonly until: string } | undefined;
   /** The Unix time at which the client subscribed. Only shared subscriptions have it. */
   readonly sinceMs?: number | undefined;
@@ -33,20 +36,21 @@ export interface SessionRecord {
   readonly pages?: number | undefined;
   /** The number of subscriptions in all pages, if there are further pages. */
   readonly subscriptionCount?: number | undefined;
-  /** The packet ids of the messages that are pinned to this client (`session-parts.ts`). */
+  /** The packet ids of the unacknowledged QoS 2 messages that are stored with the session (`session-parts.ts`). */
   readonly shares?: readonly number[] | undefined;
   /** The events that have reached the client, or that it has not subscribed to. */
   readonly position: string;
-  /** Events that the client may have got, and with which packet ids. */
+  /** The events that were sent but not acknowledged, each with its packet id. */
   readonly packetIds: readonly (readonly [event: string, packetId: number])[];
-  /** Packet ids of QoS 2 that the client has received and not released. */
+  /** The QoS 2 packet ids for which the client has sent a PUBREC, but no PUBCOMP. */
   readonly unreleased: readonly number[];
   /** The packet id that was last assigned to an outgoing message. */
   readonly lastPacketId?: number | undefined;
   /** The topics of unacknowledged retained messages, and the filters whose retained messages were not all sent. */
   readonly retained: readonly string[];
   /**
-   * The client has released its QoS 2 messages up to this event number of this node, except for those in `received`.
+   * An event number in this node's log. The client has sent a PUBREL for all its QoS 2 messages up to this number,
+   * except for those in `received`.
    */
   readonly released: number;
   readonly received: readonly (readonly [packetId: number, n: number])[];
@@ -56,7 +60,10 @@ export interface SessionRecord {
    */
   readonly hasCrashed?: boolean | undefined;
   readonly will?: Stored<Will> | undefined;
-  /** The Unix time at which the client was last heard before this record was written. Its will gets this time. */
+  /**
+   * The Unix time at which the client was last heard before this record was written. It becomes the timestamp of the
+   * client's will.
+   */
   readonly heardAtMs?: number | undefined;
 }
 
@@ -93,8 +100,8 @@ export const CHECKPOINT = "checkpoint";
 type Written = Pick<Value, "body" | "changedAtMs">;
 
 /**
- * Returns the position of a stored session. The checkpoint applies only to clients that were connected when it was
- * written, because a client that connected later may still have been catching up.
+ * Returns the position of a stored session. The hub's shared checkpoint applies only to clients that were connected
+ * when the checkpoint was written, because a client that connected later may still have been catching up.
  */
 export function reachedIn(record: SessionRecord, changedAtMs: number, checkpoint: Written | undefined): Position {
   const reached = positionFromText(record.position);

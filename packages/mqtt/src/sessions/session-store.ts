@@ -29,10 +29,13 @@ import {
 /** The record of a new session has about this size. */
 const RECORD_BYTES = 1_024;
 
-/** The keys of records are `<node>/<user>/<hash of the client id>`. The key of a part has one more level. */
+/**
+ * A session is stored under `<node>/<user>/<hash of the client id>`. Its separately stored parts (`session-parts.ts`)
+ * have one more level.
+ */
 const RECORD_LEVELS = 3;
 
-/** Returns undefined for a record of the hub itself. */
+/** Returns the MQTT user that a key belongs to, or undefined for the hub's own entries, such as the checkpoint. */
 function ownerOf(key: string): User | undefined {
   const levels = key.split("/");
   return levels.length >= RECORD_LEVELS ? clientUser(levels[1]!) : undefined;
@@ -95,7 +98,7 @@ export class SessionStore {
     stopListening();
   }
 
-  /** Returns a record of the hub itself. */
+  /** Returns one of the hub's own entries, such as the time of its first start. */
   readNote<Note extends { readonly version: 1 }>(name: string): Note | undefined {
     return readRecord<Note>(this.#bodyOf(this.#keyOf(name)));
   }
@@ -141,7 +144,7 @@ export class SessionStore {
     return [...this.#index.keysSharing(filter)].some((key) => this.#bodyOf(key) !== undefined);
   }
 
-  /** Whether the session has not expired. Its record can outlast it while its will has not been sent. */
+  /** Whether the session has not expired. An expired session stays stored until its will has been sent. */
   isResumable({ expirySeconds, endedAtMs = this.nowMs }: SessionRecord): boolean {
     return expirySeconds > 0 && endedAtMs + expirySeconds * 1_000 > Date.now();
   }
@@ -191,7 +194,7 @@ export class SessionStore {
     const lacksSlot = () => isLasting && !this.#index.isLasting(key) && !share.hasRoom("mqttSessions");
     const lacksBytes = () => bytes > 0 && !share.hasRoom("mqttSessionBytes", bytes);
     if (!lacksSlot() && !lacksBytes()) return;
-    // Expired sessions count until somebody needs their room.
+    // Expired sessions stay charged until they are swept, so sweep them before refusing.
     this.#values.sweep();
     if (lacksBytes()) throw noRoom(share, "mqttSessionBytes", bytes);
     if (lacksSlot())
@@ -217,7 +220,7 @@ export class SessionStore {
     for (const name of partNamesOf(record)) this.#store(`${key}/${name}`, undefined, undefined);
   }
 
-  /** Deletes the parts that no record names any more. */
+  /** Deletes the separately stored parts (`session-parts.ts`) that no session refers to any more. */
   removeOrphans(): void {
     const owners = new Set([...this.#partKeys].map((key) => key.slice(0, key.lastIndexOf("/"))));
     const named = new Set<string>();
@@ -263,7 +266,7 @@ export class SessionStore {
   }
 
   /**
-   * Stores one checkpoint for all sessions that follow the feed, because their positions are equal. The `busy` sessions
+   * Stores one checkpoint for all sessions that are up to date, because their positions are equal. The `busy` sessions
    * are stored individually.
    */
   note(position: Position, busy: readonly Session[]): void {

@@ -20,8 +20,8 @@ import { type SessionRecord, toStored } from "./session-record.js";
 import { SubscriptionSet } from "./subscription-set.js";
 
 /**
- * If the names of the retained topics that a client lacks exceed this length, its record says that it lacks all of
- * them.
+ * A stored session lists the topics whose retained messages the client still lacks. If that list exceeds this length,
+ * all retained messages are resent instead.
  */
 const MAX_RETAINED_CHARS = 64 * 1024;
 
@@ -61,7 +61,7 @@ export interface SessionOptions {
   /** The user's share for the connection. */
   readonly share: Share;
   readonly limits: HubLimits;
-  /** The record of an earlier connection. */
+  /** The stored session to resume, if any. */
   readonly record: SessionRecord | undefined;
   readonly feed: { readonly position: Position; readonly ownN: number };
 }
@@ -74,19 +74,19 @@ export class Session {
   readonly subscriptions: SubscriptionSet;
   expirySeconds: number;
   will: Will | undefined;
-  /** While the session reads the log on its own, this holds the events that it has passed. */
+  /** The session's position while it is catching up from the log. Undefined while it receives live messages. */
   behind: Position | undefined;
-  /** Holds the messages with QoS 2 that the client has not released, by their packet ids. */
+  /** The client's QoS 2 messages that await their PUBREL, by packet id. */
   readonly received = new Map<number, ReceivedMessage>();
   releasedN: number;
   /** Whether the node has crashed since the client was last connected. */
   readonly hasCrashed: boolean;
-  /** Whether `received` still lacks what the client had sent before the crash. */
+  /** Whether `received` still has to be restored from the log after a crash of this node. */
   mustRecall: boolean;
   isClosed = false;
   /** Stores the session's record. The registry creates it for the first caller that waits for a write. */
   write: SharedWrite | undefined;
-  /** Counts the messages with QoS 0 for which the client had no room. */
+  /** The number of QoS 0 messages that were dropped because the client's queue was full. */
   dropped = 0;
   /** Counts the client's messages, and describes the newest one. */
   readonly published = { count: 0, topic: "", atMs: 0 };
@@ -128,12 +128,12 @@ export class Session {
     return this.isLasting || this.subscriptions.hasShared;
   }
 
-  /** Whether the client certainly has everything that it was offered. */
+  /** Whether the session is up to date, with no queued or unacknowledged messages. */
   get isIdle(): boolean {
     return this.behind === undefined && this.outbox.size === 0 && this.outbox.packetIds.length === 0;
   }
 
-  /** Offers a live message to the client. `event` is set if the message comes from the feed. */
+  /** Offers a live message to the client. `event` is undefined if the message has bypassed the log. */
   offer(delivery: Delivery, event?: ReadEvent): void {
     const { queue } = this.outbox;
     const { message, eventId, share } = delivery;
@@ -149,8 +149,8 @@ export class Session {
   }
 
   /**
-   * Queues a message that the session could not read from the log later. Shared subscriptions bypass the limit, because
-   * their group has its own.
+   * Queues a message that the session could not read from the log later. Messages of shared subscriptions bypass the
+   * queue's limit, because their group already limits them.
    */
   #queue(delivery: Delivery): void {
     const { queue } = this.outbox;
@@ -175,14 +175,14 @@ export class Session {
     return this.outbox.queue.addBarrier(this.#heldUntil);
   }
 
-  /** Takes an event that the session has read from the log. */
+  /** Queues a message that was read from the log while the session is catching up. */
   offerRead(delivery: Delivery): void {
     this.outbox.queue.release(delivery.eventId);
     this.outbox.queue.add(delivery);
     this.outbox.pump();
   }
 
-  /** The session follows the feed from now on. */
+  /** Switches the session from reading the log to receiving live messages. */
   caughtUp(): void {
     this.behind = undefined;
     this.outbox.queue.release();
@@ -190,7 +190,7 @@ export class Session {
     this.outbox.pump();
   }
 
-  /** Call this when the client takes more, or has confirmed something. */
+  /** Sends further messages. Call this when the send buffer has drained, or the client has acknowledged a message. */
   pump(): void {
     this.outbox.pump();
     if (this.#onRoom === undefined || !(this.isClosed || this.outbox.queue.hasRoomForEvents(0.5))) return;
@@ -243,14 +243,15 @@ export class Session {
     return [...sent, ...queue.deliveries()].filter(({ share, qos }) => share === undefined && qos > 0);
   }
 
-  /** `endedAtMs` is undefined while the client is connected. */
+  /** Returns the session in its stored form. `endedAtMs` is undefined while the client is connected. */
   record(endedAtMs: number | undefined): SessionRecord {
     const position = (this.behind ?? this.#feed.position).copy();
     const { unconfirmed, packetIds, unreleased, lastId, queue } = this.outbox;
     const retained = new Set(queue.filters);
     const searches = new FilterTree<string>();
     for (const filter of retained) searches.add(filter, filter);
-    // A message that is new on this connection is stored when the connection ends.
+    // List only the QoS 2 messages whose copies are stored. A message first sent on this connection is stored only when
+    // the connection ends.
     const shares = [...this.pinned].filter(([, { packetId }]) => endedAtMs !== undefined || packetId);
     const own = new Set(shares.map(([, delivery]) => delivery));
     for (const { eventId, message, share, qos } of unconfirmed.filter((each) => !own.has(each))) {
@@ -278,8 +279,8 @@ export class Session {
       received: [...this.received].flatMap(([packetId, { n, isRecalled }]) =>
         n === undefined || isRecalled ? [] : [[packetId, n] as const],
       ),
-      // Also set the flag while a message is still being stored. If the hub ends before it updates this record, it must
-      // search the log.
+      // Also set `hasCrashed` while a message is still being stored. If the hub stops before updating this record, it
+      // has to find that message in the log.
       ...((this.hasCrashed || (endedAtMs !== undefined && isStoring)) && { hasCrashed: true }),
       ...(this.will !== undefined && { will: toStored(this.will), heardAtMs: this.client.heardAtMs }),
     };
@@ -288,7 +289,7 @@ export class Session {
   close(): void {
     this.isClosed = true;
     this.outbox.close();
-    // Free this memory now: no share counts it any more, but pending work can keep the session alive.
+    // Free this memory now, because it is no longer accounted for, and pending work can keep the session object alive.
     this.outbox.queue.clear();
     this.subscriptions.clear();
     this.pump();

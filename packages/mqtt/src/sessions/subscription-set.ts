@@ -1,7 +1,7 @@
 /**
- * The subscriptions of one session. They are stored in pages, so a change costs the same among ten subscriptions and
- * among ten thousand. The first page is part of the session's record. It also holds all shared subscriptions, because
- * other hubs look for them there.
+ * Holds the subscriptions of one session. They are stored in pages, so that a change costs the same with ten
+ * subscriptions as with ten thousand. The first page is part of the session's record. That page also holds all shared
+ * subscriptions, because other hubs look for them there.
  *
  * Owner: a session. Bounds: the hub's limit of subscriptions, and an average size for their filters.
  */
@@ -16,11 +16,14 @@ import type { StoredSubscription } from "./session-record.js";
 const PAGE_SIZE = 32;
 /** The size limit of a filter, the same as that of a topic name. */
 const MAX_FILTER_BYTES = 1_024;
-/** A level takes about as much memory as this many bytes of a filter. */
+/** When filter sizes are limited, each level of a filter counts as this many bytes, which approximates its memory. */
 const LEVEL_BYTES = 100;
 /** The allowed average size of a client's filters: 10 levels and 200 bytes. */
 const AVERAGE_BYTES = 10 * LEVEL_BYTES + 200;
-/** The minimum total size of a client's filters, so that one filter of the maximum size always fits. */
+/**
+ * The limit on the total size of a client's filters is at least this, so that one filter of the maximum size always
+ * fits.
+ */
 const LEAST_BYTES = MAX_FILTER_BYTES * (LEVEL_BYTES + 2);
 
 export interface Subscribed extends Omit<StoredSubscription, "after" | "earlier"> {

@@ -1,7 +1,9 @@
 /**
- * Follows the topic on this node's disk, and hands each event on once, in one order for all clients.
+ * The feed is the hub's single live read of its topic. It passes each event to the dispatcher once, so that all clients
+ * see the same order.
  *
- * Owner: the dispatcher, which ends it with `close`. Bound: two waiting entries for each unconfirmed message of a client.
+ * Owner: the dispatcher, which ends it with `close`. Bound: two waiting callbacks for each unacknowledged message of a
+ * client.
  */
 
 import { follow, type HostClock, Queue, type ReadEvent, type Topic } from "@meshwork/events";
@@ -67,7 +69,10 @@ export class Feed {
     else this.#waiting.push({ n, run });
   }
 
-  /** Ends all waits, because a rule has deleted their events. This node's next event has the number 1. */
+  /**
+   * Runs all pending `afterOwn` callbacks, because a rule has deleted the topic. This node's event numbers restart at
+   * 1.
+   */
   topicDeleted(): void {
     this.#passed(Number.POSITIVE_INFINITY);
     this.#ownN = 0;

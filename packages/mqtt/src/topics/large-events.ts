@@ -1,8 +1,9 @@
 /**
- * An event holds at most 1 MiB. A larger message is stored as several parts, and a head that follows them at once.
+ * Splits MQTT messages that exceed an event's limit of 1 MiB. The payload is stored as several "part" events, directly
+ * followed by a "head" event.
  *
  * The head has the message's headers and no body. Its header `mqtt-parts` holds the number of parts and the message's
- * key. The keys of parts are not valid topic names of MQTT, so hubs of earlier versions pass nothing on.
+ * key. The keys of parts are not valid MQTT topic names, so hubs of earlier versions do not deliver them.
  */
 import type { ReadEvent, Topic } from "@meshwork/events";
 import { type Appended, MAX_EVENT_BYTES, writerOf } from "@meshwork/log";
@@ -11,10 +12,11 @@ import { HEAD_HEADER, isRetained, type KeyedEvent, PART_HEADER } from "./message
 
 export const PART_BYTES = 512 * 1024;
 /**
- * The number of parts of the largest packet. A head that claims more is ignored, because any member can write a head.
+ * The number of events into which the largest allowed packet is split. A message that claims more parts is ignored,
+ * because any member can write such a claim.
  */
 const MAX_PARTS = 65;
-/** In the topic of messages, all parts and heads have this key. */
+/** The key of all events that make up a split message in the hub's main topic. */
 export const LARGE_KEY = "+large";
 
 type Appending = Parameters<Topic["append"]>[1];
@@ -27,7 +29,10 @@ export interface PartKeys {
 
 const MESSAGE_KEYS: PartKeys = { head: LARGE_KEY, part: () => LARGE_KEY };
 
-/** Returns one event if the content fits, and otherwise the parts and their head. */
+/**
+ * Encodes a message as one event if it fits. Otherwise it returns several events with the payload, followed by one
+ * event with the headers.
+ */
 export function encodeInParts(event: LabelledEvent, keys: PartKeys = MESSAGE_KEYS): Uint8Array[] {
   const { key, body = new Uint8Array(0), headers, expiresAtMs, changedAtMs } = event;
   const whole = body.length <= MAX_EVENT_BYTES ? encodeEvent(event) : undefined;
@@ -41,7 +46,10 @@ export function encodeInParts(event: LabelledEvent, keys: PartKeys = MESSAGE_KEY
   return [...parts, encodeEvent({ ...times, key: keys.head, body: undefined, headers: ofHead })];
 }
 
-/** `done` reports on the last event. The log does not store that event if it has failed to store an earlier one. */
+/**
+ * Appends the events of one message, and calls `done` with the result of the last event. That event is not stored if an
+ * earlier event has failed.
+ */
 export function appendParts(topic: Topic, events: readonly Uint8Array[], how: Appending, done: Appended): void {
   if (events.length === 1) return void topic.append(events[0]!, how, done);
   const series: { error: unknown } = { error: undefined };
@@ -53,7 +61,10 @@ export function appendParts(topic: Topic, events: readonly Uint8Array[], how: Ap
   topic.append(events.at(-1)!, { ...how, series }, done);
 }
 
-/** Returns undefined if these are not the headers of a head. Otherwise `headers` are those of the whole message. */
+/**
+ * Parses the headers of a split message's final event, and returns the number of parts and the original key and
+ * headers. Returns undefined for any other event.
+ */
 export function readHead({ [HEAD_HEADER]: text = "", ...headers }: Headers) {
   const [, digits, key = ""] = /^(\d+) (.+)$/s.exec(text) ?? [];
   const count = Number(digits);
@@ -62,7 +73,10 @@ export function readHead({ [HEAD_HEADER]: text = "", ...headers }: Headers) {
 
 type Head = Pick<ReadEvent, "id" | "headers">;
 
-/** Reads the parts of a head from this disk. With `live`, it waits for parts that have not arrived yet. */
+/**
+ * Reassembles a split message from the local disk, given its final event. If `live` is true, it waits for parts that
+ * have not arrived yet.
+ */
 export async function loadLarge(topic: Topic, { id, headers }: Head, signal: AbortSignal, live = false) {
   const head = readHead(headers);
   if (head === undefined) return undefined;
@@ -87,7 +101,10 @@ export interface EventContentsOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** Gives readers of the log whole messages. Owner: the dispatcher. Bound: the batches that are being handled. */
+/**
+ * Reassembles messages that are split across several events. Owner: the dispatcher. Bound: the batches that are being
+ * handled.
+ */
 export class EventContents {
   readonly #options: EventContentsOptions;
   readonly #loaded = new WeakMap<ReadEvent, KeyedEvent>();

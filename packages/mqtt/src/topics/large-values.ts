@@ -1,6 +1,6 @@
 /**
- * Values beyond 1 MiB, as parts and a head (`large-events.ts`). The head has the value's key, and each part a key of
- * its own, so compaction removes the parts of an earlier value.
+ * Stores values beyond 1 MiB as several part events and a final head event (`large-events.ts`). The head has the
+ * value's key, and each part has a key derived from it, so compaction removes the parts of an earlier value.
  *
  * Owner: StoredValues. Bounds: one unfinished value of each writer, and one number for each key with a large value.
  */
@@ -14,7 +14,7 @@ type Content = Pick<LabelledEvent, "body"> & Pick<ReadEvent, "headers">;
 
 export class LargeValues {
   readonly #prefix: string;
-  /** Holds the parts that each writer has stored since its last head. */
+  /** For each writer, the parts read so far of a large value that is still incomplete. */
   readonly #parts = new Map<string, ReadEvent[]>();
   /** Counts the parts that the log has for each key. */
   readonly #counts = new Map<string, number>();
@@ -35,7 +35,10 @@ export class LargeValues {
     return [...deletions, ...events];
   }
 
-  /** Takes each event of the topic. Returns undefined for a part, and for a head whose parts a later value replaced. */
+  /**
+   * Call this with each event of the topic. Returns the value that the event completes. Returns undefined for a part of
+   * a large value, and if compaction has already removed the value's parts.
+   */
   decode(event: ReadEvent): Content | undefined {
     const { key = "", headers, labels, from, changedAtMs } = event;
     const index = headers[PART_HEADER];

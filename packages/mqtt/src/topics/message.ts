@@ -9,14 +9,17 @@ import { PacketError, type Properties, type Publish, type Qos, Reason } from "..
 
 const MQTT_HEADER = PRODUCT_HEADER.mqtt;
 const CONTENT_TYPE = "content-type";
-/** The parts of a large message have `PART_HEADER`, and its head has `HEAD_HEADER` (`large-events.ts`). */
+/**
+ * When a large message is split, each part has `PART_HEADER`, and the final event has `HEAD_HEADER`
+ * (`large-events.ts`).
+ */
 export const PART_HEADER = PRODUCT_HEADER.mqttPart;
 export const HEAD_HEADER = PRODUCT_HEADER.mqttHead;
 /** MQTT clients do not get these headers as user properties. */
 const OWN_HEADERS = new Set([MQTT_HEADER, CONTENT_TYPE, PART_HEADER, HEAD_HEADER, "traceparent", "tracestate"]);
 /**
- * Matches the property names that can be headers. As an object's key, a number would be reordered, and `__proto__`
- * would lose its value.
+ * Matches the user property names that can be stored as event headers. Headers are an object, in which numeric keys
+ * would be reordered and `__proto__` would lose its value.
  */
 const IS_NAME = /^(?!\d+$|__proto__$)[\x21-\x7e]{1,256}$/;
 
@@ -30,7 +33,8 @@ export interface Message {
   readonly sender: string | undefined;
   readonly properties: Properties;
   /**
-   * The change time of a retained will. The message repeats it, because a group's jobs lack the event's `changedAtMs`.
+   * The timestamp of a retained will. It duplicates the event's `changedAtMs`, which the jobs of a shared subscription
+   * do not carry.
    */
   readonly datedMs?: number | undefined;
 }
@@ -206,7 +210,10 @@ export function senderOf(headers: Readonly<Record<string, string>> | undefined):
   return { ...(s !== undefined && { sender: s }), ...(n !== undefined && { packetId: n }) };
 }
 
-/** Caches the header that was parsed last, because the messages of one client mostly follow each other with the same one. */
+/**
+ * Caches the most recently parsed `mqtt` header, because consecutive messages from one client usually have the same
+ * header.
+ */
 let last: { readonly text: string | undefined; readonly marks: Marks } = { text: undefined, marks: {} };
 
 function marksIn(text: string | undefined): Marks {

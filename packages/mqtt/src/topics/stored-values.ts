@@ -1,9 +1,9 @@
 /**
- * Stores the newest value of each key in a topic, with its bytes and headers. So retained messages and sessions need no
- * files of their own, and other keepers give them back after a lost disk.
+ * A key-value store on top of a topic, which holds the newest bytes and headers of each key. Retained messages and
+ * sessions use it, so they need no files of their own, and can be recovered from other keepers after a lost disk.
  *
- * Owner: its creator, which ends it with `close`. Bounds: `maxKeys` and `maxBytes`. Beyond them, a change of this node
- * is refused, and a change of another node is left out.
+ * Owner: its creator, which ends it with `close`. Bounds: `maxKeys` and `maxBytes`. Beyond them, a change by this node
+ * is refused, and a change by another node is ignored.
  */
 import {
   follow,
@@ -25,7 +25,10 @@ const MAX_BYTES = 256 * 2 ** 20;
 /** An entry takes this many bytes besides its key, body and headers. */
 const ENTRY_BYTES = 200;
 const RETURN_MS = 5_000;
-/** With more than `FEW_VALUES`, sweeps are spaced by this multiple of the last sweep's duration. */
+/**
+ * If there are more than `FEW_VALUES` values, the pause between two calls of `sweep` is at least this multiple of the
+ * last sweep's duration.
+ */
 const SWEEP_REST = 50;
 const FEW_VALUES = 1_000;
 
@@ -43,7 +46,7 @@ export interface Value {
 type TakenValue = Value & { readonly order: number };
 
 export interface Owners {
-  /** Returns undefined for a value that belongs to the hub itself. */
+  /** Returns the MQTT user that a value is charged to, or undefined if the value belongs to the hub itself. */
   readonly of: (key: string, value: Pick<Value, "headers" | "id">) => User | undefined;
   readonly keys?: Pool;
   readonly bytes: Pool;
@@ -189,13 +192,13 @@ export class StoredValues {
   }
 
   /**
-   * Returns a time with which a change of this key wins. Other nodes' times for other keys are ignored, because a clock
-   * may be years ahead.
+   * Returns a timestamp with which a new change overrides the key's current value. Other nodes' timestamps for other
+   * keys are ignored, because a clock may be years ahead.
    */
   nextMs(key: string): number {
     const { clock, isPrivate } = this.#options;
-    // In a private store, times must increase even after the clock was set back, because its records are compared by
-    // time.
+    // With `isPrivate`, timestamps must increase across all keys even if the clock is set back, because different
+    // records are compared by time.
     this.#ownMs = Math.max(clock.wallMs(), this.#ownMs + 1, isPrivate ? this.#latestMs + 1 : 0);
     return this.#latest.nextTime(key, this.#ownMs) ?? MAX_TIME_MS;
   }
@@ -249,8 +252,9 @@ export class StoredValues {
   }
 
   /**
-   * Makes room by forgetting deletions and expired values, because an older change rarely arrives that late. A sweep
-   * visits all values, so sweeps are rate-limited. Returns false if it is too early for another sweep.
+   * Frees memory by forgetting deletions and expired values. They only guard against older changes that arrive late,
+   * which is rare. A sweep visits all values, so sweeps are rate-limited. Returns false if it is too early for another
+   * sweep.
    */
   sweep(except?: string): boolean {
     const startMs = performance.now();
