@@ -1,15 +1,15 @@
 /**
- * Ends `mesh up` when a process above it dies: npm, the `sh -c` that npm runs, the bootstrap script or their callers. A process is not told when its
- * parent is killed, so the ancestors are polled. The watchdog covers the death of the launcher itself.
+ * Ends `mesh up` when a process above it dies: npm, the `sh -c` that npm runs, the bootstrap script or their callers. A
+ * process is not told when its parent is killed, so the ancestors are polled. The watchdog covers the death of the
+ * launcher itself.
  *
- * 1. Every ancestor counts, from the launcher's parent upwards.
- * 2. The search stops at pid 1 and at the first shell that was not started by npm or npx. By convention, a shell leaves its background jobs running
- *    when it ends: `nohup npm start &` has to survive a logout.
- * 3. A shell that npm started does count.
+ * 1. Every ancestor is watched, from the launcher's parent upwards.
+ * 2. The search stops at pid 1 and at the first shell that was not started by npm or npx. By convention, a shell leaves
+ *    its background jobs running when it ends: `nohup npm start &` has to survive a logout.
+ * 3. A shell that npm started is watched like any other ancestor.
  *
- * The list is made once, at the start. Each ancestor is identified by its pid and
- * start time. A zombie counts as dead, because its parent may never collect it.
- * On Linux, a poll takes about 30 µs per ancestor.
+ * The list is made once, at the start. Each ancestor is identified by its pid and start time. A zombie counts as dead,
+ * because its parent may never reap it. On Linux, a poll takes about 30 µs per ancestor.
  */
 import { type ProcessInfo, readProcess } from "@meshwork/telemetry/process";
 

@@ -30,9 +30,10 @@ const MAX_VALUE_LENGTH = 8_192;
 /**
  * Settings that save memory and wake-ups:
  * - One worker thread is enough for a node's sockets.
- * - With one arena, glibc does not reserve memory for eight.
- * - Fixed thresholds, with glibc's default values, return large buffers to the system. Otherwise glibc raises the thresholds to the largest buffer
- *   that was ever freed, and keeps the gaps. In a test with 3,000 buffers of up to 1 MB, memory use was 53 MB instead of 74 MB.
+ * - Limiting glibc's malloc to one arena keeps it from reserving memory for eight.
+ * - Pinning malloc's thresholds at their default values makes glibc return large freed buffers to the system. Otherwise
+ *   glibc raises the thresholds to the largest buffer that was ever freed, and keeps the freed memory. In a test with
+ *   3,000 buffers of up to 1 MB, memory use was 53 MB instead of 74 MB.
  */
 const FIXED = {
   TOKIO_WORKER_THREADS: "1",

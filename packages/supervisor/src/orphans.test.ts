@@ -107,8 +107,7 @@ test("after SIGKILL of launcher and watchdog together, all processes that are no
 });
 
 test("SIGKILL of a process above the launcher that stays a zombie", async () => {
-  // The launcher runs as the child of a wrapper process, which the test kills. The wrapper's own parent does not reap
-  // it, so it stays a zombie.
+  // The launcher runs as the child of a wrapper process, which the test kills.
   const middle = "require('child_process').spawn(process.argv[1], process.argv.slice(2), { stdio: 'inherit' })";
   const { report, pids } = await launch((node, args) => [node, ["-e", middle, node, ...args]]);
   const middlePid = started.at(-1)!.pid!;

@@ -1,5 +1,6 @@
 /**
- * Sends the batches of a sink to its collector over HTTP, or over the sink's fallback route while HTTP fails.
+ * Sends batches of telemetry to one collector over HTTP. While HTTP fails, the batches are sent over a fallback route
+ * through the mesh (`TelemetrySink.route`).
  *
  * - If the collector rejects a batch, the batch is lost, because the collector would reject it over the fallback route
  *   too.
@@ -7,7 +8,7 @@
  *   after a longer pause if the collector asked for one. Without this pause, every batch would first wait for the
  *   timeout.
  *
- * Owner: a sink, which ends it with `close`.
+ * Owner: a `SpanOutbox` or a `MetricSink`, which ends the route with `close`.
  */
 import { diag } from "@opentelemetry/api";
 import { ExportHealth, NONE_REJECTED, type PartialSuccess, rejectedOf } from "./export-health.js";

@@ -1,6 +1,6 @@
 /**
- * Tells the operator when a collector stops accepting a sink's telemetry, and when it recovers. A counter would not be
- * enough, because an operator who gets no traces would not think to check it.
+ * Notifies the operator when a collector stops accepting a node's telemetry, and when it recovers. A counter would not
+ * be enough, because an operator who gets no traces would not think to check it.
  *
  * - A refusal is reported at once, because its batch is lost.
  * - A collector that is silent or busy is reported only after half a minute, because it may just be restarting. Spans
@@ -8,8 +8,8 @@
  * - Each cause is reported once, and again after an hour if the collector has worked in between or failed for another
  *   reason.
  *
- * Owner: a sink, with one object for each kind of telemetry. The object stores one timestamp for each cause. The causes
- * are the HTTP statuses and a few other failures.
+ * Owner: a `CollectorRoute`, so there is one object for each collector and kind of telemetry. The object stores one
+ * timestamp for each cause. The causes are the HTTP statuses and a few other failures.
  */
 
 import type { OtlpOutcome } from "./otlp-client.js";

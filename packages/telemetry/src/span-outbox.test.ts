@@ -86,7 +86,7 @@ test("spans wait for another route that has no receiver now, and leave as soon a
   const flushed = node.flush(HANG_LIMIT_MS);
   await expect.poll(() => node.stats()[0]).toMatchObject({ exportedSpans: 0, pausedSpans: 1 });
   retry();
-  await flushed; // unlike for a collector that is away
+  await flushed; // this flush waits for the spans; with an unreachable collector it would not
   expect(bodies).toHaveLength(2);
   expect(node.stats()[0]).toMatchObject({ exportedSpans: 1, reroutedSpans: 1, queuedSpans: 0, failedExports: 0 });
 });

@@ -1,13 +1,13 @@
 /**
- * Keeps the ended spans of a node until one collector has them.
+ * Queues a node's ended spans for one collector, and exports them.
  *
  * 1. Spans are encoded in small groups while the node waits for the network. Larger groups would delay one in thirty of
  *    the node's requests.
- * 2. An export request takes the oldest groups. It is sent when it is full, or `exportDelayMs` after the first of its
- *    spans. There is one request at a time.
- * 3. If the collector does not answer or is busy, the spans take the sink's fallback route. If there is no such route,
- *    or it has no receiver now, the spans wait and are sent again. The pauses grow from 0.5 s to 15 s, or are as long
- *    as the collector asked for (`Retry-After`).
+ * 2. An export request contains the oldest groups. It is sent when it is full, or `exportDelayMs` after the first of
+ *    its spans. There is one request at a time.
+ * 3. If the collector does not answer or is busy, the spans are sent over the fallback route through the mesh. If there
+ *    is no such route, or it has no receiver now, the spans wait and are sent again. The pauses grow from 0.5 s to 15
+ *    s, or are as long as the collector asked for (`Retry-After`).
  * 4. Spans that the collector refuses are lost. New spans are dropped while `queueSpans` spans are waiting. This keeps
  *    the oldest spans, which include the boot trace.
  *

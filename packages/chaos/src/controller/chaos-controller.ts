@@ -1,10 +1,12 @@
 /**
- * Runs chaos on a cluster that was started for it: lists the possible faults, runs one set of faults at a time and keeps the last results.
+ * Injects faults into a cluster that was started with `mesh up --chaos`. The controller lists the possible faults, runs
+ * one set of faults at a time and keeps the last results.
  *
- * 1. Only processes of the cluster that hold a single node can be hit, as listed by the owner of the processes.
- * 2. Every fault is reverted, also if the run is stopped or fails, and at `close`. If the controller's process dies, the owner of the processes
- *    reverts the fault.
- * 3. The controller keeps at most `MAX_RUNS` runs with at most `MAX_LINES` lines in total. It drops the oldest run first.
+ * 1. A fault can hit only a process that the launcher lists and that runs exactly one node.
+ * 2. Every fault is reverted, even if the run is stopped or fails, or `close` is called. If the controller's process
+ *    dies, the launcher reverts the fault.
+ * 3. The controller keeps at most `MAX_RUNS` runs with at most `MAX_LINES` verdicts and detection times in total. It
+ *    drops the oldest run first.
  *
  * Owner: the console's process.
  */

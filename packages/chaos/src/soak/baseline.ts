@@ -1,20 +1,21 @@
 /**
- * Checks whether a process holds no more after a soak than before it: handles, descriptors, threads, connections and
- * every owned collection. The kind of a count decides what is allowed:
+ * Checks that a process holds no more resources after a soak test than before it: handles, descriptors, threads,
+ * connections and every owned collection. The kind of a count decides what is allowed:
  *
  * - `exact`: the count must not be higher than before.
- * - `peers`: connections and what belongs to them. A connection that carried a request stays open for 300 s after its
- *   last use, and regular checks keep using it. A node may have one for each member that its directory lists, and a few
- *   for the console and the other mesh.
+ * - `peers`: connections and the state that is kept per connection. A connection that carried a request stays open for
+ *   300 s after its last use, and periodic liveness checks keep using it. A node may have one connection for each
+ *   member that its directory lists, and a few for the console and the other mesh.
  * - `links`: entries for the node's neighbours, which change with churn. Each additional neighbour allows one more
  *   entry.
- * - `streams`: streams that live as long as their connections. A node may have one for each topic and connection.
+ * - `streams`: streams that live as long as their connections. A node may have one for each gossip channel and
+ *   connection.
  * - `flow`: work in progress or just finished, which changes all the time. The count must stay within its cap.
  * - `past`: what the protocol remembers of departed nodes, or what a store keeps. The count must stay within its cap.
- * - `tally`: counts events and never shrinks.
+ * - `tally`: a counter, which only grows.
  *
- * A collection that is not listed here is `exact`, so a new collection fails the check until someone says what removes
- * its entries.
+ * A collection that is not listed here is `exact`, so a new collection that grows fails the check until it is assigned
+ * a kind.
  */
 export type CountKind = "exact" | "peers" | "links" | "streams" | "flow" | "past" | "tally";
 

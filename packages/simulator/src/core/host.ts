@@ -6,9 +6,9 @@
  * - Frozen: timers stop. After a thaw, overdue timers fire first, then inputs that arrived meanwhile are handled in
  *   order.
  * - Slow: its work takes time on a `processor`, which it may share with other hosts.
- * - Killed: all state of this life is gone, and nobody is notified. `life` counts the starts.
+ * - Killed: the process loses all its state, and its peers are not notified. `life` is the number of starts.
  *
- * Owner: World. What waits during a freeze is bounded by what is scheduled and sent.
+ * Owner: World. The backlog during a freeze is bounded by the timers and messages that the simulation creates.
  */
 
 import type { Random } from "@meshwork/protocol/testing";

@@ -2,12 +2,12 @@
  * The simulated QUIC network. To nodes it looks like the real transport: they address peers, each pair has one
  * connection, dials take round trips and can fail, and streams keep their order while datagrams do not.
  *
- * - A killed process sends nothing. The QUIC of its peers gives up after the idle timeout. When the process restarts,
- *   its first connection reveals the restart and replaces the old connection.
- * - A cut path looks the same. Each end gives up by itself. An end that has given up answers later frames with a reset.
- *   A restarted process does not answer frames that were meant for the previous process.
- * - Two simultaneous dials result in one connection. The transport's registry, which settles this, is not modelled
- *   frame by frame.
+ * - A killed process sends nothing. Its peers drop their connections to it after QUIC's idle timeout. When the process
+ *   restarts, its first connection reveals the restart and replaces the old connection.
+ * - A cut path is just as silent. Each end times out independently. An end that has timed out answers later frames with
+ *   a reset. A restarted process does not answer frames that were meant for the previous process.
+ * - Two simultaneous dials result in one connection. The messages with which the real transport chooses that connection
+ *   are not simulated.
  *
  * Owner: the scenario. Connections end when they are lost, closed or unused. Frames that wait for a dial are bounded.
  */

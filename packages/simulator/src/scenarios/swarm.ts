@@ -1,22 +1,24 @@
 /**
- * Swarm testing. Each seed chooses its own size, network and kinds of faults; each kind is either on or off for a run
- * (Groce et al., "Swarm Testing", ISSTA 2012). The faults are injected for a while, and invariants are checked
- * throughout. Then all faults end, and within `HEAL_MS` the survivors must be one mesh again. These are
- * TigerBeetle's safety phase and liveness phase.
+ * Tests gossip and membership under random faults. Each seed chooses its own mesh size, network and kinds of faults;
+ * each kind is either on or off for a run (Groce et al., "Swarm Testing", ISSTA 2012). The faults are injected for a
+ * while, and invariants are checked throughout. Then all faults end, and within `HEAL_MS` the survivors must be one
+ * mesh again. These are TigerBeetle's safety phase and liveness phase.
  *
  * Invariants, checked every 5 s of virtual time:
- *   1. A node's own id is in none of its views, and the views are disjoint and within their capacities.
- *   2. Eager and lazy peers are neighbours.
- *   3. During one life of an observer, the versions in its directory never go back.
- *   4. A directory holds only members that exist, and its own record belongs to the current life.
- *   5. Collections are within their bounds.
+ * 1. A node's own id is in none of its views, and the views are disjoint and within their capacities.
+ * 2. A node's eager and lazy peers (Plumtree) are all its neighbours.
+ * 3. While a node's process runs, the record versions in its directory never decrease.
+ * 4. A directory holds only members that exist, and a node's own record comes from its current process.
+ * 5. Collections are within their bounds.
  *
  * At any time, no running and reachable node may be declared dead or expire (measure/membership-watch.ts). The
  * exception is a split of the whole mesh and the 20 s after it: two nodes on one side then rightly declare nodes on the
- * other side dead, and their obituaries may get across. Violated invariants of the state machines throw.
+ * other side dead, and their obituaries may reach that side. The state machines also check their own invariants, and
+ * throw if one is violated.
  *
- * Liveness: the overlay is one component, no link has been one-sided for more than 23 s, every directory holds exactly
- * the newest records of the running nodes, nobody is suspected, and broadcasts reach all nodes.
+ * The mesh has recovered when the overlay is connected, no neighbour relation has been one-sided for more than 23 s,
+ * every directory holds exactly the newest records of the running nodes, nobody is suspected, and broadcasts reach all
+ * nodes.
  */
 import { compareListing, DEFAULT_GOSSIP_CONFIG, OBSERVER_PLACES } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";

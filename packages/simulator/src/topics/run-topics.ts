@@ -2,15 +2,17 @@
  * Simulates machines that store topics for each other under random faults. They run the same logs and replicators as
  * real nodes.
  *
- * For some minutes of virtual time, machines crash, lose disks and get old backups back, links are cut, streams hang,
- * disks are slow, full or damaged, and keepers come and go. Then all faults end, and the following must hold:
+ * For some minutes of virtual time, machines crash, lose disks and are restored from old backups, connections are cut,
+ * streams hang, disks are slow, full or damaged, and keepers come and go. Then all faults end, and the following must
+ * hold:
  *
- * - Each reader and each keeper without a limit has every confirmed event, unless all disks that had it were lost, or a
- *   limit deleted it. No reader got an event twice, unless none of the keepers that it reached could interpret its
- *   position (docs/topic-logs.md).
- * - Nobody has deleted the last copy, and no copy was confirmed before it was on a keeper's disk.
+ * - Each reader and each keeper without a retention limit has every confirmed event, unless all disks that had it were
+ *   lost, or a limit deleted it. No reader got an event twice, unless none of the keepers that it reached could
+ *   interpret its position (docs/topic-logs.md).
+ * - No node has deleted an event's last copy, and no copy was confirmed before it was on a keeper's disk.
  * - If nothing changes, nobody sends anything. Without faults, events are confirmed and read quickly.
- * - A new keeper gets the history from other keepers, and does not get what they have deleted (`new-keepers.ts`).
+ * - A new keeper receives the history from the other keepers, and does not receive events that they have deleted
+ *   (`new-keepers.ts`).
  */
 import type { Invariant } from "@meshwork/replicator";
 import { applyFault, pickWeights, replaceDisks } from "./faults.js";

@@ -4,16 +4,16 @@
  * - `clean`: the whole interval is below the limit.
  * - `inconclusive`: the interval contains the limit, because the run was too short or too noisy.
  *
- * The confidence level of 95 % applies to all series of a run jointly. Each series gets its share of the 5 %
- * (Bonferroni). Otherwise a run with forty series would find two leaks by chance.
+ * The confidence level of 95 % applies to all series of a run jointly. The 5 % error rate is divided among the series
+ * (Bonferroni correction). Otherwise a run with forty series would find two leaks by chance.
  *
  * Two kinds of growth do not count as a leak:
- * - A single step, for example a new arena, tilts the whole line. A leak must therefore remain if the series is cut in
- *   two at any minute and the slopes are taken within each piece. Otherwise the series is `inconclusive` with
- *   `oneStep`.
- * - Memory outside the heap rises to a high-water mark. A process that accepts unknown peers has 47 MB more after 2,000
- *   connections, but no more after 3,500 (`npm run bench -- strangers`). Before `HIGH_WATER_MINUTE` such a series is
- *   `inconclusive` with `rising`. Longer runs are judged from that minute on.
+ * - A single jump, for example a new malloc arena, raises the slope of the whole series. Growth is therefore a leak
+ *   only if it persists when the series is cut in two at any minute and the slopes are computed within each piece.
+ *   Otherwise the series is `inconclusive` with `oneStep`.
+ * - Memory outside the heap rises to a high-water mark. A process that accepts unknown peers grows by 47 MB over 2,000
+ *   connections, but has not grown further after 3,500 (`npm run bench -- strangers`). Before `HIGH_WATER_MINUTE` such
+ *   a series is `inconclusive` with `rising`. Longer runs are judged from that minute on.
  */
 import { MIN_POINTS, type Point, type SlopeInterval, slopeInterval } from "./slope.js";
 

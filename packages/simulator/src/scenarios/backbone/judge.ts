@@ -1,10 +1,11 @@
 /**
- * Compares what callers and intruders experience with the truth, which it derives from the removals and from the charters that reached each node.
+ * Checks the outcome of each call and dial in the backbone scenario. The expected outcome follows from the revocations
+ * so far, and from the charters that have reached each node.
  *
- *   1. A caller finds every offered live member of a mesh that it can reach.
- *   2. No node admits a removed guest once the charter that removes it, or its mesh, has arrived there.
- *   3. That charter reaches the other nodes of the same mesh within 5 s.
- *   4. No member is refused.
+ * 1. A caller finds every live member that a reachable mesh offers to it.
+ * 2. No node admits a guest after receiving the charter that revokes that guest or the guest's mesh.
+ * 3. That charter reaches the other nodes of the same mesh within 5 s.
+ * 4. A guest that has not been revoked is never refused.
  *
  * Owner: the scenario.
  */
