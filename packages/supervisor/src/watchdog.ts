@@ -35,7 +35,10 @@ export class Watchdog {
     return this.#child?.pid;
   }
 
-  /** Must be called without an `await` after the fork. Later, the pid could already belong to another process. */
+  /**
+   * Adds a child process to the cleanup list. Call this right after spawning the child, with no `await` in between,
+   * because later the pid could belong to another process.
+   */
   watchProcess(pid: number): void {
     const mark = markOf(pid);
     if (mark !== undefined) this.#record({ op: "process", pid, start: mark.start ?? "" });
@@ -61,7 +64,7 @@ export class Watchdog {
     return this.#cleanupList.sizes();
   }
 
-  /** Removes the remaining directories and files, sends the goodbye and waits until the watchdog has exited. */
+  /** Removes the remaining directories and files, tells the watchdog process to exit, and waits until it has. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
@@ -86,13 +89,15 @@ export class Watchdog {
   }
 
   #write(line: CleanupLine): void {
-    // If the watchdog is down, the list keeps the entry, and the next watchdog gets all of them.
+    // If the watchdog is down, skip the write. The entry is in the cleanup list, and the next watchdog receives that
+    // whole list.
     if (this.#child?.stdin?.writable) this.#child.stdin.write(`${JSON.stringify(line)}\n`);
   }
 
   #start(): void {
     const startedAt = performance.now();
-    // The watchdog gets the existing entries as arguments. It therefore knows them even if the launcher dies before it writes to the pipe.
+    // Pass the existing entries as arguments, so that the watchdog knows them even if the launcher dies before writing
+    // to the pipe.
     const known = this.#cleanupList.lines().map((line) => JSON.stringify(line));
     const child = spawn(process.execPath, ["--max-semi-space-size=1", this.#entry, ...known], {
       detached: true,
@@ -104,7 +109,8 @@ export class Watchdog {
     child.stdin?.on("error", () => {});
     child.on("error", () => this.#onGone(child, startedAt));
     child.on("exit", () => this.#onGone(child, startedAt));
-    // Neither the process nor the pipe keeps the launcher alive. If the launcher simply ends, the pipe closes and the watchdog cleans up.
+    // Neither the watchdog process nor its pipe may keep the launcher alive. If the launcher exits without calling
+    // `close`, the pipe closes and the watchdog cleans up.
     child.unref();
     (child.stdin as { unref?: () => void } | null)?.unref?.();
   }

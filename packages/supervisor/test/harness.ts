@@ -12,7 +12,7 @@ import type { SupervisorEvent, SupervisorOptions } from "../src/types.js";
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** Only something that hangs takes this long, even on a slow or busy machine. */
+/** The timeout for waits in tests. Even on a slow or busy machine, only an operation that hangs takes this long. */
 export const HANG_LIMIT_MS = 110_000;
 
 export interface Workbench {

@@ -33,7 +33,7 @@ afterEach(async () => {
   await collector.close();
 });
 
-/** Stall timers that fire when the test calls `fire`. */
+/** Fake timers for the detection of stalled boot steps. They fire when the test calls `fire`. */
 class Timers {
   readonly delaysMs: number[] = [];
   #armed: (() => void)[] = [];

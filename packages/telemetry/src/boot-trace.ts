@@ -37,7 +37,7 @@ export interface BootTraceOptions {
   readonly setTimer?: (run: () => void, delayMs: number) => () => void;
 }
 
-/** Lets a running step describe itself. */
+/** The handle through which a running boot step changes the attributes and the name of its span. */
 export interface BootStep {
   setAttributes(attributes: Attributes): void;
   /** Renames the step. Use it if the name depends on the result, such as `identity_loaded` or `identity_minted`. */
@@ -119,7 +119,7 @@ export class BootTrace {
     }
   }
 
-  /** Ends the root, because the node is ready. */
+  /** Ends the root span. Call this when the node is ready. */
   ready(): void {
     if (this.#over) return;
     this.#over = true;

@@ -1,4 +1,7 @@
-/** A collector that is down, hangs, sends byte by byte or refuses requests may cost a node spans, but nothing else. */
+/**
+ * Tests that a collector which is down, hangs, answers byte by byte or refuses requests does no harm to a node beyond
+ * the loss of spans.
+ */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { afterEach, expect, test } from "vitest";
@@ -47,7 +50,9 @@ function telemetry(
   });
 }
 
-/** Ends `count` spans like those of messages. Yields after every 100, so that exports can run. */
+/**
+ * Creates and ends `count` typical message spans. Yields to the event loop after every 100, so that exports can run.
+ */
 async function spans(node: Telemetry, count: number): Promise<void> {
   for (let i = 0; i < count; i++) {
     const span = node.startSpan(SPAN.messageSent, {
@@ -144,7 +149,8 @@ test("the sink recovers after a collector hung", async () => {
   expect(node.stats()[0]).toMatchObject({ droppedSpans: 0, failedExports: 1, queuedSpans: 10 });
   await sink.until(() => sink.connections === 0); // the node stops reading the endless answer
   sink.mode = "ok";
-  // On a busy machine, an export may exceed its deadline again.
+  // Repeat until a span arrives, because on a busy machine, an export may time out even though the collector works
+  // again.
   while (sink.spanCount === 0) {
     await spans(node, 10);
     await node.flush(HANG_LIMIT_MS);
@@ -191,7 +197,7 @@ test("batches take the other route if the collector does not answer, but not if 
   await dead.flush(HANG_LIMIT_MS);
   expect(dead.stats()[0]).toMatchObject({ exportedSpans: 3, reroutedSpans: 3, droppedSpans: 0, failedExports: 1 });
   expect(decodeTraceRequest(offered[0]!).map(({ name }) => name)).toEqual(Array(3).fill(SPAN.messageSent));
-  // For a while the sink does not try the collector again. Spans that the fallback route drops are lost.
+  // After a failure, the exporter uses only the fallback route for a while. Spans that this route drops are lost.
   takes = false;
   await spans(dead, 2);
   await dead.shutdown(HANG_LIMIT_MS);

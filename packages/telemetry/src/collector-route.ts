@@ -42,7 +42,7 @@ export class CollectorRoute {
     this.#health = new ExportHealth({ sink: sink.name, signal, url, onReport });
   }
 
-  /** True while batches should not go to the collector. */
+  /** True while batches must use the fallback route instead of HTTP. */
   get isAway(): boolean {
     const { route, routeOnly } = this.#options.sink;
     return route !== undefined && (routeOnly === true || performance.now() < this.#awayUntilMs);

@@ -1,9 +1,10 @@
 /**
- * Creates the telemetry of one node: a tracer, a meter, and a sink for each collector.
+ * Creates the telemetry of one node: a tracer, a meter, and a pair of exporters (`Sink`) for each collector.
  *
- * Only the context manager is global. Nodes that share a process therefore keep their own resource, sinks and sampling.
- * The sinks limit memory and time (span-outbox.ts, metric-sink.ts). If a collector is down, the node loses spans but nothing else.
- * Owner: the node. After `shutdown`, new spans are still possible and count as dropped.
+ * Only the context manager is global. Nodes that share a process therefore have their own resource, exporters and
+ * sampling. The exporters limit their memory use and the duration of their requests (span-outbox.ts, metric-sink.ts).
+ * If a collector is down, the node loses spans but is otherwise unaffected. Owner: the node. Spans can still be created
+ * after `shutdown`, but are counted as dropped.
  */
 import { randomBytes } from "node:crypto";
 import {
@@ -43,8 +44,9 @@ import { ATTR, METRIC } from "./vocabulary.js";
 const SCOPE = "meshwork";
 
 /**
+ * The default limits of each exporter:
  * - `queueSpans` is the default of the OpenTelemetry SDK.
- * - `exportDelayMs` is the time whose spans a SIGKILL can lose.
+ * - `exportDelayMs` is short because a SIGKILL loses the spans that ended within this time.
  * - `exportTimeoutMs` keeps a node's `close()` within its time limit.
  */
 export const DEFAULT_SINK_LIMITS: SinkLimits = {
@@ -86,7 +88,9 @@ export class Telemetry {
   readonly #resource: NodeResource;
   readonly #sinks: readonly Sink[];
   readonly #meters: MeterProvider | undefined;
-  /** Returns the W3C headers of a span, or of the active one. They are empty if there is none. */
+  /**
+   * Returns the W3C trace headers of the given span, or of the active span. The headers are empty if there is no span.
+   */
   readonly inject = injectHeaders;
   /** Returns the context of a remote caller, or the root context if the headers are malformed. */
   readonly extract = extractHeaders;
@@ -134,8 +138,8 @@ export class Telemetry {
   /** Starts a span in the given context, or in the active one. */
   startSpan(name: string, options?: SpanOptions, parent: Context = context.active()): Span {
     const caller = this.#followsParent && options?.root !== true ? trace.getSpan(parent) : undefined;
-    // Reuse the parent instead of creating a span that nobody would see. Creating such spans would take a tenth of the
-    // time of a request.
+    // If the parent is unsampled, return it instead of creating a child span that would never be exported. Creating
+    // such spans would cost a tenth of a request's time.
     if (caller !== undefined && isUnsampled(caller)) return caller;
     return this.tracer.startSpan(name, options, parent);
   }
@@ -165,7 +169,10 @@ export class Telemetry {
     }));
   }
 
-  /** Sends all ended spans once, without waiting for the identity. Stops after `timeoutMs`. Never rejects. */
+  /**
+   * Makes one attempt to export all ended spans, even if the node's name and id are not known yet. Stops waiting after
+   * `timeoutMs`. Never rejects.
+   */
   async flush(timeoutMs: number): Promise<void> {
     if (this.#ended) return;
     this.#resource.release();
@@ -214,7 +221,10 @@ async function within(timeoutMs: number, work: readonly (Promise<void> | undefin
   clearTimeout(timer);
 }
 
-/** Keeps the first sink for each URL of spans, and removes slashes at the end of the base URL. */
+/**
+ * Removes duplicate collectors: if several have the same URL for spans, only the first is kept. Also strips trailing
+ * slashes from each base URL.
+ */
 function distinct(sinks: readonly TelemetrySink[]): readonly TelemetrySink[] {
   const byUrl = new Map<string, TelemetrySink>();
   for (const sink of sinks) {
@@ -308,12 +318,13 @@ interface SdkSpan {
 }
 
 /**
- * Gives each span a start time with fractions of a millisecond. The SDK uses whole milliseconds; `EpochClock` explains why that is too coarse.
+ * Gives each span a start time with fractions of a millisecond. The SDK uses whole milliseconds; `EpochClock` explains
+ * why that is too coarse.
  *
- * The SDK derives the times of ends and events from the start, so they become precise too. It has
- * no option for this: with an explicit `startTime`, the end would have whole milliseconds.
- * This class therefore reads two private fields of the pinned SDK version. If they are
- * missing, the span keeps the SDK's start time, and create.test.ts fails.
+ * The SDK derives a span's end time and event times from its start, so they become precise too. Passing an explicit
+ * `startTime` would not work, because the SDK would then use whole milliseconds for the end time. This class therefore
+ * reads two private fields of the pinned SDK version. If these fields are missing, the span keeps the SDK's start time,
+ * and create.test.ts fails.
  */
 class PreciseStart implements SpanProcessor {
   onStart(span: StartedSpan): void {

@@ -15,7 +15,7 @@ describe("The operator hears", () => {
   const refuses = (status: number): OtlpOutcome => ({ kind: "refused", error: new Error(`${status}`), status });
   const isAway: OtlpOutcome = { kind: "unavailable", error: new Error("away"), retryAfterMs: undefined };
 
-  /** What is reported after these outcomes, which are `stepMs` apart. */
+  /** Feeds these export outcomes to an `ExportHealth`, `stepMs` apart, and returns the reports that it makes. */
   function reportsOf(stepMs: number, ...outcomes: OtlpOutcome[]): string[] {
     const reports: string[] = [];
     const onReport = (report: ExportReport) => void reports.push(report.works ? "works" : report.why);

@@ -20,7 +20,7 @@ const MAX_WHY_CHARS = 200;
 const PATIENCE_MS = 30_000;
 const REPEAT_MS = 3_600_000;
 
-/** What a collector left out of a request that it accepted. */
+/** How many spans or metric points a collector rejected from a request that it otherwise accepted, and why. */
 export interface Rejected {
   readonly count: number;
   readonly why: string;
@@ -71,7 +71,7 @@ export class ExportHealth {
       return;
     }
     const { error, kind, status } = outcome;
-    // The error of a connection that failed on IPv4 and IPv6 has no message.
+    // Fall back to the error's code, because Node.js provides no message if a connection fails on both IPv4 and IPv6.
     const why = error.message || String((error as { readonly code?: unknown }).code);
     if (kind === "refused") this.#failed(`refused ${status}`, why, status);
     else this.#failed(kind, why, status, PATIENCE_MS);

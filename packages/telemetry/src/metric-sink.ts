@@ -1,9 +1,9 @@
 /**
  * Exports metrics to one collector at a fixed interval.
  *
- * The metrics are cumulative, so a failed export loses resolution but no counts, and is not repeated. The reader skips an
- * interval while an export is still running, so it never holds more than one set of metrics.
- * Owner: createTelemetry, one for each collector. It ends with its route.
+ * The metrics are cumulative, so a failed export loses resolution but no counts, and is not repeated. The SDK's metric
+ * reader skips an interval while an export is still running, so it never holds more than one set of metrics. Owner:
+ * createTelemetry, one for each collector. Exports end when the `CollectorRoute` is closed.
  */
 import { type ExportResult, ExportResultCode } from "@opentelemetry/core";
 import { ProtobufMetricsSerializer } from "@opentelemetry/otlp-transformer";
@@ -16,15 +16,21 @@ import {
 import { CollectorRoute } from "./collector-route.js";
 import type { ExportReport, SinkLimits, TelemetrySink } from "./types.js";
 
-/** Number of attribute sets for each instrument. The SDK combines any further ones into a single overflow set. */
+/**
+ * The maximum number of distinct attribute sets for each instrument. The SDK combines further sets into a single
+ * overflow set.
+ */
 const CARDINALITY_LIMIT = 256;
-/** The library's own timeout fires this much after our deadline, as a second safeguard. */
+/**
+ * The SDK's export timeout is this much longer than the HTTP request's deadline, so that it acts only as a second
+ * safeguard.
+ */
 const READER_TIMER_MARGIN_MS = 250;
 
 export class MetricSink {
   readonly reader: PeriodicExportingMetricReader;
   readonly route: CollectorRoute;
-  /** The collector has asked not to get requests before this time. */
+  /** No request may be sent before this time, because the collector has asked for a pause (`Retry-After`). */
   #notBeforeMs = 0;
 
   constructor(sink: TelemetrySink, limits: SinkLimits, intervalMs: number, onReport?: (report: ExportReport) => void) {

@@ -1,10 +1,11 @@
 /**
- * The OpenTelemetry resource of a node, which names the node on all its spans and metrics.
+ * The OpenTelemetry resource of a node, which identifies the node on all its spans and metrics.
  *
- * A node's name and id are known only after its identity is loaded, but the boot trace must be exported even if that step hangs.
- * OpenTelemetry's own async resource would wait forever, and never changes once it is complete. This one stops waiting when the identity is known,
- * when `release()` is called, or after `waitMs`. It still adds attributes that arrive later.
- * Owner: createTelemetry, one for each node. The timer does not keep the process alive, and is cleared when the wait ends.
+ * A node's name and id are known only after its identity is loaded, but the boot trace must be exported even if that
+ * step hangs. OpenTelemetry's own async resource would wait forever, and never changes once it is complete. This class
+ * stops waiting when the identity is known, when `release()` is called, or after `waitMs`. It still adds attributes
+ * that arrive later. Owner: createTelemetry, one for each node. The timer does not keep the process alive, and is
+ * cleared when the wait ends.
  */
 import type { Attributes } from "@opentelemetry/api";
 import { type Resource, resourceFromAttributes } from "@opentelemetry/resources";
@@ -63,7 +64,7 @@ export class NodeResource implements Resource {
     return this.#waited;
   }
 
-  /** Lets exports continue without the identity. */
+  /** Lets exports proceed even though the node's name and id are not known yet. */
   release(): void {
     this.#endWait();
   }

@@ -1,16 +1,17 @@
 /**
  * Sends OTLP/HTTP requests in protobuf to one URL of a collector.
  *
- * OpenTelemetry's own exporters (0.223) do not tell their caller when the collector asked to retry, and their timeout only detects idle sockets. Here
- * a request ends at its deadline, even if the collector sends one byte a second.
- * Owner: a sink, whose queue limits the number of requests. `close` ends them all.
+ * OpenTelemetry's own exporters (0.223) are not used, because they do not report the collector's `Retry-After` to their
+ * caller, and their timeout only detects idle sockets. This client aborts a request at its deadline, even if the
+ * collector keeps sending one byte a second. Owner: a `CollectorRoute`. The exporter's queue limits the number of
+ * requests, and `close` aborts them all.
  */
 import type { Agent, ClientRequest, IncomingMessage } from "node:http";
 import { context } from "@opentelemetry/api";
 import { suppressTracing } from "@opentelemetry/core";
 import { publicUrl } from "./public-url.js";
 
-/** The answers after which OTLP/HTTP lets a client send the same request again. */
+/** The HTTP statuses after which the OTLP specification allows a retry. */
 const RETRYABLE_STATUSES = new Set([429, 502, 503, 504]);
 /** A longer `Retry-After` is capped at this value. */
 const MAX_RETRY_AFTER_MS = 3_600_000;
@@ -19,7 +20,7 @@ const MAX_ANSWER_BYTES = 64 * 1024;
 
 export type OtlpOutcome =
   | { readonly kind: "accepted"; readonly answer: Uint8Array }
-  /** The collector would refuse the same request again. */
+  /** The collector has refused the request for good, so a retry would fail too. */
   | { readonly kind: "refused"; readonly error: Error; readonly status?: number }
   /** The collector did not answer, or is busy. `retryAfterMs` is the pause that it asked for. */
   | {
@@ -107,7 +108,8 @@ export class OtlpClient {
 }
 
 function outcomeOf({ statusCode: status = 0, headers }: IncomingMessage, answer: Uint8Array, url: string): OtlpOutcome {
-  // Web servers answer unknown paths with a page, often with status 200.
+  // An HTML answer means that the URL is not a collector's. Web servers often answer unknown paths with a page and
+  // status 200.
   const isPage = /^text\/html/i.test(headers["content-type"] ?? "");
   if (status >= 200 && status < 300 && !isPage) return { kind: "accepted", answer };
   const what = isPage && status < 300 ? "a web page" : `${status}${redirection(headers.location, url)}`;
@@ -117,8 +119,8 @@ function outcomeOf({ statusCode: status = 0, headers }: IncomingMessage, answer:
 }
 
 /**
- * Describes the target of a redirect for the error message. Redirects are not followed, because that would send the key
- * in the headers to another server.
+ * Describes the target of a redirect for the error message. Redirects are not followed, because the request's headers
+ * may contain an API key that must not reach another server.
  */
 function redirection(location: string | undefined, url: string): string {
   return location === undefined || !URL.canParse(location, url)
@@ -130,10 +132,13 @@ function unavailable(error: Error, retryAfter?: number): OtlpOutcome & { readonl
   return { kind: "unavailable", error, retryAfterMs: retryAfter };
 }
 
-/** Reads seconds or an HTTP date. Undefined if the header is missing, malformed or asks for no pause. */
+/**
+ * Parses a `Retry-After` header, which holds seconds or an HTTP date. Returns undefined if the header is missing, is
+ * malformed or asks for no pause.
+ */
 export function retryAfterMs(header: string | undefined, nowMs: number): number | undefined {
   if (header === undefined) return undefined;
-  // `Date.parse` alone would take "-5" for a date.
+  // Check the suffix first, because `Date.parse` would also accept a string such as "-5" as a date.
   const untilMs = header.endsWith(" GMT") ? Date.parse(header) : Number.NaN;
   const pauseMs = /^\d+$/.test(header) ? Number(header) * 1_000 : untilMs - nowMs;
   return pauseMs > 0 ? Math.min(pauseMs, MAX_RETRY_AFTER_MS) : undefined;

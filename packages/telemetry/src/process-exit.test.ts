@@ -1,4 +1,4 @@
-/** After a shutdown, no socket, timer or retry of a sink may keep the process alive. */
+/** Tests that, after a shutdown, no socket, timer or retry of an exporter keeps the process alive. */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

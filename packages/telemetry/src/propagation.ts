@@ -47,7 +47,7 @@ export function injectHeaders(span: Span | undefined = trace.getActiveSpan()): T
   return traceState === undefined ? { traceparent } : { traceparent, tracestate: traceState.serialize() };
 }
 
-/** Runs `work` as a part of the trace of a remote caller, if its headers name one. */
+/** Runs `work` as part of a remote caller's trace, if the headers contain a valid trace context. */
 export function continueTrace<T>(headers: TraceHeaders, work: () => T): T {
   return context.with(extractHeaders(headers), work);
 }

@@ -1,4 +1,4 @@
-/** What happens to spans while their collector is away or busy. */
+/** Tests how spans are queued and retried while their collector is unreachable or busy. */
 import { afterEach, expect, test } from "vitest";
 import {
   type Collector,

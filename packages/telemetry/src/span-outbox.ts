@@ -31,7 +31,8 @@ const GROUP_SPANS = 8;
 /** The most spans in one export request. A request with 512 spans has about 130 kB. */
 export const REQUEST_SPANS = 512;
 /**
- * The pauses between retries. The first pause is about the time that a new node needs to learn of the other members.
+ * The pauses between retries. The first pause is about the time that a new node needs to learn of the other members,
+ * after which the fallback route through the mesh can work.
  */
 const PAUSES_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000] as const;
 /** Pauses vary by this share, so that nodes that lost the same collector do not all retry at the same moment. */
@@ -57,7 +58,7 @@ export class SpanOutbox implements SpanProcessor {
   #isDue = false;
   #isSending = false;
   #pause: NodeJS.Timeout | undefined;
-  /** The collector has asked not to get requests before this time. */
+  /** No request may be sent before this time, because the collector has asked for a pause (`Retry-After`). */
   #notBeforeMs = 0;
   #failures = 0;
   #isEnding = false;
@@ -67,7 +68,10 @@ export class SpanOutbox implements SpanProcessor {
   #refused = 0;
   exportedSpans = 0;
   reroutedSpans = 0;
-  /** Flushes that wait until `target` spans are exported, lost or paused. `close` resolves all of them. */
+  /**
+   * The pending flushes. Each waits until `target` spans are exported, lost or waiting for a retry. `close` resolves
+   * all of them.
+   */
   #waiters: { readonly target: number; readonly resolve: () => void }[] = [];
 
   constructor(
@@ -100,7 +104,7 @@ export class SpanOutbox implements SpanProcessor {
     return this.#accepted - this.exportedSpans - this.#lost;
   }
 
-  /** Spans that wait for the end of a pause. */
+  /** The number of spans that are waiting for the next retry. */
   get pausedSpans(): number {
     return this.#pause === undefined ? 0 : this.#encodedSpans;
   }
@@ -132,8 +136,8 @@ export class SpanOutbox implements SpanProcessor {
   }
 
   /**
-   * Sends the remaining spans and then closes. Each gets one more attempt, and another one only if the collector asks for a pause. There is no time
-   * limit; a caller that cannot wait calls `close`.
+   * Sends the remaining spans and then closes. Each batch is tried once more, and is retried only if the collector
+   * answers with `Retry-After`. There is no time limit, so a caller that cannot wait must call `close`.
    */
   async shutdown(): Promise<void> {
     this.#isEnding = true;
@@ -247,7 +251,10 @@ export class SpanOutbox implements SpanProcessor {
     this.#wake();
   }
 
-  /** Ends the pause, unless the collector asked for it. */
+  /**
+   * Retries at once instead of waiting for the back-off, unless the collector has asked for the pause with
+   * `Retry-After`.
+   */
   #retryNow(): void {
     if (this.#pause !== undefined && performance.now() >= this.#notBeforeMs) this.#endPause();
   }
@@ -260,9 +267,9 @@ export class SpanOutbox implements SpanProcessor {
   }
 
   /**
-   * The number of spans for which a flush no longer waits. Paused spans normally count as settled, so that a flush does
-   * not wait for an unavailable collector. They do not count while the fallback route is in use, or during a shutdown,
-   * which waits out a pause that the collector asked for.
+   * The number of spans for which a flush no longer waits. This normally includes spans that await a retry, so that a
+   * flush does not wait for an unavailable collector. Such spans are excluded while the fallback route is in use. They
+   * are also excluded during a shutdown, which waits out a pause that the collector has asked for.
    */
   get #settled(): number {
     const waits = this.#isEnding || this.route.isAway;
@@ -282,7 +289,7 @@ export class SpanOutbox implements SpanProcessor {
   }
 }
 
-/** The URL to which a sink's spans go. */
+/** Returns the URL to which spans for this collector are posted. */
 export function spansUrl({ url, tracesUrl }: TelemetrySink): string {
   return tracesUrl ?? `${url}/v1/traces`;
 }

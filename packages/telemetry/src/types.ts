@@ -1,4 +1,7 @@
-/** Options and counters of a node's telemetry (create.ts), and the spans that the intake reads. */
+/**
+ * The types of the options and counters of a node's telemetry (create.ts), and of the spans that the console decodes
+ * from OTLP requests.
+ */
 
 export interface TelemetryOptions {
   readonly serviceName: string;
@@ -14,18 +17,27 @@ export interface TelemetryOptions {
   readonly sinks: readonly TelemetrySink[];
   /** Share of root traces to sample, from 0 to 1. Default 1. Nodes set it from OTEL_TRACES_SAMPLER_ARG. */
   readonly sampleRatio?: number;
-  /** Whether spans with a parent are sampled if their parent is. Otherwise `sampleRatio` decides on them too. Default true. */
+  /**
+   * If true, a span with a parent is sampled exactly when its parent is. If false, `sampleRatio` applies to such spans
+   * too. Default true.
+   */
   readonly samplesByParent?: boolean;
-  /** Further attributes of the resource. They can replace the service's name and version, but not what identifies the node. */
+  /**
+   * Further attributes of the OpenTelemetry resource. They can override the service's name and version, but not the
+   * attributes that identify the node.
+   */
   readonly resourceAttributes?: Readonly<Record<string, string>>;
   /**
    * The interval between exports of metrics; 0 disables them. Default 60,000, as in OpenTelemetry. An interval of
    * 10,000 costs an idle node 0.002 of a core.
    */
   readonly metricsIntervalMs?: number;
-  /** The application's own OpenTelemetry SDK, which gets all spans instead of the sinks. */
+  /**
+   * The application's own OpenTelemetry SDK. If it is set, it receives all spans, and the collectors in `sinks` receive
+   * none.
+   */
   readonly tracerProvider?: { getTracer(name: string, version?: string): object } | undefined;
-  /** Limits for each sink. Default DEFAULT_SINK_LIMITS. */
+  /** The limits of the exporter for each collector. Default DEFAULT_SINK_LIMITS. */
   readonly limits?: Partial<SinkLimits>;
   /** Called when a collector stops accepting telemetry, and when it recovers. */
   readonly onExportReport?: (report: ExportReport) => void;
@@ -33,7 +45,7 @@ export interface TelemetryOptions {
 
 /** Reports that a collector has failed or recovered. The report contains no secrets. */
 export interface ExportReport {
-  /** The name of the sink. */
+  /** The collector's name (`TelemetrySink.name`). */
   readonly sink: string;
   readonly signal: "traces" | "metrics";
   readonly url: string;
@@ -45,9 +57,12 @@ export interface ExportReport {
   readonly status: number | undefined;
 }
 
-/** Limits the memory and the time of one sink. */
+/** The queue size and timeouts of the exporter for one collector. */
 export interface SinkLimits {
-  /** Largest number of ended spans in a sink, including those that are being sent. Further spans are dropped and counted. */
+  /**
+   * The maximum number of spans that are queued for one collector, including those that are being sent. Further spans
+   * are dropped and counted.
+   */
   readonly queueSpans: number;
   /** Pause between two exports while less than a full batch is waiting. */
   readonly exportDelayMs: number;
@@ -57,7 +72,10 @@ export interface SinkLimits {
   readonly identityWaitMs: number;
 }
 
-/** A collector. If two sinks send their spans to the same URL, only the first is used. */
+/**
+ * A collector to which a node exports its telemetry. If two collectors have the same URL for spans, only the first is
+ * used.
+ */
 export interface TelemetrySink {
   readonly name: string;
   readonly url: string;
@@ -66,7 +84,7 @@ export interface TelemetrySink {
   readonly tracesUrl?: string;
   /** If false, the collector gets only spans and no metrics. */
   readonly metrics?: boolean;
-  /** Replaces `exportTimeoutMs` of the limits. */
+  /** Overrides `SinkLimits.exportTimeoutMs` for this collector. */
   readonly timeoutMs?: number;
   /** A fallback route over the mesh, for batches that the collector did not answer over HTTP. */
   readonly route?: BatchRoute;
@@ -75,8 +93,8 @@ export interface TelemetrySink {
 }
 
 /**
- * The outcome of offering a batch. `taken` means that the collector has the batch, and `lost` that it will never accept
- * it. With `later`, the sink keeps the batch and tries again.
+ * The outcome of sending a batch over the fallback route. `taken` means that the collector has the batch, and `lost`
+ * that the batch will never be accepted. With `later`, the exporter keeps the batch and tries again.
  */
 export type RouteAnswer = "taken" | "lost" | "later";
 
@@ -92,7 +110,10 @@ export interface BatchRoute {
 export interface SinkStats {
   readonly name: string;
   readonly exportedSpans: number;
-  /** Spans that were lost because the queue was full, the collector refused them or the sink was shut down. */
+  /**
+   * The number of spans that were lost because the queue was full, the collector refused them, or the exporter was shut
+   * down.
+   */
   readonly droppedSpans: number;
   /** Spans that are being sent, or wait for their first or another attempt. */
   readonly queuedSpans: number;

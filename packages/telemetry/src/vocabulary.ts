@@ -57,7 +57,7 @@ export const BOOT_STEPS = [
 export const ATTR = {
   serviceName: "service.name",
   serviceVersion: "service.version",
-  /** The node's id, under the name that other tools know. */
+  /** The node's id, under OpenTelemetry's standard key, which other tools recognize. */
   serviceInstanceId: "service.instance.id",
   processPid: "process.pid",
   meshId: "mesh.id",

@@ -1,15 +1,17 @@
 /**
- * A collector for tests. It runs in the test's process, on a loopback port, which is a free one unless the test names it.
+ * A fake OTLP collector for tests. It runs in the test's process on a loopback port. Unless the test specifies the
+ * port, a free one is chosen. The mode selects how it answers:
  *
  * - `ok` answers 200.
- * - `partial` answers 200 and says that it rejected one span.
- * - `refuse` answers 401, and `page` 200 with a web page.
- * - `elsewhere` names another URL, with a password and a key.
+ * - `partial` answers 200 and reports one rejected span.
+ * - `refuse` answers 401.
+ * - `page` answers 200 with a web page.
+ * - `elsewhere` redirects to a URL that contains a password and a key.
  * - `busy` answers 503 and asks for a pause of a second.
  * - `hang` reads the request and never answers.
  * - `trickle` sends one byte every 50 ms without end, so that an idle timeout never fires.
  *
- * Owner: the test. `close` ends it with all its connections.
+ * Owner: the test. `close` ends the collector and all its connections.
  */
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -127,7 +127,8 @@ test("small meshes whose views cannot all be full become as idle as others", () 
       return (requests() - before) / (10 * count);
     }),
   );
-  // Only one or two nodes get refusals: ten each, plus pending ones.
+  // The rate stays low because only one or two nodes have their neighbour requests refused. Each of them is refused ten
+  // times, plus the requests that were already pending.
   expect(most(rates)).toBeLessThan(6);
 });
 

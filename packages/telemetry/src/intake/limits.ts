@@ -3,7 +3,11 @@
  * A small body can need much more memory once decoded: an empty message takes two bytes on the wire and about sixty in memory.
  */
 
-/** Meshwork's own exporters send at most 512 spans with 64 attributes and 32 events each. The SDK's default for other programs is 128. */
+/**
+ * The default limits for one OTLP request. For comparison, meshwork's own exporters send at most 512 spans with 64
+ * attributes and 32 events each. In other programs, the OpenTelemetry SDK allows 128 attributes and 128 events by
+ * default.
+ */
 export const DEFAULT_INTAKE_LIMITS = {
   maxResources: 1_000,
   maxSpans: 20_000,
@@ -12,7 +16,7 @@ export const DEFAULT_INTAKE_LIMITS = {
   maxAttributes: 256,
   maxEvents: 256,
   maxBuckets: 512,
-  /** Nesting of arrays and maps in an attribute's value. */
+  /** The maximum nesting depth of arrays and maps in an attribute's value. */
   maxDepth: 8,
 };
 
@@ -23,7 +27,10 @@ export function checkLimit(count: number, limit: number, what: string): void {
   if (count > limit) throw new RejectedPartError(`more than ${limit} ${what}`);
 }
 
-/** The request is invalid. The decoders in this folder throw no other error, and the HTTP layer answers with 400. */
+/**
+ * Thrown if an OTLP request is invalid. The decoders in this folder throw no other error, and the HTTP layer answers it
+ * with status 400.
+ */
 export class IntakeError extends Error {
   constructor(message: string, options?: { cause?: unknown }) {
     super(message, options);
@@ -31,13 +38,13 @@ export class IntakeError extends Error {
   }
 }
 
-/** One part of a readable request is invalid. The other parts can still be accepted. */
+/** Thrown if one part of a well-formed request, such as a span, is invalid. The other parts can still be accepted. */
 export class RejectedPartError extends IntakeError {}
 
 /** Called for each part that a decoder leaves out. */
 export type OnRejected = (error: RejectedPartError) => void;
 
-/** The default of the decoders: one bad part makes the whole request invalid. */
+/** The decoders' default `OnRejected`. It rethrows the error, so that one invalid part fails the whole request. */
 export const rejectWhole: OnRejected = (error) => {
   throw error;
 };

@@ -1,10 +1,10 @@
 /**
- * Decodes `POST /v1/metrics` in protobuf: an ExportMetricsServiceRequest becomes a
- * list of points (opentelemetry-proto 1.x, metrics/v1/metrics.proto).
+ * Decodes `POST /v1/metrics` in protobuf: an ExportMetricsServiceRequest becomes a list of points (opentelemetry-proto
+ * 1.x, metrics/v1/metrics.proto).
  *
- * Sums, gauges and histograms with explicit bounds are read. Exponential histograms, summaries and exemplars are skipped.
- * The points of the first two are counted.
- * A metric's name and unit may follow its points on the wire. They are therefore added to the points at the end of the metric.
+ * Sums, gauges and histograms with explicit bounds are read. Exponential histograms and summaries are skipped, and the
+ * number of their points is reported. Exemplars are ignored. A metric's name and unit may follow its points on the
+ * wire, so they are added to the points only when the whole metric has been read.
  */
 import type { BinaryReader } from "@bufbuild/protobuf/wire";
 import type { AttributeValue } from "../types.js";
@@ -87,7 +87,7 @@ function readMetric(reader: BinaryReader, parentEnd: number, limits: IntakeLimit
     else if (tag === ((5 << 3) | wire.BYTES)) data = readData(reader, end, "gauge", data, limits);
     else if (tag === ((7 << 3) | wire.BYTES)) data = readData(reader, end, "sum", data, limits);
     else if (tag === ((9 << 3) | wire.BYTES)) data = readData(reader, end, "histogram", data, limits);
-    // An exponential histogram or a summary.
+    // Fields 10 and 11 hold an exponential histogram and a summary, which are not supported.
     else if (tag === ((10 << 3) | wire.BYTES) || tag === ((11 << 3) | wire.BYTES)) onSkipped(countPoints(reader, end));
     else wire.skipField(reader, tag);
   });

@@ -88,7 +88,10 @@ function readSpan(reader: BinaryReader, end: number, resource: wire.AttributeRec
   };
 }
 
-/** Returns undefined for a root span. Some senders write eight zeros for that. */
+/**
+ * Reads the parent's span id. Returns undefined for a root span, whose parent id is empty or, from some senders, eight
+ * zero bytes.
+ */
 function readParentId(reader: BinaryReader): string | undefined {
   const start = reader.pos;
   if (reader.uint32() === 0) return undefined;

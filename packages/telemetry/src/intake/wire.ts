@@ -28,7 +28,7 @@ function attributeValue(value: NestedValue): AttributeValue | undefined {
   return JSON.stringify(value);
 }
 
-/** Sets an own property, even for the key `__proto__`. If a key occurs twice, the last value counts. */
+/** Sets an own property, even for the key `__proto__`. If a key occurs twice, the last value wins. */
 function setOwn<T>(record: Record<string, T>, key: string, value: T): void {
   if (key === "__proto__")
     Object.defineProperty(record, key, { value, enumerable: true, configurable: true, writable: true });
@@ -86,7 +86,7 @@ export function readMessage(reader: BinaryReader, parentEnd: number, read: (tag:
   readFields(reader, messageEnd(reader, parentEnd), read);
 }
 
-/** `read` gets the tag of each field, and reads or skips its value. */
+/** Calls `read` with the tag of each field up to `end`. `read` must read or skip the field's value. */
 export function readFields(reader: BinaryReader, end: number, read: (tag: number, end: number) => void): void {
   while (reader.pos < end) read(reader.uint32(), end);
   checkEnd(reader, end);
@@ -201,10 +201,9 @@ function readMap(reader: BinaryReader, parentEnd: number, limits: IntakeLimits, 
 }
 
 /**
- * Encodes the console's answers to OTLP/HTTP requests in protobuf.
- *
- * Encodes an ExportTraceServiceResponse or an ExportMetricsServiceResponse, which have the same form: field 1 is the partial success, with the number
- * of rejected spans or points and the reason. If nothing was rejected, the answer has no bytes.
+ * Encodes the console's answer to an OTLP/HTTP export request in protobuf. ExportTraceServiceResponse and
+ * ExportMetricsServiceResponse have the same form: field 1 is the partial success, with the number of rejected spans or
+ * points and the reason. If nothing was rejected, the answer is empty.
  */
 export function encodeExportResponse(rejected: number, reason: string): Uint8Array {
   if (rejected === 0) return new Uint8Array();

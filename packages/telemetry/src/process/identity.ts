@@ -1,8 +1,9 @@
 /**
- * Identifies a process by its pid and start time. The system reuses pids: after a reboot, for other programs, and for the first process of
- * every container. So no signal is sent by pid alone, and a file that names its owner contains a ProcessMark.
+ * Identifies a process by its pid and start time. A pid alone is ambiguous, because the system reuses pids: after a
+ * reboot, for other programs, and for the first process of every container. The start time is therefore checked before
+ * a signal is sent, and a file that records its owning process stores both values (`ProcessMark`).
  *
- * Linux reads /proc, and other platforms run `ps`.
+ * On Linux this module reads /proc, and on other platforms it runs `ps`.
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -23,10 +24,13 @@ export interface ProcessInfo {
   readonly command: string;
 }
 
-/** Names a process in a file. */
+/** The pid and start time by which a file, such as a lock file, identifies a process. */
 export interface ProcessMark {
   readonly pid: number;
-  /** Its start time. Empty if the system did not reveal it. Undefined in files of version 0.1, which contain only a pid. */
+  /**
+   * The process's start time. Empty if the system did not reveal it. Undefined in files of version 0.1, which contain
+   * only a pid.
+   */
   readonly start?: string | undefined;
 }
 
@@ -52,12 +56,15 @@ export function isSameProcess(pid: number, startTime: string): boolean {
   return now !== undefined && isSameStart(now, startTime);
 }
 
-/** Files of version 0.1 contain the clock ticks without the boot id. */
+/**
+ * Whether two start times match. `known` may lack the boot id, because files of version 0.1 contain only the clock
+ * ticks.
+ */
 function isSameStart(now: string, known: string): boolean {
   return now === known || now.startsWith(`${known}@`);
 }
 
-/** Returns the mark that identifies a running process, or undefined if the process has ended. */
+/** Returns the pid and start time of a running process, or undefined if the process has ended. */
 export function markOf(pid: number): Required<ProcessMark> | undefined {
   const info = readProcess(pid);
   if (info === undefined) return answersSignals(pid) ? { pid, start: "" } : undefined;
@@ -68,7 +75,10 @@ export function ownMark(): ProcessMark {
   return { pid: process.pid, start: readStartTime(process.pid) ?? "" };
 }
 
-/** Reads a mark from parsed JSON. A plain number is the pid in a file of version 0.1. Undefined if the value names no process. */
+/**
+ * Reads a `ProcessMark` from parsed JSON. A plain number is accepted as a pid, because version 0.1 wrote that format.
+ * Returns undefined if the value contains no valid pid.
+ */
 export function parseMark(value: unknown): ProcessMark | undefined {
   const { pid, start } = (typeof value === "object" ? (value ?? {}) : { pid: value }) as {
     pid?: unknown;
@@ -79,19 +89,22 @@ export function parseMark(value: unknown): ProcessMark | undefined {
 }
 
 /**
- * Whether the process that a file names still runs. If this cannot be known, a process with the same pid counts as the same one.
- * A process in another container is not visible, so it counts as ended.
+ * Whether the process with this pid and start time still runs. If the start times cannot be compared, any process with
+ * this pid is assumed to be that process. A process in another container is not visible, so it is reported as ended.
  */
 export function isRunning({ pid, start }: ProcessMark): boolean {
-  // This process always writes its start time. A mark with this pid but no start time is therefore from an earlier
-  // process.
+  // This process always records its start time. A `ProcessMark` with this pid but no start time is therefore from an
+  // earlier process.
   if (start === undefined && pid === process.pid) return false;
   const now = readProcess(pid);
   if (now === undefined) return answersSignals(pid);
   return now.alive && (!start || isSameStart(now.startTime, start));
 }
 
-/** EPERM means that the process exists and belongs to another user. */
+/**
+ * Whether a process with this pid exists, tested with signal 0. EPERM means that the process exists but belongs to
+ * another user.
+ */
 function answersSignals(pid: number): boolean {
   try {
     return process.kill(pid, 0);
@@ -120,7 +133,10 @@ function readFromProc(pid: number): ProcessInfo | undefined {
   }
 }
 
-/** The name is in parentheses and may contain any characters, so fields are counted after the last ')'. See proc(5). */
+/**
+ * Parses the content of `/proc/<pid>/stat`. The process's name is in parentheses and may contain any characters, so
+ * fields are counted from the last ')'. See proc(5).
+ */
 export function parseStat(line: string): Pick<ProcessInfo, "parentPid" | "startTime" | "alive" | "name"> | undefined {
   const open = line.indexOf("(");
   const close = line.lastIndexOf(")");
@@ -175,7 +191,10 @@ export function readFromPs(pid: number): ProcessInfo | undefined {
   }
 }
 
-/** `lstart` always has five words ("Fri Nov 20 13:31:00 2026"), in every locale. */
+/**
+ * Parses a line of output from `ps`. The start time (`lstart`) has five words in every locale, as in "Fri Nov 20
+ * 13:31:00 2026".
+ */
 export function parsePs(pid: number, line: string): ProcessInfo | undefined {
   const match = /^(\d+)\s+(\S+)\s+(\S+\s+\S+\s+\S+\s+\S+\s+\S+)\s+(.*)$/s.exec(line.trim());
   if (match === null) return undefined;

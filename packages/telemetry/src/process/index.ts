@@ -1,6 +1,6 @@
 /**
- * What a process knows about itself and others on its machine. This module is here because both `node` and `supervisor` use it, and neither
- * may import the other.
+ * Helpers that identify processes and handle stop signals. They are in the telemetry package because both `node` and
+ * `supervisor` use them, and neither of those packages may import the other.
  */
 
 export {

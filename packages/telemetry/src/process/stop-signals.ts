@@ -1,16 +1,18 @@
 /**
- * The signals that ask a process to stop. SIGHUP is one of them if it means that the terminal was closed, but not under `nohup`.
+ * Decides which signals stop a process. SIGHUP should stop it when its terminal is closed, but not if it runs under
+ * `nohup`.
  *
- * `nohup` lets a program ignore SIGHUP. Node.js undoes this when it starts, before any JavaScript runs, so no process can read it from its own state.
- * But `nohup` also leaves no terminal as standard stream, and the output goes to a file:
+ * `nohup` sets SIGHUP to be ignored. Node.js resets that setting before any JavaScript runs, so a program cannot detect
+ * `nohup` from it. But `nohup` also redirects the standard streams away from the terminal, so this module decides by
+ * those streams:
  *
  * | standard output and error | standard input | SIGHUP |
  * |---|---|---|
- * | a terminal, a pipe or a socket | | stops |
+ * | a terminal, a pipe or a socket | anything | stops |
  * | files | a terminal (Linux) | stops |
- * | files | | is ignored |
+ * | files | anything else | is ignored |
  *
- * On macOS, `nohup` keeps the terminal as standard input, so this does not count there.
+ * On macOS, `nohup` keeps the terminal as standard input, so standard input is not checked there.
  */
 import { fstatSync } from "node:fs";
 import { constants } from "node:os";
@@ -19,8 +21,9 @@ import { isatty } from "node:tty";
 const ignore = (): void => {};
 
 /**
- * Returns the signals that the caller should handle. If SIGHUP is not one of them, this process ignores it from now on.
- * A shell sends SIGHUP to all processes of a job. A process that ends with its parent (`isChild`) leaves the decision to the parent.
+ * Returns the stop signals that the caller should handle. If SIGHUP is not among them, this process ignores it from now
+ * on. A process that ends with its parent (`isChild`) always ignores SIGHUP. The shell sends that signal to the parent
+ * too, and the parent decides whether both stop.
  */
 export function stopSignals(isChild = false): readonly NodeJS.Signals[] {
   if (!isChild && !outlivesHangup()) return ["SIGINT", "SIGTERM", "SIGHUP"];
