@@ -14,14 +14,14 @@
  * A job on its way through a group:
  *
  * 1. `programs/work.ts` calls `Groups.join` (`groups/groups.ts`). The new `GroupMember` opens a stream to the keeper
- *    that `groups/election.ts` names as the leader.
+ *    that `groups/election.ts` chooses as the leader.
  * 2. There, `groups/group-leaders.ts` starts a `GroupLeader`. Its `TopicSource` loads the group's position, and its
  *    `Backlog` reads the events that are not done.
- * 3. `GroupCore` decides which member runs which job. The member runs the handler, and sends the result back.
+ * 3. `GroupCore` decides which worker runs which job. The worker runs the handler, and sends the result back.
  * 4. The leader adds the event to the group's position, and stores it as a record (`state/record-store.ts`). A job that
  *    keeps failing goes to the group's topic of failed events.
  *
- * The roster of sites and the question whether a topic is complete begin in `sites/site-service.ts`.
+ * The code for the roster of sites and for completeness checks starts in `sites/site-service.ts`.
  *
  * A new feature needs a `Topic` and the building blocks in `state/`: `follow` reads live, `LatestValues` holds the
  * newest value of each key, and `Cursor` remembers how far a consumer has read.

@@ -1,13 +1,13 @@
 /**
- * Derives one topic from another one, for as long as this node holds the lease for the two topics.
+ * Derives one topic from another topic, for as long as this node holds the lease (a mesh-wide lock) for the two topics.
  *
- * 1. Each result names the source events that it marks as processed. Events that no stored result names are read again,
- *    so no event is left out or gets two results.
- * 2. Results have the order in which their events were read, even if the function is slow or fails.
- * 3. A node that gets the lease first fences off the former owner (`result-writer.ts`), and then asks the keepers which
- *    source events are processed.
+ * 1. Each result lists the source events that it marks as processed. Source events that no stored result lists are read
+ *    again, so no event is left out or gets two results.
+ * 2. Results have the order in which their events were read, even if the program's callback is slow or fails.
+ * 3. A node that acquires the lease first fences off its previous holder (`result-writer.ts`), and then asks the
+ *    keepers which source events are processed.
  *
- * Owner: DerivedTopics, which ends it with `close`. Bounds: one event in the function, and an Outbox.
+ * Owner: DerivedTopics, which ends it with `close`. Bounds: one event in the callback, and an Outbox.
  */
 import { type Clock, encodePosition, MAX_EVENT_BYTES } from "@meshwork/log";
 import {

@@ -1,16 +1,17 @@
 /**
- * Stores the results of a derivation so that the next owner of the lease finds every result that will ever be read.
+ * Stores the results of a derivation so that a node that takes over finds all earlier results, and does not duplicate
+ * them.
  *
- * 1. Before a node loads the derivation's progress, it claims the derivation at every keeper. From then on, these
- *    keepers take no new results from a former owner (`topics/storage/claims.ts`).
+ * 1. Before a node loads the derivation's progress, it claims exclusive write access at every keeper. From then on,
+ *    these keepers refuse results from nodes that ran the derivation earlier (`topics/storage/claims.ts`).
  * 2. Results go to the other keepers first, and only then to this node's disk. A node that returns after a crash or a
- *    split therefore brings no results that the keepers have not accepted.
+ *    network split therefore brings no results that the keepers have not accepted.
  * 3. If no other keeper confirms the results, a node that keeps the topic stores them alone. Any other node drops them.
  * 4. If a stream breaks or a new keeper appears, the writer fails, and the derivation begins again with rule 1.
  * 5. A keeper that is slow or cannot store results is left out for `LEFT_OUT_MS`. Replication brings it up to date.
  *
- * A result is made twice only if the next owner reaches none of the keepers that have it. Keepers of earlier versions
- * ignore claims, but rule 2 holds with them too.
+ * A result is computed twice only if the node that takes over reaches no keeper that has the result. Keepers of earlier
+ * versions ignore claims, but rule 2 holds with them too.
  *
  * Owner: a Derivation while it holds its lease. It ends the writer with `close`. Bound: one stream for each keeper.
  */

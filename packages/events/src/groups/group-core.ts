@@ -1,17 +1,17 @@
 /**
- * GroupCore decides which member of a group runs which job. A job is an event of the topic that is handed to a member.
- * The group's leader, the keeper that hands out the work, passes in what has happened and carries out the decisions
- * that come back. The core does no I/O, so the simulator runs the same code.
+ * GroupCore decides which worker (`member` in the code) of a group runs which job. A job is an event of the topic that
+ * is handed to a worker. The group's leader, the keeper that hands out the work, passes in what has happened and
+ * carries out the decisions that come back. The core does no I/O, so the simulator runs the same code.
  *
- * 1. A job runs at one member at a time. Of the jobs with the same key, only the first unfinished job is handed out. An
+ * 1. A job runs at one worker at a time. Of the jobs with the same key, only the first unfinished job is handed out. An
  *    unordered group ignores keys.
  * 2. A job leaves the core when it is done, or when it has used up its retries and its dead letter is stored. A job
- *    that keeps crashing its members is dead-lettered too.
- * 3. A member that loses its connection keeps its jobs until it reconnects or is known to be gone.
- * 4. A new leader hands out nothing until each member of the previous leader has rejoined or is gone, because those
- *    members may still be running jobs.
- * 5. A job can crash the leader together with its member. After such a crash, the next leader watches its first jobs:
- *    it stores their attempts before it hands them out, so that rule 2 holds across leaders.
+ *    that keeps crashing its workers is dead-lettered too.
+ * 3. A worker that loses its connection keeps its jobs until it reconnects or is known to be gone.
+ * 4. A new leader hands out nothing until each worker of the previous leader has rejoined or is gone, because those
+ *    workers may still be running jobs.
+ * 5. A job can crash the leader together with its worker. After such a crash, the next leader stores the attempt counts
+ *    of its first jobs before it hands them out, so that rule 2 holds across leaders.
  */
 import { invariant } from "@meshwork/protocol";
 import type { JobAttempts } from "../state/record-format.js";

@@ -4,8 +4,8 @@
  * 1. The target stores events together with their position, and only if its position is the one that the sink expects.
  * 2. The sink asks for the target's position after each failure or refused batch, and regularly while it is idle.
  * 3. If that position is not the expected one, the sink reads the topic again from there.
- * 4. If another sink has moved the position forward, this sink is a spare. A spare takes over when events have waited
- *    from one check to the next. This rule only saves work: rule 1 alone prevents duplicates.
+ * 4. If another sink has moved the position forward, this sink goes on standby. It takes over again if the same events
+ *    stay unstored from one check to the next. This rule only saves work: rule 1 alone prevents duplicates.
  * 5. The read stays open while the target fails, so that keepers see the lag grow.
  *
  * Owner: the caller of `run`. Bounds: one Intake and one TargetLink.

@@ -1,18 +1,18 @@
 /**
  * Asks writers where their logs end, and stores each answer in the roster as a watermark.
  *
- * 1. An answer becomes a watermark only when a keeper has its events. So a writer that returns with a backlog and is
- *    cut off again keeps its earlier watermark.
- * 2. While a writer's events are still arriving, its oldest and its newest answer are remembered. The keeper reaches
- *    the oldest answer eventually, however fast the writer appends.
- * 3. A member that is not an expected writer gets a record only if it has events. Until those events are stored, its
- *    watermark has the time 0, so that the topic goes on waiting for it after a restart.
+ * 1. An answer becomes a watermark only when a keeper has all events that the answer covers. So a writer that returns
+ *    with a backlog and is cut off again keeps its earlier watermark.
+ * 2. While a writer's events are still arriving, its oldest and its newest answer are remembered. The oldest answer
+ *    eventually becomes a watermark, however fast the writer appends.
+ * 3. A member that is not an expected writer gets a watermark only if it has events. Until those events are stored, its
+ *    watermark has the time 0, so that the topic stays incomplete even if this keeper restarts.
  * 4. A watermark that cannot be stored, as on a full disk, stays valid in memory for as long as this keeper runs.
  * 5. Most members have no events in most topics. Only the time of such an empty answer is needed, so it is cached
  *    separately and for longer.
  *
  * Owner: RosterKeeper. Bounds: the answers of `MAX_WRITERS` pairs of a topic and a site, `MAX_EMPTY` times of empty
- * answers, and `PARALLEL` questions. Each running request has at most `PARALLEL` questions in the queue.
+ * answers, and `PARALLEL` queries. Each running request has at most `PARALLEL` queries in the queue.
  */
 
 import { setMaxListeners } from "node:events";

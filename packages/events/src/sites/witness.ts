@@ -4,8 +4,8 @@
  * 1. Only changes are stored: the first contact, a departure, a return, and a new version or label.
  * 2. A first contact, and the return of a keeper or of a retired site, are stored at once. Other changes of one site
  *    are stored at most every 15 minutes.
- * 3. A heartbeat says that all sites that are stored as present were still there. So its time is never later than a
- *    departure that has not been stored yet.
+ * 3. A heartbeat certifies that all sites stored as present were still connected at the heartbeat's time. A heartbeat
+ *    is therefore never dated after a departure that has not been stored yet.
  *
  * Owner: RosterKeeper. Bound: one unstored contact for each site of the roster.
  */

@@ -1,11 +1,14 @@
 /**
- * Encodes the successive states of a group or reader as a chain: a whole record, and then increments.
+ * Encodes the successive states of a group or reader as a chain: a whole record, followed by increments that hold only
+ * the changes.
  *
- * 1. A chain begins with a whole record. The next chain begins when `IncrementBudget` is used up, or when the members,
- *    the parked keys or the skipped events change.
- * 2. Each increment of a chain has a slot of its own, which is a part of its key. So a compaction keeps all of them.
- * 3. The next chain uses the same slots again. Its whole record comes first, and contains the increments that it replaces.
- * 4. An increment leaves out the skipped events, because another leader of the group may not have skipped them.
+ * 1. A chain begins with a whole record. The next chain begins when `IncrementBudget` is used up, or when the workers,
+ *    the keys with a separate position, or the initially skipped events change.
+ * 2. Each increment of a chain has its own number (`slot`) in its event key, so compaction keeps all increments.
+ * 3. The next chain reuses the same keys. That is safe, because its whole record is written first and includes the
+ *    overwritten increments.
+ * 4. An increment omits the events that the group skipped when it began, because another leader of the group may not
+ *    have skipped them.
  *
  * Owner: a RecordStore. Bound: one copy of the last state.
  */

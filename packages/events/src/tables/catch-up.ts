@@ -1,12 +1,12 @@
 /**
- * Brings a table up to date with the keepers, and knows what the table may lack.
+ * Brings a table up to date with the keepers, and detects whether the table has missed events.
  *
- * 1. An attempt to catch up reads from all keepers, unless the table is current. Then it asks the keepers whether a
- *    limit has deleted events that the table lacks. A gap in the table's position cannot tell that: compaction and late
- *    events leave gaps too, and a writer whose events are all gone leaves no gap.
+ * 1. An attempt to catch up reads from all keepers, unless the table is current. Then it asks the keepers whether
+ *    retention has deleted events that the table lacks. A gap in the table's position does not show such a loss
+ *    reliably: compaction and late events leave gaps too, and a writer whose events are all gone leaves no gap.
  * 2. An attempt begins when the table opens, when the keepers change, and a while after a failed attempt.
- * 3. A limit deletes events only when new events arrive. If a keeper has such a limit, new events therefore cause
- *    another attempt.
+ * 3. Retention deletes events only when new events arrive. If a keeper has a retention limit, new events therefore
+ *    cause another attempt.
  * 4. Without a keeper, the table is not current.
  *
  * Owner: an OpenTable, which ends it with its signal. Bound: one attempt and one timer.

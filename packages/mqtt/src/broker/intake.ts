@@ -1,10 +1,11 @@
 /**
- * Takes the messages of this hub's clients, and gives them one order.
+ * Accepts the messages that this hub's clients publish, and puts them into a single order.
  *
- * 1. A message with QoS 1 or 2 is stored at once. Subscribers get it from the feed, when it is on the disk.
- * 2. A message with QoS 0 needs no disk. Subscribers get it as soon as they were offered all earlier messages, even if
- *    the disk is full. It is stored later, for other hubs and for programs, and the feed leaves it out.
- * 3. The log gets all messages in the order of their arrival.
+ * 1. A message with QoS 1 or 2 is stored at once. Subscribers receive it through the hub's live read of the topic
+ *    (`Feed`), once it is on the disk.
+ * 2. A message with QoS 0 needs no disk. Subscribers receive it as soon as all earlier messages are dispatched, even if
+ *    the disk is full. It is stored later, for other hubs and for programs, and the live read skips it.
+ * 3. All messages are appended to the log in the order of their arrival.
  *
  * Owner: the broker, which ends it with `close`. Bound: each connection limits its messages that are not stored yet.
  */

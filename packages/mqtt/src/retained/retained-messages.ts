@@ -1,9 +1,9 @@
 /**
- * The newest retained message of each MQTT topic, the same at all sites.
+ * Holds the newest retained message of each MQTT topic. All hubs converge on the same messages.
  *
  * 1. The change with the latest time wins.
  * 2. The state changes only at the moment in which subscribers are offered the change. So a new subscriber gets each
- *    change either as a retained message or as it comes, and nobody misses one.
+ *    change either as a retained message or as a live message, and misses none.
  *
  * Owner: the dispatcher, which ends it with `close`. Bounds: the hub's limits for retained messages.
  */

@@ -1,15 +1,15 @@
 /**
- * Everything that waits to be sent to one client, in one order: messages of every QoS, and the retained messages for
- * new subscriptions.
+ * Queues everything that waits to be sent to one client, in one order: messages of every QoS, and the retained messages
+ * for new subscriptions.
  *
  * 1. While the client's session reads the log, other items are held back. Each item is released when the read has
  *    passed all events that came before the item.
- * 2. If the queue is full, it still takes the last retained change of each topic, because the client must not keep an
+ * 2. If the queue is full, it still accepts the last retained change of each topic, because the client must not keep an
  *    old state. Such a change shares its payload with the retained message.
- * 3. The first retained messages of a subscription are looked up at once, and further ones only when it is their turn.
- *    A topic that has changed by then is left out, because its change follows in the queue.
+ * 3. The first retained messages of a subscription are looked up at once, and the rest only when the search reaches the
+ *    front of the queue. A topic that has changed by then is left out, because its change follows in the queue.
  *
- * Owner: an outbox. Bounds: the hub's limits for queues, one run for each filter, and `MAX_LATEST` changes.
+ * Owner: an outbox. Bounds: the hub's limits for queues, one search for each filter, and `MAX_LATEST` changes.
  */
 import { Queue } from "@meshwork/events";
 import type { Position } from "@meshwork/log";

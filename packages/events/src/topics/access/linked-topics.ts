@@ -1,12 +1,12 @@
 /**
- * Decides which topic a name means in a linked mesh. There can be two: a topic of this mesh, which the keepers of the
- * linked mesh store for it, and a topic of the linked mesh, which its link offers.
+ * Decides which topic a name means in a linked mesh. The name can mean this mesh's own topic, stored at the linked
+ * mesh's keepers, or a topic that the linked mesh owns and offers for reading.
  *
- * 1. If this mesh has events under the name, the name means its own topic. An offer never takes a name away from a
- *    program that uses it.
+ * 1. If this mesh has events under the name, the name means this mesh's own topic. A new offer therefore never changes
+ *    the meaning of a name that is in use.
  * 2. Otherwise the name means the offered topic.
- * 3. Without an offer, the name means a new topic of this mesh, if a node there keeps one for it. If no node does,
- *    reading is refused.
+ * 3. Without an offer, the name means a new topic of this mesh, if a node of the linked mesh is willing to keep it.
+ *    Otherwise reading is refused.
  *
  * Owner: Topics. Bound: `MAX_OWN` names, and the reads that wait for an answer.
  */

@@ -1,11 +1,12 @@
 /**
- * Says which members may write, read and keep a topic. Rights name types, and a member's pass proves its type. They
- * come from two places, and a member needs the permission of both:
+ * Decides which members may write, read and keep a topic. Rights are granted to node types, and a member's pass proves
+ * its type. Rights come from two sources, and a member needs the permission of both:
  *
- * 1. The signed rule of the topic, which every node knows and enforces. An open mesh proves no types, so no rule
- *    applies there.
- * 2. The options `keep` and `keeperTypes`, which only this node knows. The keeper's own type may always write and read,
- *    because other keepers copy the topic from it. In an open mesh, such a list lets in no other node at all.
+ * 1. The signed rule of the topic, which every node knows and enforces. In an open mesh, nodes cannot prove their type,
+ *    so no rule applies there.
+ * 2. The options `keep` and `keeperTypes`, which only this node knows. Nodes of this keeper's type may always write and
+ *    read, because other keepers need to replicate the topic. In an open mesh, a list of types in these options locks
+ *    out all other nodes.
  */
 import {
   type DirectoryEntry,

@@ -1,17 +1,17 @@
 /**
- * Keeps a copy of `mesh.groups.sales` in the bucket of the archived topic `sales`. So groups and named readers go on
- * after all keepers have lost their disks, and repeat only what they have done since the last copy.
+ * Backs up `mesh.groups.sales` to the bucket of the archived topic `sales`. So groups and named readers can resume
+ * after all keepers have lost their disks, and repeat only what they have done since the last backup.
  *
- * 1. A keeper runs a round when it starts or first uses the records. If the records have changed since, it runs another
- *    round each hour, and when it closes.
- * 2. A round downloads and stores the records of all copies that the keeper does not know. Records are merged, so their
- *    order does not matter.
- * 3. The round then uploads the newest record of each key under the next number, unless the last copy has exactly these
- *    records.
- * 4. The round deletes the earlier copies only after it has read the new copy back. Racing keepers therefore lose
- *    nothing.
- * 5. Reads of the records wait for the first round. They fail with that round if the keeper has no records at all,
- *    because each group would otherwise begin anew.
+ * 1. A keeper synchronises with the bucket (a "round") when it starts or first uses the records. If the records have
+ *    changed since, it runs another round each hour, and when it closes.
+ * 2. A round downloads and stores the records of all backups that the keeper does not know. Records are merged, so
+ *    their order does not matter.
+ * 3. The round then uploads the newest record of each key under the next number, unless the last backup has exactly
+ *    these records.
+ * 4. The round deletes the earlier backups only after it has read the new backup back. Keepers that upload concurrently
+ *    therefore lose nothing.
+ * 5. Reads of the records wait for the first round. If that round fails and the keeper has no records at all, the reads
+ *    fail too, because each group would otherwise begin anew.
  *
  * Owner: Topics, which ends it with `close`. Bound: one round and one state for each of `MAX_TOPICS` topics.
  */

@@ -2,9 +2,10 @@
  * Keeps the events of programs apart from the records that meshwork stores in the companions of a topic.
  *
  * 1. If a topic has a rule, programs may not append to its companions. A name such as `orders.payment.failed` stays
- *    open while `orders` has no group `payment`. Only keepers know the groups, so other nodes learn it from a refusal.
+ *    writable while `orders` has no group `payment`. Only keepers know the groups, so other nodes find out only when a
+ *    keeper refuses their events.
  * 2. Programs never append to the roster.
- * 3. Everywhere else the event is stored, with the label `isOfProgram`, so that it is never mistaken for a record.
+ * 3. Everywhere else the event is stored, with the flag `isOfProgram`, so that it is never mistaken for a record.
  *
  * Owner: Topics. Bound: one queue for each topic to which programs are appending.
  */

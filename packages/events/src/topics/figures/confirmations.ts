@@ -6,7 +6,7 @@
  * 2. Each answer of a keeper replaces the record with what the running keepers have reported. So events count as
  *    unconfirmed again if their keeper returns with an empty disk, under its old id or a new one.
  *
- * The record serves only figures and warnings. What a node pushes or deletes depends on current answers alone.
+ * The record is used only for statistics and warnings. What a node pushes or deletes depends on current answers alone.
  *
  * Owner: Unconfirmed. Bound: one position for each keeper.
  */

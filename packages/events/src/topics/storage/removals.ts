@@ -2,11 +2,11 @@
  * Removes the topics that a signed rule has deleted, and refuses their names (docs/topic-logs.md).
  *
  * 1. A name is refused from the moment at which its rule applies, until the rule is cleared and the files are gone.
- * 2. A removal first ends all users of the topic, then closes its log, and then deletes its files.
+ * 2. A removal first ends all uses of the topic, then closes its log, and then deletes its files.
  * 3. A removal that has begun is finished, even if the rule is cleared or the process crashes. The file `removals`
  *    lists the topics meanwhile. A partly deleted log must never open again.
- * 4. Companion topics are removed together with the topic that owns them. A topic that is only named like the failed
- *    events of a group stays.
+ * 4. Companion topics are removed together with the topic that owns them. A topic that is merely named like a
+ *    dead-letter topic is kept.
  *
  * Owner: Topics, which ends it with `close`. Bounds: the rules of each mesh, and the topics on this disk.
  */

@@ -1,11 +1,12 @@
 /**
- * Decides whether one topic may grow, by the free space of the disk on which its folder lies.
+ * Decides whether one topic may grow, based on the free space of the disk that holds its folder.
  *
- * 1. If the free space is below the reserve (`disk-space.ts`), the topic takes no events from other nodes.
- * 2. Below the floor, the topic takes no events at all. The floor is left free for the node's small files and for
- *    compactions.
- * 3. A topic may fill again what it has freed itself, down to `LAST_BYTES`. So a limit that the operator has lowered
- *    helps even if other programs have taken the rest of the disk.
+ * 1. If the free space is below the reserve for other programs (`reserveOf`), the topic refuses events from other
+ *    nodes.
+ * 2. Below a smaller minimum (`floorOf`), the topic refuses all events. That minimum is left free for the node's small
+ *    files and for compactions.
+ * 3. A topic may reuse space that it has freed itself, as long as `LAST_BYTES` stay free. So a limit that the operator
+ *    has lowered helps even if other programs have taken the rest of the disk.
  *
  * Owner: a Replica.
  */
