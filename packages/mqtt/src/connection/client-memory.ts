@@ -18,8 +18,8 @@ const SHARED_FROM_BYTES = 16 * 1024;
 /** This much memory is not counted, because the connection's fixed memory charge covers it. */
 const FREE_BYTES = 2 * 1024;
 /**
- * The queued messages are recounted exactly when their size has grown by this much, plus `WALK_BYTES_EACH` for each
- * message.
+ * The queued messages are recounted exactly when their size has grown by this much, or by `WALK_BYTES_EACH` per message
+ * if that is more.
  */
 const WALK_BYTES = 64 * 1024;
 const WALK_BYTES_EACH = 256;

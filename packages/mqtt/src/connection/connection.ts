@@ -57,7 +57,7 @@ export interface ConnectionOptions {
   readonly stream: Duplex;
   readonly framing?: Framing | undefined;
   readonly broker: Broker;
-  /** The anonymous identity whose limits apply to the connection until the client has logged in. */
+  /** Identifies the remote IP address, whose limits apply to the connection until the client has logged in. */
   readonly stranger: User;
   /** Returns a promise if the hub needs time to check the password. */
   readonly prepareLogin?: (connect: Connect, share: Share) => Promise<unknown> | undefined;
