@@ -14,12 +14,12 @@ use crate::errors::close_reason;
 use crate::queue::{DATAGRAM_BYTES, Kind};
 use crate::{ConnectionStats, Core, lock, runtime};
 
-/// What QUIC holds of one stream, and of all streams of a connection, until this library takes it.
+/// The receive windows: QUIC buffers this many bytes for one stream, and for all streams of a connection.
 pub const STREAM_WINDOW: u32 = 1 << 20;
 pub const WINDOW: u32 = 8 << 20;
-/// Streams that nobody reads, each of which widens the connection's window by its own. Further ones can hold the others back.
+/// Up to this many unread streams each add `STREAM_WINDOW` to the connection's window. More unread streams can stall the connection.
 const UNREAD_STREAMS: u32 = 64;
-/// Streams of a peer, in each direction, that JavaScript has not finished with.
+/// A peer can have this many unidirectional streams, and as many bidirectional streams, that JavaScript has not released.
 const STREAMS: usize = 1024;
 
 pub struct Conn {
@@ -38,7 +38,7 @@ struct Window {
 type Opened = (Option<SendStream>, Option<RecvStream>);
 
 impl Core {
-    /// Announces a connection to `to`, and then everything that its peer does with it.
+    /// Reports a new connection to the handle `to`, and starts the tasks that report its streams, its datagrams and its end.
     pub fn adopt(self: &Arc<Self>, kind: Kind, to: u32, handle: u32, connection: Connection) {
         let mut payload = BytesMut::from(connection.remote_id().as_bytes().as_slice());
         payload.extend_from_slice(connection.alpn());
@@ -104,7 +104,7 @@ impl Core {
         permit: Option<OwnedSemaphorePermit>,
     ) {
         let (handle, kind) = (self.next_handle(), if send.is_some() { Kind::BiStream } else { Kind::UniStream });
-        // Listed first: JavaScript may write as soon as it hears of the stream.
+        // Register the stream first, because JavaScript may write as soon as it gets the event.
         let unlisted = self.add_stream(handle, connection, send, Some(recv), permit);
         self.queue.push(kind, connection, handle, Bytes::new());
         if let Some(stream) = unlisted {
@@ -112,7 +112,7 @@ impl Core {
         }
     }
 
-    /// The handle of the new stream, or its negative if the peer allows no further stream yet. `Opened` follows then. 0: closed.
+    /// Returns the new stream's handle, or 0 if the connection is closed. At the peer's stream limit, the handle is negated, and `Opened` follows later.
     pub fn open(self: &Arc<Self>, connection: u32, bidirectional: bool) -> i32 {
         let Some(conn) = self.connection(connection) else { return 0 };
         let handle = self.next_handle();
@@ -144,7 +144,7 @@ impl Core {
         if data.len() > DATAGRAM_BYTES {
             return false;
         }
-        // Polled only once. `Connection::send_datagram` would drop older datagrams that JavaScript believes to be sent.
+        // Try only once. `Connection::send_datagram` would instead drop older datagrams, which JavaScript regards as sent.
         let attempt = pin!(conn.inner.send_datagram_wait(Bytes::copy_from_slice(data)));
         matches!(attempt.poll(&mut Context::from_waker(Waker::noop())), Poll::Ready(Ok(())))
     }
@@ -193,7 +193,7 @@ impl Core {
 }
 
 impl Conn {
-    /// What an unread stream holds back must not count against the others.
+    /// Widens the connection's window while a stream is unread, so that its buffered data does not stall the other streams.
     pub fn stream_is_unread(&self, is_unread: bool) {
         self.change_window(|window| {
             if is_unread {

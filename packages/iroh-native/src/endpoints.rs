@@ -22,9 +22,9 @@ use crate::queue::Kind;
 use crate::quiet::Quiet;
 use crate::{BindOptions, Core, lock, runtime};
 
-/// Handshakes in progress plus connections that JavaScript has not accepted yet. Further connections are refused.
+/// Limits the handshakes in progress plus the connections that JavaScript has not accepted yet. Further connections are refused.
 const PENDING_INBOUND: u32 = 256;
-/// Beyond this, a newcomer first has to prove its address. Handshakes that nobody goes on with then take no further places.
+/// With this many pending connections, a new peer must first prove its address. Packets with forged addresses then cannot fill the other slots.
 const UNPROVEN_INBOUND: u32 = 32;
 
 pub struct Bound {
@@ -97,7 +97,7 @@ impl Core {
             bound.pending.fetch_add(1, Ordering::Relaxed);
             let (core, bound) = (self.clone(), bound.clone());
             runtime().spawn(async move {
-                // A handshake fails if the peer asks for another protocol or gives up. Nobody waits for it.
+                // A handshake fails if the peer asks for another protocol or gives up. JavaScript does not need to know.
                 if let Ok(accepting) = bound.accept(incoming)
                     && let Ok(connection) = accepting.await
                 {
@@ -132,7 +132,7 @@ impl Core {
             target.addrs.insert(transport_address(address)?);
         }
         let (core, handle) = (self.clone(), self.next_handle());
-        // The lock is held until the attempt is listed, so that it cannot end before.
+        // Hold the lock until the attempt is registered, so that the task cannot try to remove it earlier.
         let mut attempts = lock(&self.attempts);
         let task = runtime().spawn(async move {
             let outcome = tokio::time::timeout(limit, bound.connect(target, &alpn)).await;
@@ -199,7 +199,7 @@ impl Core {
     }
 }
 
-/// `ip:port` or the URL of a relay.
+/// Parses `ip:port` or the URL of a relay.
 fn transport_address(text: &str) -> Result<TransportAddr> {
     match SocketAddr::from_str(text) {
         Ok(socket) => Ok(TransportAddr::Ip(socket)),
@@ -235,8 +235,8 @@ pub fn transport_config(
     max_streams: u32,
 ) -> Result<QuicTransportConfigBuilder> {
     let millis = |ms: u32| Duration::from_millis(ms.into());
-    // Fewer acknowledgements (`ack_frequency_config`) would save a tenth of the time of a request. But noq, also in 1.6.0, writes the frame that
-    // asks for them without looking for room, and can panic: with 1.4.0, five nodes ended in a soak with 600 new ones an hour.
+    // Fewer acknowledgements (`ack_frequency_config`) would save a tenth of the time of a request. They stay off because noq 1.6.0 writes
+    // the ACK_FREQUENCY frame without checking for room in the packet, and can then panic.
     Ok(QuicTransportConfig::builder()
         .max_idle_timeout(Some(millis(idle_timeout_ms).try_into().map_err(invalid)?))
         .default_path_max_idle_timeout(millis(path_idle_timeout_ms))

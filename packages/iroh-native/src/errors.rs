@@ -1,4 +1,4 @@
-//! What JavaScript learns about failures: a number for the type and, where there is one, a text or the peer's code.
+//! Encodes failures for JavaScript: a number for the kind of failure, and sometimes a message or the peer's error code.
 
 use std::error::Error;
 
@@ -9,7 +9,7 @@ use iroh::endpoint::{ConnectionError, ReadError, VarInt, WriteError};
 const NO_APPLICATION_PROTOCOL: u64 = 0x178;
 const TLS_ALERTS: std::ops::Range<u64> = 0x100..0x200;
 
-/// 0 unreachable, 1 timeout, 2 refused-alpn, 3 wrong-id, 4 closed.
+/// Returns why a dial failed: 0 unreachable, 1 timeout, 2 refused-alpn, 3 wrong-id, 4 closed.
 pub fn connect_code(error: &(dyn Error + 'static)) -> u32 {
     let mut next = Some(error);
     while let Some(error) = next {
@@ -27,7 +27,7 @@ pub fn connect_code(error: &(dyn Error + 'static)) -> u32 {
     0
 }
 
-/// 0 local; 1 by the peer, with its code and reason; 2 timeout; 3 lost, with a text.
+/// Returns why a connection ended: 0 closed locally, 1 closed by the peer (with its code and reason), 2 timeout, 3 lost (with a message).
 pub fn close_reason(error: &ConnectionError) -> (u32, Bytes) {
     match error {
         ConnectionError::LocallyClosed => (0, Bytes::new()),
@@ -58,7 +58,7 @@ fn number(code: VarInt) -> f64 {
     code.into_inner() as f64
 }
 
-/// The error with all its causes.
+/// Joins the messages of an error and of all its causes.
 pub fn chain(error: &(dyn Error + 'static)) -> String {
     let mut text = error.to_string();
     let mut next = error.source();

@@ -15,7 +15,7 @@ use tokio::sync::Notify;
 
 use crate::{Core, lock};
 
-/// Far below the 25 ms for which QUIC may hold back an acknowledgement.
+/// A loan lasts this long unless it is renewed. That is far below the 25 ms for which QUIC may delay an acknowledgement.
 pub const LOAN: Duration = Duration::from_millis(2);
 const SHORT_TURN: Duration = Duration::from_micros(500);
 
@@ -30,7 +30,7 @@ static IS_RENEWED: AtomicBool = AtomicBool::new(false);
 static ASKED: Notify = Notify::const_new();
 static THREAD: OnceLock<Thread> = OnceLock::new();
 
-/// Shared by all threads that load this library, and never stopped.
+/// All threads that load this library share this runtime. It never stops.
 pub fn runtime() -> &'static Runtime {
     static RUNTIME: OnceLock<Runtime> = OnceLock::new();
     RUNTIME.get_or_init(|| {
@@ -44,7 +44,7 @@ pub fn runtime() -> &'static Runtime {
 fn run() {
     loop {
         runtime().block_on(ASKED.notified());
-        // The borrower would not hear of tasks that are ready already.
+        // Run the ready tasks first, because they would not wake the borrower's event loop.
         let is_idle = runtime().run_ready();
         if grant(is_idle) {
             wait_for_return();
@@ -73,18 +73,18 @@ fn wait_for_return() {
     }
     let mut loan = lock(&CURRENT);
     if let Loan::Granted(core) = &*loan {
-        // Otherwise each packet would still wake its loop.
+        // Tell the borrower that its loan has ended. Otherwise each packet would still wake its event loop.
         core.queue.poke();
         *loan = Loan::None;
     }
 }
 
-/// Whether `core` has the loan. If nobody has it and `wants_it`, `core` is woken once it has.
+/// Returns whether `core` has the loan. With `wants_it`, also asks for a free loan, and `core` is woken when the loan is granted.
 pub fn has_loan(core: &Arc<Core>, wants_it: bool) -> bool {
     let mut loan = match CURRENT.try_lock() {
         Ok(loan) => loan,
         Err(TryLockError::Poisoned(poisoned)) => poisoned.into_inner(),
-        // Another borrower is in its turn.
+        // Another borrower is running the tasks right now.
         Err(TryLockError::WouldBlock) => return false,
     };
     if wants_it && matches!(*loan, Loan::None) {
@@ -94,7 +94,7 @@ pub fn has_loan(core: &Arc<Core>, wants_it: bool) -> bool {
     matches!(&*loan, Loan::Granted(to) if Arc::ptr_eq(to, core))
 }
 
-/// Only for the thread that has the loan.
+/// Extends the loan. Only the thread that has the loan may call this.
 pub fn renew() {
     IS_RENEWED.store(true, Ordering::Relaxed);
 }
@@ -112,7 +112,7 @@ pub fn take_turn(core: &Core) -> bool {
     goes_on
 }
 
-/// Does nothing if `core` has no loan and has not asked for one.
+/// Ends the loan of `core`, or withdraws its request for a loan.
 pub fn give_back(core: &Core) {
     let mut loan = lock(&CURRENT);
     if matches!(&*loan, Loan::Asked(to) | Loan::Granted(to) if std::ptr::eq(&**to, core)) {

@@ -1,4 +1,4 @@
-//! Events on their way to JavaScript. Any number of them needs one wake-up of the JavaScript thread, which then takes them all.
+//! The queue of events for JavaScript. One wake-up of the JavaScript thread delivers all queued events.
 
 use std::collections::VecDeque;
 use std::sync::Mutex;
@@ -7,13 +7,8 @@ use std::task::Waker;
 use std::time::Duration;
 
 use bytes::{Buf, Bytes};
-use napi::Status;
-use napi::threadsafe_function::{ThreadsafeFunction, ThreadsafeFunctionCallMode};
 
 use crate::lock;
-
-/// Weak: it does not keep the process alive.
-pub type Wake = ThreadsafeFunction<(), (), (), Status, false, true>;
 
 /// The numbers are part of the interface (`packages/transport/src/native/events.ts`).
 #[derive(Clone, Copy, PartialEq)]
@@ -47,30 +42,30 @@ struct Event {
 }
 
 const HEADER: usize = 16;
-/// Datagrams that wait for JavaScript. Further ones are dropped, as a full network would.
+/// At most this many datagrams wait for JavaScript. Further datagrams are dropped, as on a congested network.
 const DATAGRAMS: u32 = 1024;
-/// Within one machine, QUIC would take 65,000 bytes. What fits there must also fit elsewhere.
+/// The largest datagram. Loopback would allow 65,000 bytes, but a program that works on one machine must also work across a network.
 pub const DATAGRAM_BYTES: usize = 1452;
-/// Bytes that wait for JavaScript. Beyond it, streams are not read until half of them are gone.
+/// When this many bytes wait for JavaScript, reading from streams pauses until JavaScript has taken half of them.
 const BYTES: usize = 8 << 20;
-/// Data that is not urgent waits this long for other events, or until this many bytes wait.
+/// Data that is not urgent wakes JavaScript after this time, or as soon as `GATHERED_BYTES` are queued.
 pub const GATHERING: Duration = Duration::from_millis(25);
 const GATHERED_BYTES: usize = 16 * 1024;
 
 pub struct Queue {
     events: Mutex<VecDeque<Event>>,
     bytes: AtomicUsize,
-    /// Tasks that read streams. Each waits here at most once for each of its polls.
+    /// The reading tasks that have paused because the queue is full. Each poll of a task adds at most one entry.
     readers: Mutex<Vec<Waker>>,
     datagrams: AtomicU32,
     poked: AtomicBool,
     is_gathering: AtomicBool,
     closed: AtomicBool,
-    wake: Wake,
+    wake: Box<dyn Fn() + Send + Sync>,
 }
 
 impl Queue {
-    pub fn new(wake: Wake) -> Self {
+    pub fn new(wake: impl Fn() + Send + Sync + 'static) -> Self {
         Self {
             events: Mutex::default(),
             bytes: AtomicUsize::new(0),
@@ -79,7 +74,7 @@ impl Queue {
             poked: AtomicBool::new(false),
             is_gathering: AtomicBool::new(false),
             closed: AtomicBool::new(false),
-            wake,
+            wake: Box::new(wake),
         }
     }
 
@@ -93,7 +88,7 @@ impl Queue {
         }
     }
 
-    /// The same without a wake-up, unless much waits. Returns true if the caller must call `end_gathering` after `GATHERING`.
+    /// Like `push_all`, but wakes JavaScript only at `GATHERED_BYTES`. Returns true if the caller must call `end_gathering` after `GATHERING`.
     pub fn gather(&self, events: impl Iterator<Item = (Kind, u32, u32, Bytes)>) -> bool {
         if self.add(events) && self.bytes.load(Ordering::Relaxed) >= GATHERED_BYTES {
             self.poke();
@@ -108,7 +103,7 @@ impl Queue {
         }
     }
 
-    /// Returns false if nobody takes events any more.
+    /// Returns false if the queue is closed.
     fn add(&self, events: impl Iterator<Item = (Kind, u32, u32, Bytes)>) -> bool {
         if self.is_closed() {
             return false;
@@ -123,16 +118,16 @@ impl Queue {
     /// Makes JavaScript call `drain`.
     pub fn poke(&self) {
         if !self.poked.swap(true, Ordering::AcqRel) {
-            self.wake.call((), ThreadsafeFunctionCallMode::NonBlocking);
+            (self.wake)();
         }
     }
 
-    /// For work on JavaScript's own thread, which needs no wake-up. Returns whether events wait. JavaScript must then call `drain`.
+    /// Runs `work` on JavaScript's thread with wake-ups turned off. Returns true if events are queued, and JavaScript must then call `drain`.
     #[cfg_attr(not(target_os = "linux"), allow(dead_code))]
     pub fn collect(&self, work: impl FnOnce()) -> bool {
         let was_poked = self.poked.swap(true, Ordering::AcqRel);
         work();
-        // Before the look at the events: another thread may add one at any time.
+        // Turn wake-ups on before checking the queue, because another thread may add an event at any time.
         self.poked.store(was_poked, Ordering::SeqCst);
         !lock(&self.events).is_empty()
     }
@@ -148,13 +143,13 @@ impl Queue {
         }
     }
 
-    /// If too much waits for JavaScript, `reader` is woken once it has taken half of it.
+    /// Returns whether the queue is full. In that case, `reader` is woken when the queue is half empty.
     pub fn is_full(&self, reader: &Waker) -> bool {
         if self.bytes.load(Ordering::Relaxed) < BYTES {
             return false;
         }
         let mut readers = lock(&self.readers);
-        // `drain` may have woken the others just now.
+        // Check again under the lock, because `drain` may have just woken the paused readers.
         let is_full = self.bytes.load(Ordering::Relaxed) > BYTES / 2;
         if is_full {
             readers.push(reader.clone());
@@ -162,7 +157,7 @@ impl Queue {
         is_full
     }
 
-    /// The JavaScript thread has ended. Nobody takes events any more.
+    /// Discards all queued and future events, because the JavaScript thread has ended.
     pub fn close(&self) {
         self.closed.store(true, Ordering::Release);
         lock(&self.events).clear();

@@ -1,4 +1,4 @@
-//! Quiet connections are for metered lines. They have rare keep-alives, and do not probe for larger packets.
+//! Quiet connections are for metered uplinks. They send keep-alives rarely, and do not probe for larger packets.
 //! Their protocol selects these settings at both ends, because QUIC fixes them during the handshake.
 
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Ed25519 signatures, in less than half of the time that Node's own take. Both accept the same ones.
+//! Ed25519 signatures, in less than half the time of `node:crypto`. Both implementations accept the same signatures.
 
 use ed25519_dalek::{Signature, Signer, Verifier};
 use napi::bindgen_prelude::{Result, Uint8Array};
@@ -19,7 +19,7 @@ impl SigningKey {
     /// `signature` has 64 bytes.
     #[napi(catch_unwind)]
     pub fn sign(&self, message: &[u8], mut signature: Uint8Array) -> Result<()> {
-        // SAFETY: JavaScript runs on this very thread, and waits.
+        // SAFETY: JavaScript runs on this thread, so it cannot touch the array during the call.
         let place: &mut [u8; 64] = unsafe { signature.as_mut() }.try_into().map_err(invalid)?;
         *place = self.0.sign(message).to_bytes();
         Ok(())
@@ -35,7 +35,7 @@ impl VerifyingKey {
     pub fn new(id: &[u8]) -> Result<Self> {
         let bytes = id.try_into().map_err(invalid)?;
         let key = ed25519_dalek::VerifyingKey::from_bytes(bytes).map_err(invalid)?;
-        // Anybody can sign for it.
+        // Anybody can forge signatures for a weak key.
         if key.is_weak() {
             return Err(invalid("a key of small order"));
         }

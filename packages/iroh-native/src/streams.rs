@@ -1,5 +1,5 @@
-//! Streams. Most of what JavaScript writes waits here for the network thread: QUIC's own lock may be taken for many milliseconds while that
-//! thread sends much. Incoming data is read ahead. Both have a limit for each stream.
+//! Streams. Most writes are queued here for the network thread, because that thread can hold QUIC's lock for many milliseconds during
+//! bulk transfers. Incoming data is read ahead. Each stream has a limit for both directions.
 
 use std::collections::VecDeque;
 use std::future::poll_fn;
@@ -18,12 +18,12 @@ use crate::errors::{read_failure, write_failure};
 use crate::queue::{GATHERING, Kind};
 use crate::{Core, lock, runtime};
 
-/// Bytes of one stream that JavaScript has not taken yet. Beyond it, QUIC's flow control holds the peer.
+/// The library reads this many bytes of a stream ahead of JavaScript. After that, QUIC's flow control stops the peer.
 const READ_AHEAD: usize = 256 * 1024;
 const CHUNKS: usize = 32;
-/// Bytes of one stream that QUIC has not taken yet. Beyond it, JavaScript waits until half of them are gone.
+/// When more bytes of a stream are queued for QUIC, JavaScript waits until only half as many are left.
 const WRITE_AHEAD: usize = 256 * 1024;
-/// The same for all streams of a connection. Beyond it, JavaScript waits after each write until QUIC has taken all of it.
+/// When more bytes of a whole connection are queued, JavaScript waits after each write until QUIC has taken that write.
 const CONNECTION_WRITE_AHEAD: usize = 2 * 1024 * 1024;
 /// A message of up to this size fits into one packet. JavaScript's thread sends it itself, unless the connection is busy.
 const SENT_AT_ONCE: usize = 1_100;
@@ -46,7 +46,7 @@ struct Sending {
     /// JavaScript waits for `Writable`.
     is_blocked: bool,
     is_finishing: bool,
-    /// What `write` returns after a failure.
+    /// After a failure, `write` returns this code.
     failure: Option<f64>,
     parked: Option<Waker>,
     task: Option<AbortHandle>,
@@ -55,7 +55,7 @@ struct Sending {
 struct Receiving {
     stream: RecvStream,
     ahead: usize,
-    /// JavaScript holds `READ_AHEAD` bytes, and nobody reads them.
+    /// JavaScript has buffered `READ_AHEAD` bytes, and the program is not reading them.
     is_unread: bool,
     /// If set, only data with these bytes is urgent.
     urgent_mark: Option<[u8; 4]>,
@@ -63,12 +63,12 @@ struct Receiving {
     task: Option<AbortHandle>,
 }
 
-/// The answers of `write`.
+/// `write` returns one of these two values if it succeeds.
 pub const WRITTEN: f64 = -2.0;
 pub const BLOCKED: f64 = -3.0;
 
 impl Core {
-    /// Returns the stream if its connection has ended meanwhile, and took all listed streams with it.
+    /// Registers a stream and starts reading it. If the connection has closed meanwhile, returns the stream instead of registering it.
     pub fn add_stream(
         self: &Arc<Self>,
         handle: u32,
@@ -121,12 +121,12 @@ impl Core {
         None
     }
 
-    /// Hands over all that has arrived, because nobody will ask for more.
+    /// Queues all received data regardless of the limits, because the stream will not be read again.
     pub fn read_rest(self: &Arc<Self>, handle: u32, stream: &Stream) {
         let _ = self.poll_recv(handle, stream, usize::MAX, &mut Context::from_waker(Waker::noop()));
     }
 
-    /// The connection has ended. The tasks of its streams would wait for ever.
+    /// Delivers the remaining data of a stream whose connection has closed, and aborts its tasks, which would otherwise wait for ever.
     pub fn abandon(self: &Arc<Self>, handle: u32, stream: &Stream) {
         let [writing, reading] = stream.take_tasks();
         if reading.as_ref().is_some_and(|task| !task.is_finished()) {
@@ -137,7 +137,7 @@ impl Core {
         }
     }
 
-    /// Takes all that has arrived, up to `limit` bytes ahead of JavaScript, with one wake-up for it.
+    /// Moves received data into the queue, until it is `limit` bytes ahead of JavaScript.
     fn poll_recv(self: &Arc<Self>, handle: u32, stream: &Stream, limit: usize, cx: &mut Context<'_>) -> Poll<()> {
         let Some(recv) = &stream.recv else { return Poll::Ready(()) };
         let mut receiving = lock(recv);
@@ -180,7 +180,7 @@ impl Core {
         }
     }
 
-    /// `WRITTEN`; `BLOCKED`: wait for `Writable` or `WriteFailed`; otherwise the code with which the peer stopped the stream, or -1.
+    /// Returns `WRITTEN`, or `BLOCKED` if the caller must wait for `Writable` or `WriteFailed`. A failure returns the peer's stop code, or -1.
     /// `on_queued` is called, without any lock, if bytes wait for the task of the stream.
     pub fn write(self: &Arc<Self>, handle: u32, data: &[u8], on_queued: impl FnOnce()) -> f64 {
         let Some(stream) = self.stream(handle) else { return -1.0 };
@@ -191,7 +191,7 @@ impl Core {
         }
         let mut sent = 0;
         if data.len() <= SENT_AT_ONCE && sending.parked.is_some() {
-            // To open a socket again, it needs the network thread's context.
+            // Sending may reopen the socket, which needs tokio's context.
             let _context = runtime().enter();
             sent = sending.stream.send_now(data);
         }
@@ -208,7 +208,7 @@ impl Core {
         answer
     }
 
-    /// `Finished` or `WriteFailed` follows.
+    /// Ends the stream after its queued data. The event `Finished` or `WriteFailed` reports the result.
     pub fn finish(self: &Arc<Self>, handle: u32) {
         if let Some(stream) = self.stream(handle)
             && let Some(send) = &stream.send
@@ -230,7 +230,7 @@ impl Core {
         }
     }
 
-    /// Hands over to QUIC what waits.
+    /// Passes the queued writes to QUIC.
     fn poll_send(&self, handle: u32, stream: &Stream, cx: &mut Context<'_>) -> Poll<()> {
         let Some(send) = &stream.send else { return Poll::Ready(()) };
         let sending = &mut *lock(send);
@@ -309,7 +309,7 @@ impl Core {
         }
     }
 
-    /// JavaScript holds all that may be read ahead of the stream, and nobody takes it.
+    /// Records that the stream's read-ahead buffer is full and that the program is not reading it.
     pub fn unread(&self, handle: u32) {
         if let Some(stream) = self.stream(handle)
             && let Some(recv) = &stream.recv
@@ -325,7 +325,7 @@ impl Core {
             lock(recv).urgent_mark = mark;
         }
         if mark.is_none() {
-            // For what has been gathered.
+            // Deliver the data whose wake-up was delayed.
             self.queue.poke();
         }
     }
@@ -336,7 +336,7 @@ impl Core {
 }
 
 impl Stream {
-    /// The writing and the reading one.
+    /// Returns the writing task and the reading task.
     fn take_tasks(&self) -> [Option<AbortHandle>; 2] {
         [
             self.send.as_ref().and_then(|send| lock(send).task.take()),
@@ -357,7 +357,7 @@ impl Drop for Stream {
 }
 
 impl Sending {
-    /// Whether no more than `bytes` wait. If the connection has too much that waits, nothing may.
+    /// Returns whether at most `bytes` are queued. While the connection is over its own limit, the stream's queue must be empty.
     fn is_within(&self, conn: &Conn, bytes: usize) -> bool {
         let is_crowded = conn.unsent.load(Ordering::Relaxed) > CONNECTION_WRITE_AHEAD;
         self.waiting_bytes <= if is_crowded { 0 } else { bytes }
@@ -370,7 +370,7 @@ impl Sending {
 }
 
 impl Receiving {
-    /// A chunk that is shorter than the mark may be its end, if the mark lies across two packets.
+    /// A chunk that is shorter than the mark counts as urgent, because it may be the end of a mark that spans two packets.
     fn is_urgent(&self, chunk: &[u8]) -> bool {
         let Some(mark) = self.urgent_mark else { return true };
         !(mark.len()..=SEARCHED_BYTES).contains(&chunk.len()) || chunk.windows(mark.len()).any(|bytes| bytes == mark)

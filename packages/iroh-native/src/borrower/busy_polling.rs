@@ -1,15 +1,15 @@
 //! Decides whether a thread that has just sent a message stays awake for the answer. To wake a sleeping processor takes both ends together 50 µs on a
 //! virtual machine. A peer nearby answers within that time or little more.
 //!
-//! The thread stays awake only while four of five answers come within `AWAKE`. Otherwise it tries that ever more rarely.
+//! The thread stays awake only while four of five answers come within `AWAKE`. Otherwise it backs off exponentially.
 
 use std::time::{Duration, Instant};
 
-/// Enough for a peer that sleeps itself. Otherwise two nodes would never find out that both can stay awake.
+/// The thread polls this long, which leaves a sleeping peer time to wake up. With less time, two sleeping nodes would never start polling.
 const AWAKE: Duration = Duration::from_micros(250);
 /// A late answer counts as much as this many quick ones.
 const LATE_WEIGHT: u32 = 4;
-/// Each late answer doubles the pause, up to 255 messages. Vain attempts then cost a message 1 µs.
+/// Each late answer doubles the pause, up to 255 messages. Failed attempts then cost 1 µs per message on average.
 const MAX_DOUBLINGS: u32 = 8;
 
 #[derive(Default)]
@@ -17,7 +17,7 @@ pub struct BusyPolling {
     until: Option<Instant>,
     /// Grows with late answers, and shrinks with quick ones.
     lateness: u32,
-    /// Messages until the next attempt.
+    /// The number of messages to send before the thread tries polling again.
     pause: u32,
 }
 

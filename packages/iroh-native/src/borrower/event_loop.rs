@@ -15,7 +15,7 @@ const UV_IDLE: c_int = 6;
 const UV_POLL: c_int = 8;
 const UV_READABLE: c_int = 1;
 
-/// The first field of each handle of libuv is for its owner.
+/// Each libuv handle begins with a pointer that its owner may use freely.
 #[repr(C)]
 struct RawHandle {
     callback: *mut Box<dyn Fn()>,
@@ -59,7 +59,7 @@ impl Libuv {
     }
 }
 
-/// Valid on its own thread, until the environment's cleanup hooks have run.
+/// An `EventLoop` may be used only on its own thread, and only until the environment's cleanup hooks have run.
 pub struct EventLoop {
     libuv: Libuv,
     env: sys::napi_env,
@@ -68,19 +68,19 @@ pub struct EventLoop {
 }
 
 impl EventLoop {
-    /// None if the process has no libuv.
+    /// Returns None if the process has no libuv.
     pub fn of(env: Env, wake: &Function<(), ()>) -> Result<Option<Self>> {
         let Some(libuv) = Libuv::find() else { return Ok(None) };
         let (raw, mut reference) = (env.get_uv_event_loop()?, null_mut());
-        // SAFETY: Both are alive during this call. The environment frees the reference when it ends.
+        // SAFETY: `env` and `wake` are alive during this call. The environment frees the reference when it ends.
         check_status!(unsafe { sys::napi_create_reference(env.raw(), wake.raw(), 1, &mut reference) })?;
         Ok(Some(Self { libuv, env: env.raw(), raw, wake: reference }))
     }
 
-    /// Calls `on_readable` in each turn of the loop in which `fd` is readable, and `on_awake` in each one while the loop is kept awake. Neither keeps
-    /// the process alive. None if the system refuses.
+    /// Calls `on_readable` whenever `fd` is readable, and `on_awake` in each turn while the loop is kept awake. The watch does not keep
+    /// the process alive. Returns None if the system refuses it.
     pub fn watch(&self, fd: BorrowedFd<'_>, on_readable: Box<dyn Fn()>, on_awake: Box<dyn Fn()>) -> Option<Watch> {
-        // A loop takes each descriptor only once, and a program can contain meshwork twice.
+        // Duplicate the descriptor, because a loop accepts each descriptor only once, and a program can contain meshwork twice.
         let fd = fd.try_clone_to_owned().ok()?;
         let libuv = self.libuv;
         // SAFETY: Each function gets a handle of its own kind, on the thread of the loop.
@@ -92,7 +92,7 @@ impl EventLoop {
         }
     }
 
-    /// Calls JavaScript, and runs the promises that it resolves. Only from the loop itself, while no JavaScript runs.
+    /// Calls JavaScript, and runs the promises that it resolves. Only the loop itself may call this, while no JavaScript runs.
     pub fn wake(&self) {
         let (env, mut scope, mut wake, mut error) = (self.env, null_mut(), null_mut(), null_mut());
         // SAFETY: This is the thread of `env`, and all values stay within the scope.
@@ -110,7 +110,7 @@ impl EventLoop {
     }
 }
 
-/// May be dropped within its own callbacks. The fields end in their order, so the descriptor outlives its handle.
+/// A watch may be dropped within its own callbacks. Fields are dropped in order, so the descriptor outlives its handle.
 pub struct Watch {
     idle: Handle,
     _poll: Handle,
@@ -176,7 +176,7 @@ unsafe extern "C" fn on_poll(raw: *mut RawHandle, _status: c_int, _events: c_int
 }
 
 unsafe extern "C" fn on_closed(raw: *mut RawHandle) {
-    // SAFETY: `Handle::new` has made both, and libuv is done with them.
+    // SAFETY: `Handle::new` has allocated the callback and the handle, and libuv is done with them.
     unsafe {
         drop(Box::from_raw((*raw).callback));
         libc::free(raw.cast());

@@ -3,7 +3,7 @@
 //!
 //! Owner: `Native`, one for each JavaScript thread. It ends with that thread.
 
-mod busy_polling;
+pub mod busy_polling;
 mod event_loop;
 
 use std::cell::{Cell, RefCell};
@@ -28,7 +28,7 @@ pub struct Borrower {
     me: Weak<Self>,
     core: Arc<Core>,
     event_loop: EventLoop,
-    /// Exists during a loan, and until this thread notices its end.
+    /// Watches tokio's descriptor from the start of a loan until this thread notices that the loan has ended.
     watch: RefCell<Option<Watch>>,
     woken_at: Cell<Instant>,
     streak: Cell<u32>,
@@ -39,7 +39,7 @@ pub struct Borrower {
 }
 
 impl Borrower {
-    /// None if the process has no libuv.
+    /// Returns None if the process has no libuv.
     pub fn new(env: Env, core: Arc<Core>, wake: &Function<(), ()>) -> Result<Option<Rc<Self>>> {
         let Some(event_loop) = EventLoop::of(env, wake)? else { return Ok(None) };
         let borrower = Rc::new_cyclic(|me| Self {
@@ -53,7 +53,7 @@ impl Borrower {
             has_written: Cell::new(false),
             counts: RefCell::default(),
         });
-        // A worker thread whose loop still has a handle aborts the process.
+        // Node.js aborts the process if a worker thread ends while its loop still has an open handle.
         env.add_env_cleanup_hook(borrower.clone(), |borrower| borrower.end())?;
         Ok(Some(borrower))
     }
@@ -106,7 +106,7 @@ impl Borrower {
         Box::new(move || me.upgrade().as_deref().map_or((), method))
     }
 
-    /// Does nothing without a loan.
+    /// Runs the network's ready tasks if this thread has the loan.
     pub fn run_tasks(&self) {
         if self.watch.borrow().is_none() {
             return;
@@ -135,7 +135,7 @@ impl Borrower {
     fn while_awake(&self) {
         if self.polling.borrow().is_awake(Instant::now()) {
             self.counts.borrow_mut().polls += 1.0;
-            // The peer may be waiting for this very processor.
+            // A peer on the same machine may need this processor to answer.
             std::thread::yield_now();
         } else if let Some(watch) = &*self.watch.borrow() {
             watch.let_sleep();
