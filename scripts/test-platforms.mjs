@@ -10,14 +10,13 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { CannotInstall, succeeds } from "./lib/cached-programs.mjs";
 import { CARGO_MISSING, findCargo } from "./lib/cargo.mjs";
+import { LOOPBACK_ONLY } from "./lib/loopback-only.mjs";
 import { libraryOf, prebuiltLibraries } from "./lib/native-library.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { SYSTEMS } from "./platforms/systems.mjs";
 
 /** Under qemu on a busy machine, a program takes minutes. */
 const HANGING_MS = 15 * 60_000;
-/** Each program gets a network of its own, which only has the loopback device. */
-const ALONE = ["--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
 const BULK_ROUNDS = 5;
 
 const flags = parseReportFlags(process.argv.slice(2));
@@ -46,7 +45,8 @@ function attempt(name, work) {
 
 function prepare(name) {
   if (!Object.hasOwn(SYSTEMS, name)) throw new Error(`the systems are ${Object.keys(SYSTEMS).join(", ")}`);
-  if (!succeeds("unshare", [...ALONE, "true"])) throw new CannotInstall("needs unshare, ip and user namespaces");
+  if (!succeeds("unshare", [...LOOPBACK_ONLY, "true"]))
+    throw new CannotInstall("needs unshare, ip and user namespaces");
   const { platform, needs } = SYSTEMS[name];
   needs();
   if (existsSync(libraryOf(platform)) || prebuiltLibraries().some((each) => each.platform === platform)) return;
@@ -65,7 +65,7 @@ function check(name, tarball) {
     ["npm", "install", "--force", "--ignore-scripts", "--no-audit", "--no-fund", tarball, ...packages],
     directory,
   );
-  const runAlone = (...command) => outputOf(["unshare", ...ALONE, ...command], directory);
+  const runAlone = (...command) => outputOf(["unshare", ...LOOPBACK_ONLY, ...command], directory);
   const command = node(directory);
   const result = runAlone(...command, program, platform);
   report.log(`${name}: ${result}`);

@@ -11,8 +11,8 @@ import { readPatches } from "./native-library.mjs";
  */
 const REFERENCE = join(import.meta.dirname, "..", "..", "interop", "Cargo.toml");
 
-/** Returns the names of the patched crates. Each path in a patch begins with the name of its crate. */
-const patchedCrates = () => [
+/** Each path in a patch begins with the name of its crate. */
+export const patchedCrates = () => [
   ...new Set(readPatches().flatMap(({ diff }) => diff.match(/(?<=^diff --git a\/)[^/]+/gm))),
 ];
 
@@ -39,8 +39,9 @@ export function withOriginalSources(lock) {
  * Returns the directory with the sources of all crates, or why it failed.
  * @param {string} cargo
  * @param {string} target gets a directory for each patched crate
+ * @param {(crate: string) => void} [adapt] makes further changes in the directory of each crate
  */
-export function patchCrates(cargo, target) {
+export function patchCrates(cargo, target, adapt) {
   const args = ["metadata", "--format-version", "1", "--locked", "--manifest-path", REFERENCE];
   const run = spawnSync(cargo, args, {
     encoding: "utf8",
@@ -57,6 +58,7 @@ export function patchCrates(cargo, target) {
     for (const name of names) cpSync(sourceOf(name), join(stage, name), { recursive: true });
     const failure = applyPatches(stage);
     if (failure !== undefined) return { failure };
+    for (const name of names) adapt?.(join(stage, name));
     for (const name of names) replaceIfChanged(join(target, name), join(stage, name));
     return { crates: dirname(sourceOf(names[0])) };
   } finally {

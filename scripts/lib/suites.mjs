@@ -27,7 +27,7 @@
  * | `unit-full`, `integration-full`, `browser-full`, `lab-full` | the same with more seeds, cases and nodes, and a soak of stored events | 18, 11, over 20, 38 |
  * | `networks` | a mesh between networks | 8 |
  * | `manual` | all commands and programs of the manual, but those in `tests/integration/manual-notes.ts` | 15 |
- * | `native-check` | the delivered library comes from its sources | 15 |
+ * | `native-check` | the delivered library comes from its sources; its Rust tests, and those of the patched crates | over 15 |
  * | `newer-node-full` | all unit and integration tests on the newest Node | |
  * | `npm-package-full` | all unit tests on iroh's npm package | |
  * | `fuzz-full` | longer fuzzing | 30 |
@@ -227,7 +227,7 @@ export const FULL_SUITES = [
   { name: "networks", command: node("scripts/test-lab.mjs", "tests/lab/networks"), env: FULL },
   { name: "newer-node-full", command: ["node", "scripts/test.mjs", "unit", "integration"], env: NEWER },
   { name: "npm-package-full", command: node("scripts/test.mjs", "unit"), env: ON_NPM_PACKAGE },
-  { name: "native-check", command: npm("run", "native", "--", "--check"), ...COMPUTING },
+  { name: "native-check", command: node("scripts/test-crates.mjs", "--check") },
   { name: "fuzz-full", command: npm("run", "fuzz", "--", "all", "--seconds", "600") },
   { name: "differential-full", command: node("scripts/test-differential.mjs"), env: FULL },
   { name: "postgres-full", command: node("scripts/test-postgres.mjs"), env: FULL },

@@ -1,0 +1,64 @@
+/**
+ * Compiles the Rust tests of the native library and of the patched crates, without optimisation.
+ *
+ * All crates share one workspace. Each dependency is therefore compiled once, in the version that the library uses.
+ * Only the dependencies of the tests themselves are not locked.
+ */
+import { spawnSync } from "node:child_process";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { CACHE_DIR } from "./cache-dir.mjs";
+import { CRATE } from "./native-library.mjs";
+import { patchCrates, patchedCrates, patchOptions } from "./patched-crates.mjs";
+
+const WORKSPACE = join(CACHE_DIR, "crate-tests");
+const FEATURES = "tokio/full,tokio/test-util,iroh/test-utils,iroh/metrics,noq/bloom";
+/** Besides the unit tests, these tests of tokio cover the scheduler and the I/O driver, which its patch extends. */
+const TARGETS = ["--lib", "--test", "rt_basic", "--test", "io_driver"];
+/** Only examples, benchmarks and other tests need these large dependencies. */
+const UNUSED =
+  /^\[.*dev-dependencies\.(criterion|patchbay|testdir|indicatif|wasm-bindgen-test|futures-concurrency)\]\n(.+\n)*/gm;
+
+/**
+ * Returns the test programs, or why the build failed.
+ * @param {string} cargo
+ * @returns {{ programs?: { name: string, file: string, directory: string }[], failure?: string }}
+ */
+export function buildCrateTests(cargo) {
+  const trim = (crate) => edit(join(crate, "Cargo.toml"), (text) => text.replace(UNUSED, ""));
+  const { failure } = patchCrates(cargo, WORKSPACE, trim);
+  if (failure !== undefined) return { failure };
+  for (const name of ["Cargo.toml", "Cargo.lock", "build.rs", "src", "tests"]) {
+    rmSync(join(WORKSPACE, name), { recursive: true, force: true });
+    cpSync(join(CRATE, name), join(WORKSPACE, name), { recursive: true });
+  }
+  const members = `[workspace]\nmembers = ${JSON.stringify(patchedCrates())}`;
+  edit(join(WORKSPACE, "Cargo.toml"), (text) => text.replace("[workspace]", members));
+
+  const selection = ["--workspace", "--no-default-features", "--features", FEATURES, ...TARGETS];
+  const args = ["test", "--no-run", "--jobs", "2", "--message-format=json-render-diagnostics", ...selection];
+  const run = spawnSync(cargo, [...args, ...patchOptions(".")], {
+    cwd: WORKSPACE,
+    env: { ...process.env, RUSTUP_AUTO_INSTALL: "0", CARGO_PROFILE_DEV_DEBUG: "0", CARGO_INCREMENTAL: "0" },
+    stdio: ["ignore", "pipe", 2],
+    encoding: "utf8",
+    maxBuffer: 1 << 28,
+  });
+  if (run.status !== 0)
+    return { failure: `cargo test: ${run.error?.message ?? run.signal ?? `exit code ${run.status}`}` };
+  const programs = run.stdout
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line))
+    .filter(({ executable }) => executable)
+    .map((built) => ({ name: built.target.name, file: built.executable, directory: dirname(built.manifest_path) }));
+  return { programs };
+}
+
+/**
+ * @param {string} file
+ * @param {(text: string) => string} change
+ */
+function edit(file, change) {
+  writeFileSync(file, change(readFileSync(file, "utf8")));
+}

@@ -1,0 +1,56 @@
+/**
+ * Runs the Rust tests of the native library and of the crates that it patches. Some of these tests dial public hosts,
+ * so all of them run in a network that only has the loopback device.
+ *
+ * Arguments choose some of the test programs, such as `noq_proto`. With `--check`, the script also checks that the
+ * delivered library comes from its sources. That is the suite `native-check`.
+ */
+import { spawnSync } from "node:child_process";
+import { succeeds } from "./lib/cached-programs.mjs";
+import { CARGO_MISSING, findCargo } from "./lib/cargo.mjs";
+import { buildCrateTests } from "./lib/crate-tests.mjs";
+import { LOOPBACK_ONLY } from "./lib/loopback-only.mjs";
+import { parseReportFlags, Report } from "./lib/report.mjs";
+
+const HANGING_MS = 20 * 60_000;
+/** @type {Record<string, string[]>} */
+const SKIPPED = {
+  // This test needs the internet.
+  iroh: ["test_dns_lookup_ipv4_ipv6"],
+  // These simulations take minutes without optimisation, and no patch touches congestion control.
+  noq_proto: ["congestion::bbr3"],
+};
+
+const flags = parseReportFlags(process.argv.slice(2));
+const report = new Report("native-check", flags);
+const chosen = flags.rest.filter((word) => word !== "--check");
+const cargo = findCargo();
+
+if (flags.rest.includes("--check")) run("delivered library", [process.execPath, "scripts/native.mjs", "--check"], ".");
+if (cargo === undefined) report.skip("crates", CARGO_MISSING);
+else if (succeeds("unshare", [...LOOPBACK_ONLY, "true"])) testCrates();
+else report.skip("crates", "needs unshare, ip and user namespaces");
+process.exitCode = report.finish();
+
+function testCrates() {
+  const { programs = [], failure } = buildCrateTests(cargo);
+  if (failure !== undefined) report.fail("build", failure);
+  for (const { name, file, directory } of programs) {
+    if (chosen.length > 0 && !chosen.includes(name)) continue;
+    const skips = (SKIPPED[name] ?? []).flatMap((test) => ["--skip", test]);
+    // Some tests allow only 100 ms for a handshake, so they must not compete with each other.
+    run(name, ["unshare", ...LOOPBACK_ONLY, file, "--test-threads=1", ...skips], directory, HANGING_MS);
+  }
+}
+
+/**
+ * @param {string} name
+ * @param {string[]} commandLine
+ * @param {string} cwd
+ * @param {number} [timeout]
+ */
+function run(name, [command, ...args], cwd, timeout) {
+  const { status, signal, error } = spawnSync(command, args, { cwd, stdio: ["ignore", 2, 2], timeout });
+  if (status === 0) report.pass(name);
+  else report.fail(name, error?.message ?? signal ?? `exit code ${status}`);
+}
