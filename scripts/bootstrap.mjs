@@ -1,7 +1,7 @@
 /**
  * The entry point behind `npm start`, `npm test` and the other jobs. It installs dependencies and builds if necessary, then runs the job.
  *
- *   node scripts/bootstrap.mjs start|test|test:browser|test:interop|test:native|test:lab|test:full|bench|sim|fuzz|prepare [arguments of the job]
+ *   node scripts/bootstrap.mjs start|test|test:browser|test:interop|test:native|test:lab|test:week|test:full|bench|sim|fuzz|prepare [arguments of the job]
  *
  * This file has no dependencies and parses on every Node version with modules, so that an old Node gets a clear message instead
  * of a syntax error. Progress goes to standard error, because standard output belongs to the job.

@@ -18,6 +18,7 @@ const JOBS = {
   "test:interop": ["scripts/test-interop.mjs"],
   "test:native": ["scripts/test-native.mjs"],
   "test:lab": ["scripts/test-lab.mjs"],
+  "test:week": ["scripts/test-week.mjs"],
   "test:full": ["scripts/test-full.mjs"],
   "test:install": ["scripts/test-install.mjs"],
   pack: ["scripts/pack.mjs"],

@@ -223,7 +223,7 @@ export const FULL_SUITES = [
   { name: "integration-full", command: node("scripts/test.mjs", "integration", "--exclude", MANUAL), env: FULL },
   { name: "manual", command: node("scripts/test.mjs", "integration", MANUAL), env: FULL },
   { name: "browser-full", command: node("scripts/test-browser.mjs"), env: FULL },
-  { name: "lab-full", command: node("scripts/test-lab.mjs", "--exclude", "tests/lab/networks.*"), env: FULL },
+  { name: "lab-full", command: node("scripts/test-lab.mjs", "--exclude", "tests/lab/{networks,week}.*"), env: FULL },
   { name: "networks", command: node("scripts/test-lab.mjs", "tests/lab/networks"), env: FULL },
   { name: "newer-node-full", command: ["node", "scripts/test.mjs", "unit", "integration"], env: NEWER },
   { name: "npm-package-full", command: node("scripts/test.mjs", "unit"), env: ON_NPM_PACKAGE },

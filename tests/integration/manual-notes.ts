@@ -256,6 +256,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   },
   "docs/soak.md": {
     skipped: [
+      ["takes an hour, and is itself a test", "npm run test:week"],
       [
         "takes half an hour and more; tests/lab/soak.full.test.ts has a short one",
         "mesh soak --duration 1h --seed 42 --churn 10s",

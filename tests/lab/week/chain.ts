@@ -1,0 +1,164 @@
+/** Builds the mesh of a chain of shops with the commands of docs/production.md. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Lab, LabHost } from "meshwork/chaos";
+import { MESH_BIN } from "../../kit/mesh-command.mjs";
+import type { HttpPort } from "./http-port.js";
+import type { Network } from "./network.js";
+import { retry } from "./retry.js";
+import { HTTP_PORT, Site } from "./site.js";
+import type { Stores } from "./stores.js";
+
+const SHOPS = ["paris", "berlin", "rome"];
+const AS_SERVICE = ["--service", "--root", "."];
+const RULES = [
+  "sales --writers till --readers console,hub",
+  "readings --writers truck --readers console --days 90",
+  "devices --keepers office,hub --writers hub --readers console",
+  "prices --writers till --readers console,hub,till,truck",
+];
+const EXPECTATIONS = ["hub 14h", "till 14h --writes sales", "truck 1m --writes readings"];
+const TRUCKS_AT_ONCE = 7;
+
+type Settings = Readonly<Record<string, string>>;
+
+export interface Ground {
+  readonly lab: Lab;
+  readonly network: Network;
+  readonly stores: Stores;
+  readonly directory: string;
+  /** The `mesh` command of the version that the depot and the shops begin with. */
+  readonly earlierBin: string;
+}
+
+export class Chain {
+  readonly ground: Ground;
+  /** Every machine that was set up, including those that are gone. */
+  readonly machines: Site[] = [];
+  readonly office: Site;
+  depot: Site;
+  readonly hubs: Site[] = [];
+  tills: Site[] = [];
+  readonly trucks: Site[] = [];
+  readonly console: HttpPort;
+
+  constructor(ground: Ground) {
+    this.ground = ground;
+    this.office = this.#add("office", ground.network.servers[0]);
+    this.depot = this.#add("depot", ground.network.servers[1]);
+    this.console = this.office.reach(19090);
+  }
+
+  get keepers(): Site[] {
+    return [this.office, this.depot];
+  }
+
+  get sites(): Site[] {
+    return [...this.keepers, ...this.hubs, ...this.tills, ...this.trucks];
+  }
+
+  async build(): Promise<void> {
+    const { office, depot } = this;
+    const { lab, network } = this.ground;
+    await office.mesh("init", "shop", ...AS_SERVICE, "--label", "office", "--advertise", `${office.host.address}:4711`);
+    await this.#start(office, this.#keeperSettings);
+    for (const rule of RULES) await office.mesh("rules", ...rule.split(" "));
+    await this.#joinEarlier(depot, "office", {
+      MESH_KEEP: "*",
+      MESH_BIND_ADDR: "0.0.0.0:4711",
+      MESH_ADVERTISE: `${depot.host.address}:4711`,
+      MESH_RELAY_LISTEN: "0.0.0.0:3340",
+    });
+    for (const [index, nat] of network.shops.entries()) {
+      this.hubs.push(this.#add(SHOPS[index]!, lab.addHost(nat)));
+      for (const till of [1, 2]) this.tills.push(this.#add(`${SHOPS[index]}-till${till}`, lab.addHost(nat)));
+    }
+    await Promise.all(
+      this.hubs.map((hub) => this.#joinEarlier(hub, "hub", { MESH_MQTT: "0.0.0.0:1883", MESH_MQTT_PLAIN: "1" })),
+    );
+    await Promise.all(this.tills.map((till) => this.#joinEarlier(till, "till", {})));
+    for (const [index, nat] of network.trucks.entries())
+      this.trucks.push(this.#add(`truck${index + 1}`, lab.addHost(nat)));
+    const waiting = this.trucks.values();
+    const joinTrucks = async (): Promise<void> => {
+      for (const truck of waiting) await this.#join(truck, "truck", ["--leaf", "--send-every", "60s"], {});
+    };
+    await Promise.all(Array.from({ length: TRUCKS_AT_ONCE }, joinTrucks));
+    for (const words of EXPECTATIONS) await office.ask("sites", "expect", "--type", ...words.split(" "));
+    const dataDir = `${office.dataDir}.console`;
+    office.unit("shop.console", ["console", "--data-dir", dataDir]).start();
+    this.console.token = await retry(async () => JSON.parse(readFileSync(join(dataDir, "console.json"), "utf8")).token);
+  }
+
+  /** Follows docs/upgrade.md for one machine. */
+  async upgrade(site: Site): Promise<void> {
+    site.bin = MESH_BIN;
+    if (site === this.depot) site.configure(this.#keeperSettings);
+    await site.node.stop("SIGTERM");
+    await site.start();
+  }
+
+  /** Sets up a keeper with an empty disk and a new identity at the address of the depot, which must be off. */
+  async replaceDepot(): Promise<void> {
+    const { host } = this.depot;
+    const successor = this.#add("new-depot", host);
+    await this.#join(
+      successor,
+      "office",
+      ["--bind", "0.0.0.0:4711", "--advertise", `${host.address}:4711`],
+      this.#keeperSettings,
+    );
+    this.depot = successor;
+  }
+
+  /** The limit for sales is the smallest one, so that an hour's oldest sales are only in the bucket. */
+  get #keeperSettings(): Settings {
+    const { database, bucket } = this.ground.stores;
+    return {
+      MESH_RELAY_LISTEN: "0.0.0.0:3340",
+      MESH_KEEP: "*,sales=archive,sales=8MiB",
+      MESH_ARCHIVE: bucket.archive.url,
+      MESH_ARCHIVE_KEY_FILE: bucket.archive.keyFile,
+      MESH_SINK: "sales,readings,devices",
+      MESH_SINK_URL: database.url,
+      MESH_SINK_PASSWORD_FILE: database.passwordFile,
+    };
+  }
+
+  #add(name: string, host: LabHost): Site {
+    const site = new Site(this.ground.lab, host, this.ground.directory, name);
+    this.machines.push(site);
+    return site;
+  }
+
+  #invite(site: Site, type: string): Promise<string> {
+    return this.office.mesh("invite", "--type", type, "--label", site.name, "--data-dir", this.office.dataDir);
+  }
+
+  async #join(site: Site, type: string, flags: readonly string[], settings: Settings): Promise<void> {
+    writeFileSync(join(site.home, "ticket"), await this.#invite(site, type));
+    // On a line that loses packets, the command can fail, and then tells its user to repeat it.
+    await retry(() => site.mesh("init", "--ticket-file", "ticket", ...AS_SERVICE, ...flags));
+    await this.#start(site, settings);
+  }
+
+  /** The earlier version has no `mesh init`, so the ticket goes into the service's settings. */
+  async #joinEarlier(site: Site, type: string, settings: Settings): Promise<void> {
+    site.bin = this.ground.earlierBin;
+    const MESH_TICKET = await this.#invite(site, type);
+    await this.#start(site, {
+      MESH_ID: "shop",
+      MESH_NODE_TYPE: type,
+      MESH_DATA_DIR: site.dataDir,
+      MESH_TICKET,
+      ...settings,
+    });
+  }
+
+  async #start(site: Site, settings: Settings): Promise<void> {
+    site.configure({ MESH_HTTP: `127.0.0.1:${HTTP_PORT}`, MESH_LOG_LEVEL: "warn", ...settings });
+    await site.start();
+    const rights = ["--append", "*", "--read", "*", "--work", "sales"];
+    site.http.token = await retry(() => site.ask("client", "add", "trial", ...rights));
+  }
+}

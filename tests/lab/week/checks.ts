@@ -1,0 +1,216 @@
+/** The final checks. The mesh gets time to catch up, and a check that fails does not stop the others. */
+import { sleep } from "../../kit/wait.mjs";
+import type { Sent } from "../support/mqtt-sites.js";
+import {
+  agree,
+  atLeastOnce,
+  exactlyOnce,
+  neverGreen,
+  newestWins,
+  type Outage,
+  passes,
+  type Verdict,
+} from "./judges.js";
+import type { Running } from "./schedule.js";
+import type { Site } from "./site.js";
+import { idsInDatabase } from "./stores.js";
+import { readIds } from "./watch.js";
+
+/** A leaf pauses for up to five minutes between two attempts to connect, and then sends within a minute. */
+const CATCH_UP_MS = 400_000;
+const TOPICS = ["sales", "readings"] as const;
+const MINUTES_PER_YES = 2;
+
+export interface Check extends Verdict {
+  readonly claim: string;
+  /** What `judged` counts. */
+  readonly unit: string;
+}
+
+type Row = readonly [claim: string, unit: string, judge: () => Verdict | Promise<Verdict>];
+type Values = Record<string, string>;
+
+export async function finalChecks(running: Running, outages: readonly Outage[], minutes: number): Promise<Check[]> {
+  const { chain, watch, journal } = running;
+  const check = async ([claim, unit, judge]: Row, limitMs = 0): Promise<Check> => {
+    for (let attempt = 0; ; attempt++) {
+      const verdict = await (async () => judge())().catch((error) => ({ judged: 0, problems: [String(error)] }));
+      const isFinal = passes(verdict) || Date.now() > limitMs;
+      const state = passes(verdict) ? "passed" : isFinal ? "FAILED" : "waiting";
+      const first =
+        verdict.problems.length > 0 ? `; ${verdict.problems.length} problems, first: ${verdict.problems[0]}` : "";
+      if (isFinal || attempt % 10 === 0) journal.say(`${state}: ${claim} (${verdict.judged} ${unit}${first})`);
+      if (isFinal) return { claim, unit, ...verdict };
+      await sleep(5_000);
+    }
+  };
+  const limitMs = Date.now() + CATCH_UP_MS;
+  const rows = [...databaseRows(running), ...meshRows(running), ...deviceRows(running)];
+  const live = (await Promise.all(rows.map((row) => check(row, limitMs)))).slice(TOPICS.length);
+  await watch.stop();
+  // A keeper uploads its newest events when it stops. The database is judged again, because a duplicate can arrive late.
+  for (const keeper of chain.keepers) await keeper.node.stop("SIGTERM");
+  const database = await Promise.all(databaseRows(running).map((row) => check(row)));
+  return [
+    ...database,
+    ...live,
+    ...(await Promise.all(historyRows(running, outages, minutes).map((row) => check(row)))),
+  ];
+}
+
+function databaseRows({ chain, traffic }: Running): Row[] {
+  return TOPICS.map((topic) => [
+    `The database has each confirmed event of \`${topic}\` once.`,
+    "events",
+    async () => exactlyOnce(traffic.ledgers[topic], await idsInDatabase(chain.ground.stores, topic)),
+  ]);
+}
+
+function meshRows({ chain, traffic, watch }: Running): Row[] {
+  const { sales, readings, prices } = traffic.ledgers;
+  const pricesAt = async ({ http, name }: Site): Promise<Values> =>
+    JSON.parse(
+      await http.call("GET", "/tables/prices").catch((error) => Promise.reject(new Error(`${name}: ${error}`))),
+    );
+  const until = new Date().toISOString();
+  return [
+    ...chain.keepers.map(
+      (keeper): Row => [
+        `A read at the keeper \`${keeper.name}\` returns each confirmed event once.`,
+        "events",
+        async () =>
+          exactlyOnce(
+            [...sales, ...readings],
+            [...(await readIds(keeper, "sales")), ...(await readIds(keeper, "readings"))],
+          ),
+      ],
+    ),
+    ["A Python worker has run the job of each confirmed sale.", "jobs", () => atLeastOnce(sales, traffic.jobs())],
+    [
+      "The table has the newest confirmed value of each key.",
+      "changes",
+      async () => newestWins(prices, await pricesAt(chain.office)),
+    ],
+    [
+      "All sites have the same table.",
+      "values",
+      async () => {
+        const copies = await Promise.all(chain.sites.map(async (site) => [site.name, await pricesAt(site)]));
+        return agree(await pricesAt(chain.office), Object.fromEntries(copies));
+      },
+    ],
+    [
+      "In the end, both keepers call both topics complete.",
+      "answers",
+      async () => {
+        for (const keeper of chain.keepers)
+          for (const topic of TOPICS) await keeper.ask("topics", topic, "--until", until);
+        return { judged: chain.keepers.length * TOPICS.length, problems: [] };
+      },
+    ],
+    [
+      "In the end, the console is green.",
+      "answer",
+      () => ({ judged: 1, problems: watch.isGreen ? [] : [watch.sentence] }),
+    ],
+  ];
+}
+
+/** With QoS 1, a device repeats a message whose confirmation is lost, so these checks allow duplicates. */
+function deviceRows({ chain, traffic }: Running): Row[] {
+  const confirmed = async (): Promise<Sent[]> =>
+    (await traffic.askDevices<Sent[]>("sent"))
+      .flat()
+      .filter(({ isDeleted, confirmedMs }) => !isDeleted && confirmedMs !== undefined);
+  return [
+    [
+      "The database has each confirmed MQTT message.",
+      "messages",
+      async () => atLeastOnce(await confirmed(), await idsInDatabase(chain.ground.stores, "devices")),
+    ],
+    [
+      "Each MQTT subscriber got each confirmed message that is not retained.",
+      "deliveries",
+      async () => {
+        const ids = (await confirmed()).filter(({ topic }) => topic.endsWith("/event")).map(({ id }) => id);
+        const lacking = (await traffic.askDevices<Record<string, string[]>>("lacking", ids)).flatMap((shop) =>
+          Object.entries(shop),
+        );
+        return {
+          judged: ids.length * lacking.length,
+          problems: lacking.flatMap(([name, missing]) => missing.map((id) => `${name} lacks ${id}`)),
+        };
+      },
+    ],
+    [
+      "All hubs have the newest retained message of each device.",
+      "values",
+      async () => {
+        const newest = (await traffic.askDevices<Values>("newest")).flatMap((shop) => Object.entries(shop));
+        const copies = await Promise.all(
+          traffic.devices.map(async (devices) => [devices.shop, await devices.ask("retained")]),
+        );
+        return agree(Object.fromEntries(newest.filter(([, payload]) => payload !== "")), Object.fromEntries(copies));
+      },
+    ],
+  ];
+}
+
+function historyRows({ chain, traffic, watch, journal }: Running, outages: readonly Outage[], minutes: number): Row[] {
+  const { stores } = chain.ground;
+  const { answers } = watch;
+  const services = chain.machines.flatMap((machine) => machine.services);
+  return [
+    [
+      "The archive is intact, and has as many sales as the database.",
+      "events",
+      async () => {
+        const { events } = JSON.parse(await chain.office.mesh("archive", "check", "sales", "--json"));
+        const { length } = await idsInDatabase(stores, "sales");
+        return { judged: length, problems: events === length ? [] : [`the archive has ${events} events`] };
+      },
+    ],
+    [
+      "The database has nothing that the till sold after its revocation.",
+      "attempts",
+      async () => {
+        const { stolen } = traffic.ledgers;
+        const stored = new Set(await idsInDatabase(stores, "sales"));
+        return {
+          judged: stolen.length,
+          problems: stolen.filter(({ id }) => stored.has(id)).map(({ id }) => `${id} is stored`),
+        };
+      },
+    ],
+    [
+      '"Complete" was never wrong.',
+      "answers",
+      () => ({ judged: answers.sales + answers.readings, problems: watch.wrongAnswers }),
+    ],
+    [
+      `Each topic was called complete at least once per ${MINUTES_PER_YES} minutes, on average.`,
+      "questions",
+      () => ({
+        judged: answers.sales + answers.readings + answers.no + answers.unverified,
+        problems: TOPICS.filter((topic) => answers[topic] < minutes / MINUTES_PER_YES).map(
+          (topic) => `${topic} was complete ${answers[topic]} times`,
+        ),
+      }),
+    ],
+    [
+      "The console was never green during a fault that it had to know of.",
+      "answers",
+      () => neverGreen(outages, watch.samples),
+    ],
+    [
+      "No node, console or worker ended by itself.",
+      "services",
+      () => ({ judged: services.length, problems: services.flatMap(({ crashes }) => crashes) }),
+    ],
+    [
+      "Each fault, repair and upgrade was carried out.",
+      "steps",
+      () => ({ judged: journal.steps, problems: journal.failures }),
+    ],
+  ];
+}

@@ -1,0 +1,41 @@
+/** A small disk of one machine, which the trial can fill. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Lab } from "meshwork/chaos";
+
+const DISK_BYTES = 256 * 2 ** 20;
+
+export class Disk {
+  readonly #path: string;
+  readonly #link: string;
+
+  /** The disk is mounted in the lab's directory, so that it is removed with the lab. `link` points to it. */
+  constructor(lab: Lab, name: string, link: string) {
+    const path = join(lab.directory, name);
+    this.#link = link;
+    this.#path = path;
+    mkdirSync(path, { recursive: true });
+    symlinkSync(path, link);
+    lab.ledger.add("mounts", path);
+    execFileSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_BYTES},mode=755`, "tmpfs", path]);
+  }
+
+  /** Leaves no free byte. */
+  async fill(): Promise<void> {
+    await writeFile(join(this.#path, "ballast"), Buffer.alloc(DISK_BYTES)).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== "ENOSPC") throw error;
+    });
+  }
+
+  free(): void {
+    rmSync(join(this.#path, "ballast"), { force: true });
+  }
+
+  /** Replaces the link with a copy of the files, for diagnosis. */
+  keep(): void {
+    unlinkSync(this.#link);
+    execFileSync("cp", ["-a", this.#path, this.#link]);
+  }
+}

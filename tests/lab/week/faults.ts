@@ -1,0 +1,164 @@
+/** The faults of the trial. Each fault strikes, lasts for a while, and is then repaired as the manual says. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { renameSync } from "node:fs";
+import { join } from "node:path";
+import type { Chain } from "./chain.js";
+import { atLeastOnce } from "./judges.js";
+import { retry } from "./retry.js";
+import type { Site } from "./site.js";
+import { idsInDatabase } from "./stores.js";
+import type { Traffic } from "./traffic.js";
+
+export interface Fault {
+  readonly kind: string;
+  readonly target: string;
+  /** The time after which the console must not be green. Undefined if the console need not notice the fault. */
+  readonly noticeMs?: number | undefined;
+  strike(): unknown;
+  repair(): unknown;
+}
+
+/** docs/soak.md derives these times from the manual. */
+const NOTICE_MS = { member: 30_000, keeperDisk: 75_000, leaf: 210_000, sink: 375_000 };
+
+export class Faults {
+  readonly #chain: Chain;
+  readonly #traffic: Traffic;
+
+  constructor(chain: Chain, traffic: Traffic) {
+    this.#chain = chain;
+    this.#traffic = traffic;
+  }
+
+  #absence(kind: string, site: Site): Pick<Fault, "kind" | "target" | "noticeMs"> {
+    return { kind, target: site.name, noticeMs: this.#chain.trucks.includes(site) ? NOTICE_MS.leaf : NOTICE_MS.member };
+  }
+
+  kill(site: Site): Fault {
+    return { ...this.#absence("kill", site), strike: () => site.node.stop(), repair: () => site.start() };
+  }
+
+  freeze(site: Site): Fault {
+    return {
+      ...this.#absence("freeze", site),
+      strike: () => site.node.signal("SIGSTOP"),
+      repair: () => site.node.signal("SIGCONT"),
+    };
+  }
+
+  cut(site: Site): Fault {
+    const { network } = this.#chain.ground;
+    return {
+      ...this.#absence("cut uplink", site),
+      strike: () => network.setCut(site.host, true),
+      repair: () => network.setCut(site.host, false),
+    };
+  }
+
+  fillDisk(site: Site): Fault {
+    const noticeMs = [...this.#chain.keepers, ...this.#chain.hubs].includes(site) ? NOTICE_MS.keeperDisk : undefined;
+    return {
+      kind: "full disk",
+      target: site.name,
+      noticeMs,
+      strike: () => site.disk.fill(),
+      repair: () => site.disk.free(),
+    };
+  }
+
+  crashDatabase(): Fault {
+    const { database } = this.#chain.ground.stores;
+    return {
+      kind: "kill",
+      target: "PostgreSQL",
+      noticeMs: NOTICE_MS.sink,
+      strike: database.stop,
+      repair: database.start,
+    };
+  }
+
+  crashBucket(): Fault {
+    const { bucket } = this.#chain.ground.stores;
+    return { kind: "kill", target: "S3 server", strike: () => bucket.kill(), repair: () => bucket.start() };
+  }
+
+  /** Copies the data directory of a running node, for `restore`. */
+  backUp({ home, dataDir }: Site): void {
+    const { status, stderr } = spawnSync("tar", [
+      "-cf",
+      join(home, "backup.tar"),
+      "--exclude=control.sock",
+      "-C",
+      join(dataDir, ".."),
+      "shop",
+    ]);
+    // tar exits with 1 if a file has changed meanwhile.
+    if (status !== 0 && status !== 1) throw new Error(`tar: ${stderr}`);
+  }
+
+  restore(site: Site): Fault {
+    const isTill = this.#chain.tills.includes(site);
+    return {
+      kind: "restored backup",
+      target: site.name,
+      noticeMs: isTill ? undefined : NOTICE_MS.member,
+      strike: async () => {
+        await (isTill ? this.#closeTill(site) : site.node.stop());
+        renameSync(site.dataDir, `${site.dataDir}.before-restore`);
+        execFileSync("tar", ["-xf", join(site.home, "backup.tar"), "-C", join(site.dataDir, "..")]);
+      },
+      repair: () => {
+        if (isTill) this.#traffic.resume(site, "sales");
+        return site.start();
+      },
+    };
+  }
+
+  replaceKeeper(): Fault {
+    const { depot, office } = this.#chain;
+    return {
+      ...this.#absence("replaced keeper", depot),
+      strike: () => depot.node.stop(),
+      repair: async () => {
+        await this.#chain.replaceDepot();
+        await retry(() => office.ask("sites", "retire", depot.name));
+      },
+    };
+  }
+
+  /** A till is stolen after closing time and revoked. The thief then starts it, and tries to sell. */
+  revoke(till: Site): Fault {
+    const chain = this.#chain;
+    let crashes = 0;
+    return {
+      kind: "revoked till",
+      target: till.name,
+      strike: async () => {
+        crashes = till.node.crashes.length;
+        chain.tills = chain.tills.filter((other) => other !== till);
+        const [id] = (await till.ask("seed")).split("@");
+        await this.#closeTill(till);
+        await chain.office.mesh("revoke", id!, "--yes");
+        till.node.start();
+        this.#traffic.resume(till, "sales", "stolen");
+      },
+      repair: async () => {
+        await this.#traffic.pause(till);
+        await till.node.stop("SIGTERM");
+        // A node may end when it learns that it is revoked.
+        till.node.crashes.length = crashes;
+      },
+    };
+  }
+
+  /** Stops a till once its sales have arrived, because no mesh can save an event whose only disk is taken away. */
+  async #closeTill(till: Site): Promise<void> {
+    await this.#traffic.pause(till);
+    const sales = this.#traffic.ledgers.sales.filter(({ key }) => key === till.name);
+    await retry(async () => {
+      const [problem] = atLeastOnce(sales, await idsInDatabase(this.#chain.ground.stores, "sales")).problems;
+      if (problem !== undefined) throw new Error(problem);
+    });
+    await till.node.stop("SIGTERM");
+  }
+}

@@ -1,0 +1,90 @@
+/** Pure functions that compare the trial's own ledgers with what the mesh has stored or said. */
+
+/** One attempt to append an event, or to set a key of a table. No id is sent twice. */
+export interface Write {
+  readonly id: string;
+  readonly key: string;
+  readonly sentMs: number;
+  /** Without a confirmation, the write may or may not be stored. */
+  confirmedMs?: number | undefined;
+}
+
+export interface Verdict {
+  /** How many things were judged. A check that has judged nothing does not pass. */
+  readonly judged: number;
+  readonly problems: readonly string[];
+}
+
+export interface ConsoleSample {
+  readonly askedMs: number;
+  readonly answeredMs: number;
+  readonly isGreen: boolean;
+}
+
+/** A time in which the console has to know that something is wrong. */
+export interface Outage {
+  readonly what: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+type Values = Readonly<Record<string, string>>;
+type Confirmation = Pick<Write, "id" | "confirmedMs">;
+
+export const timeOf = (ms: number): string => new Date(ms).toISOString().slice(11, 19);
+export const passes = ({ judged, problems }: Verdict): boolean => judged > 0 && problems.length === 0;
+
+/** Each write that was confirmed before `untilMs` must be among `found`. */
+export function atLeastOnce(writes: readonly Confirmation[], found: readonly string[], untilMs = Infinity): Verdict {
+  const ids = new Set(found);
+  const due = writes.filter(({ confirmedMs = Infinity }) => confirmedMs < untilMs);
+  const missing = due.filter(({ id }) => !ids.has(id));
+  return {
+    judged: due.length,
+    problems: missing.map(({ id, confirmedMs }) => `${id}, confirmed at ${timeOf(confirmedMs!)}, is missing`),
+  };
+}
+
+/** Like `atLeastOnce`, but `found` must also have no duplicate, and nothing that was not sent. */
+export function exactlyOnce(writes: readonly Confirmation[], found: readonly string[]): Verdict {
+  const { judged, problems } = atLeastOnce(writes, found);
+  const unseen = new Set(writes.map(({ id }) => id));
+  const surplus = found.filter((id) => !unseen.delete(id));
+  return { judged, problems: [...problems, ...surplus.map((id) => `${id} is duplicated, or no member has sent it`)] };
+}
+
+/** The copy of each site must equal `expected`. */
+export function agree(expected: Values, copies: Readonly<Record<string, Values>>): Verdict {
+  const problems = Object.entries(copies).flatMap(([site, copy]) =>
+    Object.keys({ ...expected, ...copy })
+      .filter((key) => copy[key] !== expected[key])
+      .map((key) => `${site} has ${key} = ${copy[key]} instead of ${expected[key]}`),
+  );
+  return { judged: Object.keys(expected).length * Object.keys(copies).length, problems };
+}
+
+/** Each key must have the id of one of its writes, and no confirmed write may have begun after that write had ended. */
+export function newestWins(writes: readonly Write[], table: Values): Verdict {
+  const confirmed = writes.filter(({ confirmedMs }) => confirmedMs !== undefined);
+  const keys = new Set([...confirmed.map(({ key }) => key), ...Object.keys(table)]);
+  const problems = [...keys].flatMap((key) => {
+    const winner = writes.find((write) => write.key === key && write.id === table[key]);
+    if (winner === undefined) return `${key} is ${table[key]}, which nobody has set`;
+    const later = confirmed.find((write) => write.key === key && write.sentMs > (winner.confirmedMs ?? Infinity));
+    return later === undefined ? [] : `${key} is ${winner.id}, although ${later.id} came later`;
+  });
+  return { judged: confirmed.length, problems };
+}
+
+export function neverGreen(outages: readonly Outage[], samples: readonly ConsoleSample[]): Verdict {
+  const during = outages.flatMap(({ what, fromMs, untilMs }) =>
+    samples
+      .filter(({ askedMs, answeredMs }) => askedMs >= fromMs && answeredMs <= untilMs)
+      .map((sample) => ({ ...sample, what })),
+  );
+  const green = during.filter(({ isGreen }) => isGreen);
+  return {
+    judged: during.length,
+    problems: green.map(({ askedMs, what }) => `green at ${timeOf(askedMs)} during "${what}"`),
+  };
+}

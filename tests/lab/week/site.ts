@@ -1,0 +1,121 @@
+/** One machine of the trial. Its directory stands for `/`, and has the files that `mesh init --service` writes. */
+import type { ChildProcess, SpawnOptions } from "node:child_process";
+import { once } from "node:events";
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { parseEnv } from "node:util";
+import type { Lab, LabHost } from "meshwork/chaos";
+import { MESH_BIN } from "../../kit/mesh-command.mjs";
+import { startOnHost } from "../support/start-on-host.js";
+import { Disk } from "./disk.js";
+import { HttpPort } from "./http-port.js";
+import { retry } from "./retry.js";
+import { Service } from "./service.js";
+
+export const HTTP_PORT = 7400;
+const COMMAND_MS = 120_000;
+
+export class Site {
+  readonly name: string;
+  readonly host: LabHost;
+  readonly home: string;
+  readonly dataDir: string;
+  readonly disk: Disk;
+  readonly services: Service[] = [];
+  readonly node: Service;
+  readonly http: HttpPort;
+  /** The `mesh` command of the version that is installed on this machine. */
+  bin: string = MESH_BIN;
+  readonly #lab: Lab;
+
+  constructor(lab: Lab, host: LabHost, directory: string, name: string) {
+    this.#lab = lab;
+    this.host = host;
+    this.name = name;
+    this.home = join(directory, name);
+    this.dataDir = join(this.home, "var/lib/meshwork/shop");
+    mkdirSync(join(this.home, "etc/meshwork"), { recursive: true });
+    this.disk = new Disk(lab, name, join(this.home, "var"));
+    this.node = this.unit("shop", ["node", "--no-demo"]);
+    this.http = this.reach(HTTP_PORT);
+  }
+
+  spawn(program: string, args: readonly string[], options: SpawnOptions = {}): ChildProcess {
+    const env = { PATH: process.env.PATH, TMPDIR: process.env.TMPDIR, HOME: this.home, ...options.env };
+    return startOnHost(this.#lab, this.host, args, { cwd: this.home, stdio: "ignore", ...options, env }, program);
+  }
+
+  service(name: string, spawn: (output: number) => ChildProcess): Service {
+    const service = new Service(join(this.home, `${name}.log`), spawn);
+    this.services.push(service);
+    return service;
+  }
+
+  /** Returns a service that runs a `mesh` command with the settings and the directory of its systemd unit. */
+  unit(name: string, args: readonly string[]): Service {
+    return this.service(name, (output) => {
+      const cwd = join(this.home, "var/lib/meshwork", name);
+      mkdirSync(cwd, { recursive: true, mode: 0o700 });
+      const env = { ...parseEnv(readFileSync(this.#settingsOf(name), "utf8")), MESH_CONFIG: "off" };
+      return this.spawn(process.execPath, [this.bin, ...args], { cwd, env, stdio: ["ignore", output, output] });
+    });
+  }
+
+  #settingsOf(unit: string): string {
+    return join(this.home, "etc/meshwork", `${unit}.env`);
+  }
+
+  /** Adds or replaces settings, which apply at the node's next start. */
+  configure(settings: Readonly<Record<string, string>>): void {
+    const file = this.#settingsOf("shop");
+    const all = { ...parseEnv(readFileSync(file, { encoding: "utf8", flag: "a+" })), ...settings };
+    writeFileSync(
+      file,
+      Object.entries(all)
+        .map(([name, value]) => `${name}='${value}'\n`)
+        .join(""),
+    );
+  }
+
+  reach(port: number): HttpPort {
+    const socket = join(this.#lab.directory, `${this.name}-${port}`);
+    this.spawn("socat", [`UNIX-LISTEN:${socket},fork`, `TCP:127.0.0.1:${port}`]);
+    return new HttpPort(socket, port);
+  }
+
+  /** Resolves when the node says that it is ready. */
+  async start(): Promise<void> {
+    const output = (): string => readFileSync(this.node.log, { encoding: "utf8", flag: "a+" });
+    const before = output().length;
+    this.node.start();
+    await retry(async () => {
+      if (!output().includes("ready in", before)) throw new Error(`the node is not ready; see ${this.node.log}`);
+    });
+  }
+
+  /** Runs a command on this machine, and adds it to `commands.log`. */
+  async attempt(...args: readonly string[]): Promise<{ code: number | null; out: string; errors: string }> {
+    const child = this.spawn(process.execPath, [this.bin, ...args], {
+      stdio: ["ignore", "pipe", "pipe"],
+      timeout: COMMAND_MS,
+      killSignal: "SIGKILL",
+    });
+    const [out, errors] = await Promise.all([text(child.stdout!), text(child.stderr!), once(child, "close")]);
+    const heading = `--- ${new Date().toISOString()} mesh ${args.join(" ")}: ${child.exitCode}`;
+    appendFileSync(join(this.home, "commands.log"), `${heading}\n${out}${errors}`);
+    return { code: child.exitCode, out: out.trim(), errors };
+  }
+
+  /** Runs a command that has to succeed, and returns its output. */
+  async mesh(...args: readonly string[]): Promise<string> {
+    const { code, out, errors } = await this.attempt(...args);
+    if (code !== 0) throw new Error(`${this.name}$ mesh ${args.join(" ")}: exit code ${code}: ${errors}${out}`);
+    return out;
+  }
+
+  /** Like `mesh`, for commands that run in this machine's node. */
+  ask(...args: readonly string[]): Promise<string> {
+    return this.mesh(...args, "--node", this.dataDir);
+  }
+}

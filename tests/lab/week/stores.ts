@@ -1,0 +1,38 @@
+/** PostgreSQL and the S3 server. They run outside the lab, and their ports are forwarded to each keeper's host. */
+import { spawn, spawnSync } from "node:child_process";
+import { dirname, join } from "node:path";
+import type { Lab, LabHost } from "meshwork/chaos";
+import { killOnExit } from "../../kit/leftovers.mjs";
+import { startPostgres } from "../../kit/postgres.mjs";
+import { SeaweedFs } from "../../seaweedfs/seaweedfs.js";
+import { startOnHost } from "../support/start-on-host.js";
+
+export interface Stores {
+  readonly database: Awaited<ReturnType<typeof startPostgres>>;
+  readonly bucket: SeaweedFs;
+}
+
+export async function startStores(lab: Lab, hosts: readonly LabHost[]): Promise<Stores> {
+  const bucket = new SeaweedFs();
+  const [database] = await Promise.all([startPostgres(), bucket.start()]);
+  for (const port of [database.port, new URL(bucket.archive.url).port]) {
+    const socket = join(lab.directory, `store-${port}`);
+    killOnExit(spawn("socat", [`UNIX-LISTEN:${socket},fork`, `TCP:127.0.0.1:${port},nodelay`], { stdio: "ignore" }));
+    const inside = [`TCP-LISTEN:${port},bind=127.0.0.1,fork,nodelay`, `UNIX-CONNECT:${socket}`];
+    for (const host of hosts) startOnHost(lab, host, inside, { stdio: "ignore" }, "socat");
+  }
+  return { database, bucket };
+}
+
+/** Returns the trial's own id of each row. An MQTT message consists of its id. */
+export async function idsInDatabase({ database }: Stores, table: string): Promise<string[]> {
+  const rows = await database.sql(`SELECT coalesce(body->>'id', convert_from(body_bytes, 'UTF8')) AS id FROM ${table}`);
+  return rows.map(({ id }) => id);
+}
+
+/** Stops both servers, and leaves a dump of the database and the bucket's files in `directory`, as far as that succeeds. */
+export async function keepAndStop({ database, bucket }: Stores, directory: string): Promise<void> {
+  spawnSync("pg_dump", ["--file", join(directory, "database.sql"), "shop"], { env: database.env });
+  await Promise.all([database.stop(), bucket.kill()]);
+  spawnSync("cp", ["-a", dirname(bucket.archive.keyFile), join(directory, "bucket")]);
+}

@@ -1,0 +1,106 @@
+/** The programs that use the mesh, and the ledgers of what the nodes have confirmed to them. */
+import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Random } from "@meshwork/protocol/testing";
+import { sleep } from "../../kit/wait.mjs";
+import type { Chain } from "./chain.js";
+import { Devices } from "./devices.js";
+import type { Journal } from "./journal.js";
+import type { Write } from "./judges.js";
+import type { Service } from "./service.js";
+import type { Site } from "./site.js";
+
+const MEAN_PAUSE_MS = { sales: 1_000, readings: 5_000 };
+const FILLER_CHARACTERS = { sales: 800, readings: 160 };
+/** The share of the sales after which a till changes a price, and of the readings after which a truck reads the prices. */
+const TABLE_SHARE = 0.1;
+const PRODUCTS = 100;
+
+export type Topic = keyof typeof MEAN_PAUSE_MS;
+type Ledger = Topic | "prices" | "stolen";
+
+export class Traffic {
+  readonly ledgers: Record<Ledger, Write[]> = { sales: [], readings: [], prices: [], stolen: [] };
+  readonly devices: readonly Devices[];
+  readonly workers: readonly Service[];
+  readonly #chain: Chain;
+  readonly #journal: Journal;
+  readonly #seed: number;
+  readonly #stops = new Map<Site, () => Promise<void>>();
+  #writes = 0;
+
+  constructor(chain: Chain, journal: Journal, seed: number) {
+    this.#chain = chain;
+    this.#journal = journal;
+    this.#seed = seed;
+    this.devices = chain.hubs.map((hub) => new Devices(hub));
+    this.workers = chain.hubs.map((hub) =>
+      hub.service("worker", (output) =>
+        hub.spawn("python3", [join(import.meta.dirname, "worker.py")], {
+          env: { TOKEN: hub.http.token },
+          stdio: ["ignore", output, output],
+        }),
+      ),
+    );
+  }
+
+  async start(): Promise<void> {
+    await this.askDevices("subscribe");
+    await this.askDevices("publish");
+    for (const worker of this.workers) worker.start();
+    for (const till of this.#chain.tills) this.resume(till, "sales");
+    for (const truck of this.#chain.trucks) this.resume(truck, "readings");
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...[...this.#stops.values()].map((stop) => stop()), this.askDevices("stop")]);
+  }
+
+  askDevices<T>(action: string, argument?: unknown): Promise<T[]> {
+    return Promise.all(this.devices.map((devices) => devices.ask<T>(action, argument)));
+  }
+
+  /** Returns the sale of each job that a worker has run. */
+  jobs(): string[] {
+    return this.workers.flatMap(({ log }) => readFileSync(log, "utf8").match(/(?<=^ran )\S+/gm) ?? []);
+  }
+
+  /** Resolves when the site's last write has ended. */
+  async pause(site: Site): Promise<void> {
+    await this.#stops.get(site)?.();
+  }
+
+  resume(site: Site, topic: Topic, ledger: Ledger = topic): void {
+    const random = new Random(this.#seed, site.name);
+    let isPaused = false;
+    const writing = (async () => {
+      while (!isPaused) {
+        const filler = randomBytes(FILLER_CHARACTERS[topic] / 2).toString("hex");
+        await this.#write(ledger, site, site.name, (id) => site.http.call("POST", `/topics/${topic}`, { id, filler }));
+        if (ledger !== "stolen" && random.chance(TABLE_SHARE)) {
+          const key = `product${random.int(PRODUCTS)}`;
+          if (topic === "readings") await site.http.call("GET", "/tables/prices").catch(() => {});
+          else await this.#write("prices", site, key, (id) => site.http.call("PUT", `/tables/prices/${key}`, id));
+        }
+        await sleep(random.int(2 * MEAN_PAUSE_MS[topic]));
+      }
+    })();
+    this.#stops.set(site, () => {
+      isPaused = true;
+      return writing;
+    });
+  }
+
+  async #write(ledger: Ledger, site: Site, key: string, send: (id: string) => Promise<unknown>): Promise<void> {
+    const write: Write = { id: `${site.name}-${++this.#writes}`, key, sentMs: Date.now() };
+    this.ledgers[ledger].push(write);
+    try {
+      const answer = await send(write.id);
+      write.confirmedMs = Date.now();
+      this.#journal.record(ledger, { ...write, answer });
+    } catch (error) {
+      this.#journal.record(ledger, { ...write, error: String(error) });
+    }
+  }
+}

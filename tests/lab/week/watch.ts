@@ -1,0 +1,113 @@
+/** Asks throughout the trial what an operator asks: is the console green, and are the topics complete? */
+
+import { MESH_BIN } from "../../kit/mesh-command.mjs";
+import { sleep } from "../../kit/wait.mjs";
+import type { Chain } from "./chain.js";
+import type { Journal } from "./journal.js";
+import { atLeastOnce, type ConsoleSample, timeOf } from "./judges.js";
+import type { Site } from "./site.js";
+import type { Topic, Traffic } from "./traffic.js";
+
+const CONSOLE_EVERY_MS = 3_000;
+const COMPLETE_EVERY_MS = 10_000;
+/** A first question often finds events on their way, so the same time is asked about again. */
+const QUESTIONS_PER_TIME = 3;
+/** After a "yes", the read begins this long before the time of the previous "yes". */
+const OVERLAP_MS = 120_000;
+
+/** Reads a topic through a site's node, and returns the trial's own id of each event. */
+export async function readIds(site: Site, topic: Topic, sinceMs?: number): Promise<string[]> {
+  const lines = await site.http.call(
+    "GET",
+    `/topics/${topic}?live=0${sinceMs === undefined ? "" : `&since=${sinceMs}`}`,
+  );
+  return lines
+    .split("\n")
+    .filter(Boolean)
+    .map((line) => JSON.parse(JSON.parse(line).text).id);
+}
+
+export class Watch {
+  readonly samples: ConsoleSample[] = [];
+  /** The console's latest state and sentence. */
+  sentence = "";
+  /** `unverified` counts each "yes" after which the keeper could not be read. */
+  readonly answers = { no: 0, unverified: 0, sales: 0, readings: 0 };
+  readonly wrongAnswers: string[] = [];
+  readonly #chain: Chain;
+  readonly #traffic: Traffic;
+  readonly #journal: Journal;
+  readonly #loops: Promise<unknown>;
+  #isOver = false;
+
+  constructor(chain: Chain, traffic: Traffic, journal: Journal) {
+    this.#chain = chain;
+    this.#traffic = traffic;
+    this.#journal = journal;
+    this.#loops = Promise.all([this.#watchConsole(), this.#watchTopic("sales"), this.#watchTopic("readings")]);
+  }
+
+  get isGreen(): boolean {
+    return this.sentence.startsWith("good:");
+  }
+
+  async stop(): Promise<void> {
+    this.#isOver = true;
+    await this.#loops;
+  }
+
+  async #watchConsole(): Promise<void> {
+    for (; !this.#isOver; await sleep(CONSOLE_EVERY_MS)) {
+      const askedMs = Date.now();
+      const before = this.sentence;
+      try {
+        const { health } = JSON.parse(await this.#chain.console.call("GET", "/api/cluster"));
+        this.sentence = `${health.state}: ${health.text}`;
+        this.samples.push({ askedMs, answeredMs: Date.now(), isGreen: this.isGreen });
+        this.#journal.record("console", { at: timeOf(askedMs), ...health });
+      } catch (error) {
+        this.sentence = `no answer: ${error}`;
+      }
+      if (before.replace(/\d+/g, "") !== this.sentence.replace(/\d+/g, ""))
+        this.#journal.say(`  console ${this.sentence}`);
+    }
+  }
+
+  async #watchTopic(topic: Topic): Promise<void> {
+    let verifiedMs = Date.now();
+    for (let round = 0; !this.#isOver; round++) {
+      const untilMs = Date.now();
+      for (let question = 0; question < QUESTIONS_PER_TIME && !this.#isOver; question++) {
+        const keepers = this.#chain.keepers.filter(({ bin }) => bin === MESH_BIN);
+        const answer = await this.#ask(keepers[round % keepers.length]!, topic, verifiedMs - OVERLAP_MS, untilMs);
+        this.answers[answer === "verified" ? topic : answer]++;
+        await sleep(COMPLETE_EVERY_MS);
+        if (answer !== "verified") continue;
+        verifiedMs = untilMs;
+        break;
+      }
+    }
+  }
+
+  async #ask(keeper: Site, topic: Topic, sinceMs: number, untilMs: number): Promise<"no" | "unverified" | "verified"> {
+    const until = new Date(untilMs).toISOString();
+    const { code } = await keeper.attempt("topics", topic, "--until", until, "--json", "--node", keeper.dataDir);
+    if (code !== 0) return "no";
+    const found = await readIds(keeper, topic, sinceMs).catch((error) =>
+      this.#journal.say(`  cannot verify a "yes" at ${keeper.name}: ${error}`),
+    );
+    if (found === undefined) return "unverified";
+    const { problems } = atLeastOnce(
+      this.#traffic.ledgers[topic].filter(({ sentMs }) => sentMs > sinceMs),
+      found,
+      untilMs,
+    );
+    if (problems.length > 0) {
+      this.wrongAnswers.push(
+        `${keeper.name} called ${topic} complete until ${until} without ${problems.length} events: ${problems[0]}`,
+      );
+      this.#journal.say(`FAILED ${this.wrongAnswers.at(-1)}`);
+    }
+    return "verified";
+  }
+}

@@ -1,0 +1,56 @@
+/** The judges of "a week on trial" (tests/lab/week) must find planted faults. */
+import { expect, test } from "vitest";
+import { agree, atLeastOnce, exactlyOnce, neverGreen, newestWins, passes, type Write } from "../lab/week/judges.js";
+
+const WRITES: Write[] = [
+  { id: "old", key: "tea", sentMs: 0, confirmedMs: 10 },
+  { id: "new", key: "tea", sentMs: 20, confirmedMs: 30 },
+  { id: "unconfirmed", key: "tea", sentMs: 15 },
+];
+
+test.each([
+  ["old new", true],
+  ["old new unconfirmed", true],
+  ["old unconfirmed", false],
+  ["old new new", false],
+  ["old new unconfirmed unconfirmed", false],
+  ["old new invented", false],
+])("a database with the rows '%s' passes: %s", (rows, isRight) => {
+  expect(passes(exactlyOnce(WRITES, rows.split(" ")))).toBe(isRight);
+});
+
+test("a job may be repeated, and 'complete' covers only the events before its time", () => {
+  expect(passes(atLeastOnce(WRITES, ["old", "new", "new"]))).toBe(true);
+  expect(passes(atLeastOnce(WRITES, ["old"], 25))).toBe(true);
+  expect(atLeastOnce(WRITES, ["old"], 31).problems).toEqual([expect.stringContaining("new")]);
+});
+
+test.each<[Record<string, string>, boolean]>([
+  [{ tea: "new" }, true],
+  [{ tea: "unconfirmed" }, true],
+  [{ tea: "old" }, false],
+  [{}, false],
+  [{ tea: "new", cake: "new" }, false],
+])("the table %j passes: %s", (table, isRight) => {
+  expect(passes(newestWins(WRITES, table))).toBe(isRight);
+});
+
+test("a copy with another value, a missing key or a surplus key disagrees", () => {
+  const copies = { same: { a: "1" }, other: { a: "2" }, missing: {}, surplus: { a: "1", b: "1" } };
+  expect(agree({ a: "1" }, copies).problems.map((problem) => problem.split(" ")[0])).toEqual([
+    "other",
+    "missing",
+    "surplus",
+  ]);
+});
+
+test("the console may be green only outside an outage", () => {
+  const outages = [{ what: "kill", fromMs: 10, untilMs: 20 }];
+  const at = (askedMs: number, isGreen: boolean) => ({ askedMs, answeredMs: askedMs + 2, isGreen });
+  expect(passes(neverGreen(outages, [at(9, true), at(12, false), at(19, true)]))).toBe(true);
+  expect(passes(neverGreen(outages, [at(12, false), at(15, true)]))).toBe(false);
+});
+
+test("a check that has judged nothing does not pass", () => {
+  expect([exactlyOnce([], []), agree({}, {}), newestWins([], {}), neverGreen([], [])].some(passes)).toBe(false);
+});
