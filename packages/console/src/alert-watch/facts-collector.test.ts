@@ -231,3 +231,18 @@ test("a dead node that continues to report is cut off, but a single last report 
   nowMs += 200_000;
   expect(facts.collect(0).meshes[0]?.cutOff).toEqual([]);
 });
+
+test("a keeper's disk is known without telemetry and without an open page", async () => {
+  const office = entryOf("mesh1", "office", 5);
+  node.join({ ...office, record: { ...office.record, keeps: ["sales"] }, receivedAtMs: nowMs, firstSeenAtMs: nowMs });
+  const ofOffice = () => facts.collect(0).nodes.find(({ id }) => id === office.id)!;
+  for (const freeBytes of [5e9, 0]) {
+    node.pushStats(statsOf(office, { disk: { freeBytes, sizeBytes: 9e9 } }));
+    ofOffice();
+    await new Promise(setImmediate);
+    expect(ofOffice()).toMatchObject({ diskFreeBytes: { value: freeBytes }, diskSizeBytes: 9e9 });
+    nowMs += 60_000;
+  }
+  nowMs += 150_000;
+  expect(ofOffice().diskFreeBytes).toBeUndefined();
+});

@@ -1,7 +1,7 @@
 /**
  * Collects the figures on which the alert rules are evaluated. They come from data that the console has anyway: records
  * of the directory, the reports that nodes push once a minute, and the stats that nodes send while a client watches.
- * The console queries nodes only for the figures of topics.
+ * The console queries nodes only for the figures of topics and of the keepers' disks.
  *
  * Owner: AlertWatch. Holds three `CounterWindow`s per live node, which are removed when the node departs.
  */
@@ -14,6 +14,7 @@ import type { NodeRow } from "../live/node-row.js";
 import type { AgedReport } from "../metrics/node-reports.js";
 import { sumOf } from "../metrics/report.js";
 import type { ConsoleModel } from "../model/model.js";
+import { KeeperDisks } from "./keeper-disks.js";
 import { KeptTopics } from "./kept-topics.js";
 import { TopicReports } from "./topic-reports.js";
 
@@ -46,12 +47,14 @@ export class FactsCollector {
   /** The members that joined too recently to appear in all current reports, newest first. */
   #newcomers: readonly NodeRow[] = [];
   readonly #topics: TopicReports;
+  readonly #keeperDisks: KeeperDisks;
   readonly #keptTopics = new KeptTopics();
   readonly #rejected = new CounterWindow(DROPPED_WINDOW_MS);
 
   constructor(model: ConsoleModel, reports: ReadonlyMap<string, AgedReport>) {
     this.#model = model;
     this.#reports = reports;
+    this.#keeperDisks = new KeeperDisks(model.node);
     this.#topics = new TopicReports((id) => model.topicChecks.answerOf(id));
   }
 
@@ -64,6 +67,8 @@ export class FactsCollector {
     const oneSided = groupByCause(this.#oneSided.follow(neighborsOf(rows, nowMs)));
     const sinceMs = nowMs - REPORT_FRESH_MS - SPREAD_MS;
     this.#newcomers = rows.filter((row) => joinedAtMs(row) > sinceMs).sort((a, b) => joinedAtMs(b) - joinedAtMs(a));
+    const keepers = rows.flatMap(({ entry }) => (entry?.record.keeps?.length ? entry.id : []));
+    this.#keeperDisks.askDue(keepers, nowMs);
     this.#rejected.add(nowMs, store.stats().rejectedSpans);
     return {
       nodes: rows.map((row) => this.#node(row, row.id!, oneSided.get(row.id!) ?? [], nowMs)),
@@ -87,6 +92,8 @@ export class FactsCollector {
     const stats = fresh(row.stats, age(row.statsAtMs), STATS_FRESH_MS);
     const aged = this.#reports.get(id);
     const report = aged && fresh(aged.report, age(aged.atMs), REPORT_FRESH_MS);
+    const answer = this.#keeperDisks.answerOf(id);
+    const askedDisk = answer && fresh(answer.disk, age(answer.atMs), REPORT_FRESH_MS);
     const recordAgeMs = entry === undefined ? 0 : age(entry.receivedAtMs);
     const record = entry && fresh(entry.record, recordAgeMs, entry.record.refreshIntervalMs * RECORD_FRESH);
     const settled = entry !== undefined && entry.receivedAtMs - entry.firstSeenAtMs > FIRST_RECORD_MS;
@@ -150,8 +157,9 @@ export class FactsCollector {
       diskFreeBytes: newest(
         figureOf(stats, ({ disk }) => disk?.freeBytes),
         figureOf(report, (said) => said.diskFreeBytes),
+        figureOf(askedDisk, ({ freeBytes }) => freeBytes),
       ),
-      diskSizeBytes: stats?.of.disk?.sizeBytes ?? report?.of.diskSizeBytes,
+      diskSizeBytes: stats?.of.disk?.sizeBytes ?? report?.of.diskSizeBytes ?? askedDisk?.of.sizeBytes,
       host: entry?.record.addresses[0]?.replace(/:\d+$/, ""),
       loopDelayMs: newest(watchedDelay, reportedDelay),
       lateBecause:
