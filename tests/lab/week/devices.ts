@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Site } from "./site.js";
 
 const PROGRAM = join(import.meta.dirname, "../support/mqtt-clients.mjs");
-const DEVICES = 10;
+const DEVICES = 4;
 const ANSWER_MS = 120_000;
 
 export class Devices {

@@ -11,8 +11,8 @@ import type { Write } from "./judges.js";
 import type { Service } from "./service.js";
 import type { Site } from "./site.js";
 
-const MEAN_PAUSE_MS = { sales: 1_000, readings: 5_000 };
-const FILLER_CHARACTERS = { sales: 800, readings: 160 };
+const MEAN_PAUSE_MS = { sales: 3_000, readings: 10_000 };
+const FILLER_CHARACTERS = { sales: 2_400, readings: 160 };
 /** The share of the sales after which a till changes a price, and of the readings after which a truck reads the prices. */
 const TABLE_SHARE = 0.1;
 const PRODUCTS = 100;
