@@ -151,7 +151,10 @@ export class ClientServer {
     const turn = connection && this.#connections.turnOf(connection, request, response);
     if (turn !== undefined) await turn;
     // Destroy the request of a closed connection here, or Node would build a costly error with a stack for it.
-    if (connection === undefined || connection.socket.destroyed) return void request.destroy();
+    if (connection === undefined || connection.socket.destroyed) {
+      discardHeaders(request);
+      return void request.destroy();
+    }
     let ofRoute: Share | undefined;
     let running: Promise<void> | undefined;
     let bodyBytes = 0;
@@ -203,7 +206,10 @@ export class ClientServer {
       answerError(response, error, () => this.#connections.pace(connection));
       // Do not wait for the rest of the upload if the headers are large, because no share counts a refused request's
       // memory.
-      if (!request.complete && memoryOf(request) > LARGE_HEAD_BYTES) response.end();
+      if (!request.complete && memoryOf(request) > LARGE_HEAD_BYTES) {
+        response.end();
+        discardHeaders(request);
+      }
     } finally {
       if (connection.route === running) connection.route = undefined;
       ofRoute?.close();
@@ -326,4 +332,10 @@ export class ClientServer {
     clearTimeout(timer);
     clearInterval(this.#timer);
   }
+}
+
+/** Frees the headers of a refused request. Node keeps the request until its socket has closed, which can take long under load. */
+function discardHeaders(request: IncomingMessage): void {
+  request.headers = {};
+  request.rawHeaders = [];
 }
