@@ -34,7 +34,7 @@ test("a line without an address needs a call of the other mesh first, which both
   expect(err).toContain("run `mesh link` again, and give the other operator the new line");
   Authority.create(join(cwd, "lima.authority"), "lima", "closed");
   const link = (line: string) => mesh(["link", line, "--mesh", "lima", "--offer", "broker"], { cwd });
-  expect((await link(out.trim())).err).toContain("Its line had no address. Your nodes can call it as soon as");
+  expect((await link(out.trim())).err).toContain("Its link code had no address. Your nodes can call it as soon as");
   const complete = formatLinkLine({ mesh: "berlin", root: authority.root, seeds });
   expect((await link(complete)).err).not.toContain("had no address");
 });

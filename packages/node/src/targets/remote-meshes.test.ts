@@ -196,10 +196,10 @@ test("an error names similar meshes, the members that did not answer, or the ref
   await expect(remote.select("shop", {})).rejects.toEqual(error("MESH_E_NOT_ADMITTED", /it says no/));
 });
 
-test("an error tells that the line of a linked mesh had no address", async () => {
+test("an error tells that the link code of a linked mesh had no address", async () => {
   await expect(shop([], []).remote.select("shop", { type: "broker" })).rejects.toMatchObject({
     code: "MESH_E_UNREACHABLE",
-    detail: expect.stringContaining("the line of shop had no address"),
+    detail: expect.stringContaining("the link code of shop had no address"),
   });
 });
 

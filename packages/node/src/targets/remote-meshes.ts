@@ -292,7 +292,7 @@ export class RemoteMeshes {
       const how = "ask its operator for the one that mesh link prints while a node runs there";
       throw new MeshError(
         "MESH_E_UNREACHABLE",
-        `the line of ${mesh} had no address, and none of its nodes has called; ${how}`,
+        `the link code of ${mesh} had no address, and none of its nodes has called; ${how}`,
       );
     }
     const { from, entries } = await this.#ask(mesh, members, filter).catch((error: unknown) => {

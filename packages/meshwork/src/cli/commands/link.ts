@@ -188,7 +188,7 @@ function sentenceOf({ name, mesh, offers, pass, seeds }: Link): string {
   const allowed = offers.length === 0 ? "which may call nothing" : `which may call: ${offers.join(", ")}`;
   if (seeds.length > 0) return `linked with ${called}, ${allowed}`;
   return `linked with ${called}, ${allowed}
-Its line had no address. Your nodes can call it as soon as one of its nodes, of a type that it offers you, has called yours.
+Its link code had no address. Your nodes can call it as soon as one of its nodes, of a type that it offers you, has called yours.
 Until then, what they append to its topics waits on their disks.
 To be independent of that, ask its operator for the line that \`mesh link\` prints while a node of ${mesh} runs, and add it: mesh link '${mesh}:…'`;
 }
