@@ -19,7 +19,7 @@ test("the limits have the values of the code", async () => {
   );
   const rates = `${rate("read")} reads, ${rate("page")} files of its page, ${rate("act")} actions, ${rate("intake")} batches of telemetry`;
   expect(page).toContain(
-    `${rates} and ${rate("refused")} rejected requests a second, and ${BURST_SECONDS} times as many at once`,
+    `${rates} and ${rate("refused")} rejected requests a second, and allows bursts of ${BURST_SECONDS} times as many`,
   );
 });
 
