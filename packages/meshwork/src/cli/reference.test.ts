@@ -23,3 +23,8 @@ test("the examples in the help use commands and flags that exist", () => {
   expect(examples.length).toBeGreaterThan(0);
   expect(wrong.map(([line]) => line)).toEqual([]);
 });
+
+test("no flag shows two defaults", () => {
+  const parameters = commands.flatMap((command) => command.parameters);
+  expect(parameters.filter(({ text }) => /default:.*default:/.test(text))).toEqual([]);
+});

@@ -1,7 +1,7 @@
 /** `mesh invite`: prints a ticket with which another node can join. */
 import { MAX_USES } from "@meshwork/node";
 import { isNodeType, MeshError } from "@meshwork/protocol";
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { checkedMesh } from "../../authority/find-authority.js";
 import { inviteNode } from "../../authority/invitation.js";
 import { isConsole, isLocalAddress } from "../../authority/local-nodes.js";
@@ -31,7 +31,11 @@ export function addInvite(program: Command, context: CommandContext): void {
     .option("--type <type>", "the only node type that the ticket admits, e.g. broker (default: the new node chooses)")
     .option("--label <text>", 'label under which `mesh sites` and the console show the new node, e.g. "Berlin, till 2"')
     .option("--uses <n>", "how many nodes may use the ticket", quantity("whole", 1, MAX_USES), 1)
-    .option("--for <time>", "how long the ticket is valid, e.g. 90m, 24h or 7d (default: 24h)", validity, DAY_MS)
+    .addOption(
+      new Option("--for <time>", "how long the ticket is valid, e.g. 90m, 24h or 7d")
+        .argParser(validity)
+        .default(DAY_MS, "24h"),
+    )
     .option("--observer", "admit members of other meshes, which only observe this mesh and call its nodes")
     .option("--data-dir <path>", "data directory of the node that invites (default: search below ./.mesh)")
     .option("--node <dir>", "the same as --data-dir")
