@@ -55,7 +55,7 @@ export const MESH_ERRORS = {
   },
   MESH_E_PLATFORM: {
     what: "iroh's native part cannot be loaded on this system",
-    hint: "`mesh manual install` lists the supported systems. On such a system, install again without `--omit=optional`",
+    hint: "`mesh manual install` lists the supported systems. If yours is one of them, install again without `--omit=optional`",
   },
   MESH_E_PORT_TAKEN: {
     what: "the address is already in use",
@@ -170,7 +170,7 @@ export const MESH_ERRORS = {
   },
   MESH_E_NOT_ADMITTED: {
     what: "the mesh does not allow this node to do that",
-    hint: "the message may say why. Without a valid pass, get a ticket (`mesh invite`) for `mesh node --ticket -`; to call another closed mesh, use `mesh link`",
+    hint: "the message may say why. If the node has no valid pass, create a ticket with `mesh invite`, and give it to `mesh node --ticket -`. To call another closed mesh, use `mesh link`",
   },
   MESH_E_TICKET: {
     what: "the ticket cannot be used",

@@ -139,7 +139,7 @@ export interface Completeness {
   readonly complete: number;
   /** Names up to 1,000 writers that are not complete. */
   readonly missing: readonly MissingWriter[];
-  /** These keepers may know of further writers, and have not answered. */
+  /** These keepers have not answered, so the result may lack writers that only they know. */
   readonly missingKeepers: readonly MissingKeeper[];
   /** These keepers are off, and the answer does not wait for them. A writer that only they know is not counted. */
   readonly absentKeepers: readonly MissingKeeper[];
