@@ -19,7 +19,8 @@ jobs:
       matrix:
         include:
           - { platform: linux-x64-gnu, runner: ubuntu-24.04, mode: --check }
-          - { platform: linux-arm64-gnu, runner: ubuntu-24.04-arm, mode: --check }
+          # The repository's library was built on x64, and cargo's output depends on the host (rust-lang/cargo#8140).
+          - { platform: linux-arm64-gnu, runner: ubuntu-24.04, mode: --check }
           - { platform: linux-x64-musl, runner: ubuntu-24.04, mode: --target }
           - { platform: linux-arm64-musl, runner: ubuntu-24.04, mode: --target }
           - { platform: linux-arm-gnu, runner: ubuntu-24.04, mode: --target }
@@ -40,9 +41,9 @@ jobs:
         run: npm run native -- ${{ matrix.mode }} ${{ matrix.platform }}
       - if: ${{ !matrix.mode }}
         run: npm run native
-      - if: matrix.mode != '--target'
+      - if: matrix.platform == 'linux-x64-gnu' || !matrix.mode
         run: npm run test:native
-      - run: node -e "fs.cpSync('packages/iroh-native/dist/${{ matrix.platform }}.node', 'libraries/${{ matrix.platform }}.node')"
+      - run: node -e "fs.cpSync('packages/iroh-native/${{ matrix.mode == '--check' && 'prebuilt' || 'dist' }}/${{ matrix.platform }}.node', 'libraries/${{ matrix.platform }}.node')"
       - if: github.ref_type == 'tag'
         uses: actions/attest-build-provenance@v4
         with:
@@ -52,12 +53,23 @@ jobs:
           name: library-${{ matrix.platform }}
           path: libraries/*.node
           if-no-files-found: error
+  test-arm64:
+    name: Tests of the library for linux-arm64-gnu
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: npm ci --ignore-scripts
+      - run: npm run test:native
   test:
     uses: ./.github/workflows/test.yml
     with:
       runners: '["ubuntu-24.04", "macos-15", "windows-2025"]'
   publish:
-    needs: [library, test]
+    needs: [library, test-arm64, test]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
