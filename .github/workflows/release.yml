@@ -15,6 +15,8 @@ jobs:
       contents: read
       id-token: write
       attestations: write
+    env:
+      RUSTUP_TOOLCHAIN: 1.95.0
     strategy:
       matrix:
         include:
@@ -36,7 +38,7 @@ jobs:
       - if: matrix.platform == 'linux-arm64-gnu' || matrix.mode == '--target'
         run: rustup component add --toolchain 1.95.0 rust-src
       - run: npm ci --ignore-scripts
-      # Linux builds with fixed compilers, and --check compares the bytes with the repository. Other systems use their own compilers.
+      # Linux builds with fixed compilers, and --check compares the bytes with the repository. Other systems use their own C compilers.
       - if: matrix.mode
         run: npm run native -- ${{ matrix.mode }} ${{ matrix.platform }}
       - if: ${{ !matrix.mode }}
