@@ -8,6 +8,8 @@ on:
       - "scripts/audit-crates.mjs"
       - "scripts/lib/native-*.mjs"
       - "scripts/lib/patched-crates.mjs"
+      - "scripts/lib/rust-licenses.mjs"
+      - "interop/Cargo.*"
       - ".github/workflows/native-library.yml"
   pull_request:
     paths:
@@ -16,6 +18,8 @@ on:
       - "scripts/audit-crates.mjs"
       - "scripts/lib/native-*.mjs"
       - "scripts/lib/patched-crates.mjs"
+      - "scripts/lib/rust-licenses.mjs"
+      - "interop/Cargo.*"
       - ".github/workflows/native-library.yml"
   schedule:
     - cron: "17 4 * * 1" # New advisories appear without a change here.
