@@ -77,6 +77,8 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
       (name) => name !== undefined,
     );
     if (console !== undefined && (isNamed || (await isListening(console.url)))) return;
+    // If the named directory has no console, an answer from some other node would hide that the console is down.
+    if (answerer === "console" && (flags.dataDir ?? DEFAULT_DATA_DIR) !== DEFAULT_DATA_DIR) return;
     // With these flags, the command joins the mesh by itself. So does `mesh console` if it is given a mesh.
     if (flags.seed !== undefined || flags.ticket !== undefined || flags.authority !== undefined) return;
     if (command.name() === "console" && (flags.mesh !== undefined || io.env.MESH_ID?.trim())) return;
@@ -99,6 +101,8 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
     const found = mayBeLinked ? await findNode(io, { ...choice, except: ended, isLinked: true }) : member;
     if (found === undefined && failure !== undefined) throw failure;
     if (found === undefined) return;
+    // The node prints a new token, but only this process can protect the file to which its output is redirected.
+    if (command.parent?.name() === "client" && command.name() === "add") io.keepPrivate?.();
     const exitCode = await askNode(found, args, io, mayRepeat).catch((error: unknown) => {
       if (!(error instanceof NodeEnded)) throw error;
       failure = error;

@@ -99,6 +99,25 @@ test("a command that a node elsewhere answers says which, unless the mesh was na
   expect((await mesh(["topics", "--mesh", "shop"], { cwd, env })).err).toBe("");
 });
 
+test("no node answers in place of a named console that is down", async () => {
+  const cwd = temporaryDirectory();
+  const [office, env] = [join(cwd, "office"), { XDG_CACHE_HOME: join(cwd, "cache") }];
+  await play(office, answering("shop.office.aaaaaa", office));
+  expect(await mesh(["status"], { cwd, env })).toMatchObject({ out: "ran by shop.office.aaaaaa" });
+  const { exitCode, err } = await mesh(["status", "--data-dir", "console"], { cwd, env });
+  expect(err).toContain("MESH_E_NO_CONSOLE");
+  expect(exitCode).not.toBe(0);
+});
+
+test("the file that gets a new client's token becomes private", async () => {
+  const cwd = temporaryDirectory();
+  const office = join(cwd, "office");
+  let isPrivate = false;
+  await play(office, answering("shop.office.aaaaaa", office));
+  await mesh(["client", "add", "lamp", "--node", office], { cwd, keepPrivate: () => (isPrivate = true) });
+  expect(isPrivate).toBe(true);
+});
+
 test("a command that changes something does not reach a node by chance", async () => {
   const cwd = temporaryDirectory();
   const env = { XDG_CACHE_HOME: join(cwd, "cache") };

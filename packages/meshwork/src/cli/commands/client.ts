@@ -117,6 +117,7 @@ export function addClient(program: Command, context: CommandContext): void {
       const expiresAtMs = flags.expires === undefined ? undefined : Math.ceil(Date.now() + flags.expires);
       const hadExpiry = listClients(dataDir).some((each) => each.name === name && each.expiresAtMs !== undefined);
       const token = add(dataDir, name, given, { renews: flags.newToken === true, password, expiresAtMs });
+      context.io.keepPrivate?.();
       if (flags.json) return printJson(context, { name, ...given, token, expiresAtMs });
       if (expiresAtMs !== undefined) context.io.err(`the access of ${name} expires at ${minuteOf(expiresAtMs)}\n`);
       else if (hadExpiry) context.io.err(`the access of ${name} no longer expires, because --expires is missing\n`);
