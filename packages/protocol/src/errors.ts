@@ -262,6 +262,8 @@ export type MeshErrorCode = keyof typeof MESH_ERRORS;
 export const isErrorCode = (text: string): text is MeshErrorCode => Object.hasOwn(MESH_ERRORS, text);
 
 export interface MeshErrorOptions {
+  /** Replaces the code's general text at the start of the message, where that text would hide the cause. */
+  readonly summary?: string;
   /** Replaces the hint of the code, if the cause calls for other advice. */
   readonly hint?: string | undefined;
   readonly cause?: unknown;
@@ -285,7 +287,8 @@ export class MeshError extends Error {
    */
   declare readonly stored?: number;
   constructor(code: MeshErrorCode, detail: string, options: MeshErrorOptions = {}) {
-    const { what, hint } = MESH_ERRORS[code];
+    const { what: general, hint } = MESH_ERRORS[code];
+    const what = options.summary ?? general;
     super(detail === "" ? what : `${what}: ${detail}`, options.cause === undefined ? undefined : options);
     if (options.mayHaveRun === true) this.mayHaveRun = true;
     if (options.handlerCode !== undefined) this.handlerCode = options.handlerCode;

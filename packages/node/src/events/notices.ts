@@ -116,13 +116,15 @@ export function showNotice(node: Reporter, notice: Notice): void {
     case "unsent-events": {
       const { topic, count } = notice;
       const what = count === 1 ? "1 event" : `${count} events`;
-      const why = `no running keeper has ${what} of ${topic} by this node yet; a node that starts again with ${dataDir} sends them`;
-      return void warnOnce(`unsent ${name} ${topic}`, new MeshError("MESH_E_NO_CANDIDATE", why));
+      const why = `unsent events stay in ${dataDir}, and the node sends them at its next start`;
+      const summary = `${what} of ${topic} ${count === 1 ? "has" : "have"} not reached a keeper`;
+      return void warnOnce(`unsent ${name} ${topic}`, new MeshError("MESH_E_NO_CANDIDATE", why, { summary }));
     }
     case "copies-not-passed-on": {
       const { topic, keeper, reason } = notice;
-      const why = `${keeper} may lack events of ${topic} that this node has: ${reason}; they stay in ${dataDir}`;
-      return void warnOnce(`copies ${name} ${topic}`, new MeshError("MESH_E_TIMEOUT", why));
+      const summary = `${keeper} may lack events of ${topic} that this node has`;
+      const why = `${reason}; they stay in ${dataDir}`;
+      return void warnOnce(`copies ${name} ${topic}`, new MeshError("MESH_E_TIMEOUT", why, { summary }));
     }
     case "leader-failed": {
       const { topic, group, error, stepsBack } = notice;
