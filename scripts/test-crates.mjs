@@ -39,6 +39,8 @@ process.exitCode = report.finish();
 function testCrates() {
   const { programs = [], failure } = buildCrateTests(cargo);
   if (failure !== undefined) report.fail("build", failure);
+  const names = programs.map(({ name }) => name);
+  for (const name of chosen) if (!names.includes(name)) report.fail(name, `the programs are ${names.join(", ")}`);
   for (const { name, file, directory } of programs) {
     if (chosen.length > 0 && !chosen.includes(name)) continue;
     const skips = (SKIPPED[name] ?? []).flatMap((test) => ["--skip", test]);

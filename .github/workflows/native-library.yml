@@ -53,3 +53,6 @@ jobs:
       - if: matrix.platform == 'linux-arm64-gnu'
         run: rustup component add --toolchain 1.95.0 rust-src
       - run: npm run native -- --check ${{ matrix.platform }}
+      # The Rust tests run in a network namespace, which Ubuntu allows only after this setting.
+      - if: matrix.platform == 'linux-x64-gnu'
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 && node scripts/test-crates.mjs --strict
