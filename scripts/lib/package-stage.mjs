@@ -2,13 +2,16 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { npmCommand } from "../bootstrap/environment.mjs";
 import { NATIVE_LICENSES } from "./native-library.mjs";
 import { publishedManifest } from "./published-manifest.mjs";
 
 const LIBC = { gnu: "glibc", musl: "musl" };
 
+const [NPM, ...NPM_ARGS] = npmCommand(process.env, process.execPath);
+
 export const npm = (...args) =>
-  JSON.parse(execFileSync("npm", [...args, "--json", "--ignore-scripts", "--loglevel=error"], { encoding: "utf8" }));
+  JSON.parse(execFileSync(NPM, [...NPM_ARGS, ...args, "--json", "--ignore-scripts", "--loglevel=error"], { encoding: "utf8" }));
 
 /** @param {string} platform such as `linux-x64-gnu` */
 export const libraryPackageName = (platform) => `meshwork-iroh-${platform}`;
