@@ -43,7 +43,7 @@ export async function run({ log, options: { revocations, starts, seconds } }) {
         { id: "a revoked node is disconnected and in no directory ≤ 1,000 ms (p99)", ok: revoked.p99Ms <= 1_000 },
         { id: "a start with a ticket takes ≤ 1,000 ms more than without (p50)", ok: start.differenceMs <= 1_000 },
         { id: "idle traffic of a closed mesh ≤ 1.15 × that of an open one", ok: idle.bytesRatio <= 1.15 },
-        // The limit allows for noise, because two identical meshes differ by up to 5 %.
+        // The limit allows for noise: the measured CPU use of two identical meshes differs by up to 5 %.
         { id: "idle CPU of a closed mesh ≤ 1.05 × that of an open one", ok: idle.coresRatio <= 1.05 },
         {
           id: "a member connects ≤ 1,000 ms during the strangers (slowest)",
@@ -51,7 +51,8 @@ export async function run({ log, options: { revocations, starts, seconds } }) {
         },
         { id: "no member is lost during the strangers", ok: strangers.membersLost === 0 },
       ],
-      // This rate is only a goal, because a slow machine cannot start that many handshakes.
+      // The rate of connection attempts is a goal instead of a check, so missing it does not fail the run. A slow
+      // machine cannot start that many handshakes.
       goals: [{ id: "1,000 strangers a second", ok: strangers.perSecond >= 0.95 * STRANGERS_PER_SECOND }],
     };
   } finally {
@@ -166,7 +167,10 @@ async function measureRevocations(meshes, rounds, log) {
   return { p50Ms: round(percentile(timesMs, 0.5), 0), p99Ms: round(percentile(timesMs, 0.99), 0) };
 }
 
-/** Strangers connect to one node of the closed mesh, and so does a member. All are processes of this benchmark, on this machine. */
+/**
+ * Measures how long a member needs to connect to a node of the closed mesh, while peers without a pass ("strangers")
+ * flood that node with connections. The member and the strangers are local processes of this benchmark.
+ */
 async function measureStrangers({ closed, authority }, log) {
   const [, target] = closed;
   const keyFile = join(temporaryDirectory(), "key");

@@ -88,7 +88,8 @@ async function measureAppends({ server, hosts, archiving }, { rounds }) {
     p50Ms: round(percentile(times.flat(), 0.5)),
     p99Ms: round(percentile(times.flat(), 0.99)),
   }));
-  // The even and the odd turns of the plain keeper do the same work, so their ratio shows the noise of the measurement.
+  // Estimate the noise of the measurement. The keeper without an archive does the same work in every round, so any
+  // difference between its even and odd rounds is noise.
   const halves = [0, 1].map((half) => percentile(sides[0].times.filter((_, turn) => turn % 2 === half).flat(), 0.99));
   const noiseRatio = round(Math.max(...halves) / Math.min(...halves));
   return {

@@ -107,8 +107,9 @@ async function measureGuests(hosts, backbone, rounds, log) {
 }
 
 /**
- * Measures the cost of unused links at a mesh of one node, which has no other traffic. No call is made, because a call
- * would keep its connection open for up to five minutes.
+ * Measures the traffic that unused links to other meshes cause. The measured mesh has only one node, so it has no
+ * gossip traffic. The benchmark makes no call over the links, because a call would keep its connection open for up to
+ * five minutes.
  */
 async function measureIdleLinks(hosts, seconds) {
   const linkable = async (name, type, host) => {

@@ -6,7 +6,7 @@ import { percentile, round } from "./lib/stats.mjs";
 const NODES = 18;
 const ROUNDS = 15;
 const NOTICE_TIMEOUT_MS = 10_000;
-/** Limit from the change to the last node's event. */
+/** The time within which every node must have reported the change. */
 const EVERYWHERE_MS = 150;
 
 export const title = `Directory change: a node leaves a quiet mesh of ${NODES}, until every survivor's event`;

@@ -18,7 +18,10 @@ import { NATS_URL, startQueues } from "./lib/queues.mjs";
 import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "Programs that use a node over HTTP (each event is on disk before the answer)";
-/** `rounds` is the number of one-second turns for each contestant. `slow` is the number of stalled or idle clients. */
+/**
+ * `rounds` is how often each compared setup is measured, for one second each time. `slow` is the number of stalled or
+ * idle clients.
+ */
 export const options = { rounds: 7, slow: 1_000 };
 
 const BODY = Buffer.alloc(200, "x");

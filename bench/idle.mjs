@@ -25,7 +25,7 @@ export async function run({ log }) {
     goals: [
       ...goals,
       { id: "idle CPU per node ≤ 0.7 of commit fc2857f", ok: ratio <= 0.7 },
-      // The limit allows for noise, because two identical meshes differ by up to 5 %.
+      // The limit allows for noise: the measured CPU use of two identical meshes differs by up to 5 %.
       { id: "silent topics cost no idle CPU (≤ 1.05 ×)", ok: topics.with.cores <= 1.05 * topics.without.cores },
     ],
   };
@@ -37,7 +37,8 @@ async function measureCluster(log) {
     log(`converged in ${cluster.converged.elapsedMs} ms; settling ${SETTLE_S} s`);
     await sleep(SETTLE_S * 1_000);
     const before = await read(cluster);
-    // After this request, the console stays subscribed for a while. Wait until that ends.
+    // Reading the statistics makes the console subscribe to the nodes for a while. Wait until that subscription ends,
+    // so that its cost is not measured.
     await sleep(12_000);
     const processes = cluster.nodes.map(({ name, pid }) => ({ name, pid, cpu: cpuSeconds(pid) }));
     const startMs = performance.now();

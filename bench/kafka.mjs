@@ -10,13 +10,16 @@ import { startKafka } from "./lib/kafka.mjs";
 import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "Many events at once, beside Kafka (each write is on disk before it is confirmed)";
-/** All contestants take turns with `events` events each. The first `warmups` rounds do not count, and `rounds` rounds follow. */
+/**
+ * In each round, every compared setup handles `events` events. `warmups` unmeasured rounds come first, and `rounds`
+ * measured rounds follow.
+ */
 export const options = { warmups: 3, rounds: 5, events: 1_000_000 };
 
 const BYTES = 200;
 const BODY = Buffer.alloc(BYTES, "x");
 const IN_FLIGHT = 5_000;
-/** The number of events in a turn that sends one event at a time. */
+/** The number of events in the measurements that wait for each event's confirmation before they send the next event. */
 const SINGLE_EVENTS = 2_000;
 const WITH_COPY = { copies: 1, timeoutMs: 60_000 };
 

@@ -5,12 +5,15 @@ import { measureSensors } from "./lib/sensors.mjs";
 import { measureTenantFlood } from "./lib/tenant-flood.mjs";
 
 export const title = "Keepers with many writers, and with a linked mesh that floods them";
-/** `rounds` is the number of turns for each case of the flood, and `seconds` is the length of a turn. */
+/**
+ * These options apply to the measurement in which a linked mesh floods a keeper. Each scenario runs `rounds` times, for
+ * `seconds` seconds each time.
+ */
 export const options = { rounds: 5, seconds: 3 };
 
 /**
- * The time of one signature check on the machine for which the goal was set. On a slower machine, all other work takes
- * longer too.
+ * The time of one signature check on the machine for which the CPU goal was set. The benchmark also times a signature
+ * check on this machine, and scales the goal by the ratio of the two times.
  */
 const MICROSECONDS_PER_SIGNATURE = 53;
 

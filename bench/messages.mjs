@@ -161,7 +161,8 @@ async function measureBystanders(messages) {
     await Promise.all(subscribers.map((node) => node.call("arrivalOf", { body: last })));
     const after = await readOthers();
     const got = await Promise.all(subscribers.map((node) => node.call("messages", { topic: TOPIC })));
-    // Rounding down removes the mesh's own gossip, which has fewer bytes than one message during this time.
+    // Estimate from the byte counters how many messages each non-subscriber has received. Ordinary gossip adds fewer
+    // bytes than one message has, so rounding down removes it.
     const others = after.map((bytes, index) => Math.floor((bytes - before[index]) / MESSAGE_BYTES));
     return {
       messagesToSubscribers: Math.min(...got.map((texts) => texts.length)),

@@ -51,7 +51,8 @@ export async function run({ log, options: { count, processes, atonce } }) {
       if (holders > 0) log(`still listed by ${holders}: ${name}`);
     }
     const droppedAtKill = countFalse(survivors, killedAtMs, new Set(victims.map(({ id }) => id)));
-    // Wrongly dropped nodes may return, so the final state is checked as well.
+    // A survivor may drop a live node by mistake, and list it again later. Check that in the end, the survivors list
+    // exactly each other.
     const exact = await listExactly(survivors, CONVERGE_TIMEOUT_MS).then(
       () => true,
       () => false,

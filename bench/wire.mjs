@@ -13,8 +13,9 @@ import { Uplink } from "./lib/wire/uplink.mjs";
 
 export const title = "On the wire: IP packets of one box in both directions";
 /**
- * `seconds` is the time in which packets are counted. It covers two renewals of every record, and six syncs. `backlog` is a number
- * of readings. A run with less than these values only shows that the benchmark works, and skips the limits.
+ * `seconds` is how long packets are counted. The default covers two renewals of every member's record, and six
+ * directory syncs. `backlog` is the number of readings that a device delivers after an outage. A run with smaller
+ * values only shows that the benchmark works, and does not check the limits.
  */
 export const options = { seconds: 240, backlog: 100_000 };
 
@@ -22,7 +23,10 @@ const MESH_SIZES = [6, 18];
 /** The wait before counting. Connections that were opened only for joining close after 30 s. */
 const SETTLE_MS = 45_000;
 const READINGS = { everyMs: 10_000 };
-/** Each limit names its box and an option. The limit is skipped if that option is below its default. */
+/**
+ * Each entry has a description, the name of the measured device, the name of an option, and a check. If the user sets
+ * that option below its default, the run is too short and the check is skipped.
+ */
 const LIMITS = [
   ["an idle leaf ≤ 20 MB a month", "leafIdle", "seconds", (box) => box.MBPerMonth <= 20],
   ["a leaf with a reading every 10 s ≤ 120 MB a month", "leafReadings", "seconds", (box) => box.MBPerMonth <= 120],

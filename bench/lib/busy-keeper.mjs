@@ -19,8 +19,9 @@ const CHECK_EVERY_MS = 500;
 const CHECKS = 100;
 
 /**
- * Measures the CPU time of an event, and of a signature check at the same time. Compare the two, because on a busy
- * machine all work takes more CPU time, and the writers may not reach the planned rate.
+ * Measures the keeper's CPU time per event. On a busy machine, all work takes more CPU time, and the writers may not
+ * reach the planned rate. The CPU time of a signature check is therefore measured during the same period, as a
+ * reference.
  */
 export async function measureBusyKeeper() {
   const hosts = new Hosts();

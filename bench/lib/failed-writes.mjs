@@ -5,7 +5,10 @@ import { round } from "./stats.mjs";
 
 const TOPIC = "shop/@acme/sales";
 const LIMITS = { eventsPerSecond: 100 };
-/** The number and size of the failing writes. If they counted against the rate limit, they would take ten seconds. */
+/**
+ * The number of failing writes, and the events in each. These writes must not count against the rate limit. If they
+ * did, the limit would delay the writer by ten seconds.
+ */
 const FAILED = { writes: 20, events: 50 };
 
 /** Resolves with the milliseconds that one stored write and all failed ones take together. */

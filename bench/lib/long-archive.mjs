@@ -1,9 +1,15 @@
-/** Makes a long archive from a short one, because a keeper would need 78 GiB or a year for 10,000 objects. */
+/**
+ * Builds an archive with many objects by splitting a small archive. A real keeper would need 78 GiB of events, or a
+ * year of running, to create 10,000 objects.
+ */
 import { NO_PARENT, objectsIn } from "../../packages/events/dist/archive/names.js";
 import { batchesIn, encodeObject, OBJECT_BYTES, openObject } from "../../packages/events/dist/archive/object-format.js";
 import { addSpan } from "../../packages/log/dist/index.js";
 
-/** Repacks one keeper's objects in `stored` into `count` objects. The first are full, and the others have one batch each. */
+/**
+ * Redistributes the batches of the archive objects in `stored` over `count` new objects. The first objects are filled
+ * to the size limit, and each remaining object gets one batch.
+ */
 export async function repack(stored, folder, count) {
   const names = [...stored.keys()].filter((key) => key.startsWith(folder)).sort();
   const batches = [];

@@ -1,4 +1,7 @@
-/** Measures the iroh binding alone, for comparison in the same run: one stream, as many bytes, no mesh. The bytes are converted only once. */
+/**
+ * Measures round trips through the bare iroh library, as a baseline for the requests of a node. It echoes the same
+ * number of bytes over one stream, without a mesh. The payload is converted to the library's array format only once.
+ */
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { Endpoint, EndpointAddr, EndpointId, presetMinimal, RelayMode } from "@number0/iroh/index.js";

@@ -13,7 +13,10 @@ import { Hosts } from "../../tests/kit/node-hosts.mjs";
 import { mean, percentile, round } from "./stats.mjs";
 
 const TOPIC = "readings";
-/** Events of this size fill the disk as fast as it can write. Small ones disturb others less. */
+/**
+ * The flood uses large events, which keep the disk writing at full speed. Small events would disturb the other writers
+ * less.
+ */
 const FLOOD = { topic: TOPIC, text: "x".repeat(20_000), inFlight: 64 };
 const TIMED = { topic: TOPIC, text: "x".repeat(200), everyMs: 10 };
 const LIMITS = { bytes: 50e6 };
@@ -47,7 +50,8 @@ export async function measureTenantFlood({ rounds, seconds }) {
       alone: [shop, async () => 0],
       floodElsewhere: [shop, () => flood(depot)],
       flooded: [shop, () => flood(shop)],
-      // The limited flood waits for confirmations, because its backlog would otherwise spill into the next turns.
+      // The writer that floods the rate-limited keeper waits for confirmations. Otherwise it would build up a backlog,
+      // and still be sending during the next measurements.
       limited: [mart, () => flood(mart, { copies: 1 })],
     };
     const times = Object.fromEntries(Object.keys(cases).map((name) => [name, []]));

@@ -1,8 +1,8 @@
 /**
  * Measures what it costs a box (an edge device) to start, and to append one reading after a pause.
  *
- * Each sample needs its own pause. To save time, several boxes of each size wait at the same time, and then append one
- * after the other. The boxes share a keeper, and each box has its own topic.
+ * A box must be idle for `PAUSE_MS` before each measured append. To save time, several boxes with each history size
+ * wait at the same time, and then append one after the other. The boxes share a keeper, and each box has its own topic.
  */
 import { temporaryDirectory } from "../../../tests/kit/leftovers.mjs";
 import { Hosts } from "../../../tests/kit/node-hosts.mjs";
@@ -20,7 +20,8 @@ const PAUSE_MS = 33_000;
 /** Resolves with the size and the costs for each name in `sizes`. */
 export async function measureBoxes(sizes) {
   const keeperDir = temporaryDirectory();
-  // The sizes take turns, so that a keeper that is still warming up does not slow down only one size.
+  // Alternate between the history sizes. The keeper is slower while it warms up, and that must not affect only one
+  // size.
   const boxes = Array.from({ length: BOXES_PER_SIZE }, (_, index) =>
     Object.entries(sizes).map(([name, size]) => ({ size, topic: `${name}-${index}`, dataDir: temporaryDirectory() })),
   ).flat();

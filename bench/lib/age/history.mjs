@@ -73,7 +73,10 @@ function newIdentity() {
 /** Divides `total` evenly into `parts` whole numbers, and returns the number with this index. */
 const shareOf = (total, parts, index) => Math.ceil(((index + 1) * total) / parts) - Math.ceil((index * total) / parts);
 
-/** Whether a restart comes before this round, if the restarts are spread evenly. The first round always has one. */
+/**
+ * Returns whether the writer restarts before this round, when `restarts` restarts are spread evenly over `rounds`
+ * rounds. The result is always true for the first round.
+ */
 const restartsBefore = (round, rounds, restarts) => shareOf(restarts, rounds, round) > 0;
 
 /** Fills a keeper's log with the batches of writers that take turns. Resolves with the time of the first new event. */

@@ -22,10 +22,16 @@ const LABELS = {
   appendMs: "append after a pause, ms",
   appendReadKB: "append after a pause, kB read",
 };
-/** These factors grow with age alone, so they must not make a cost grow by more than `MAX_RATIO`. */
+/**
+ * The numbers of events and restarts grow in every mesh as time passes. When one of them grows tenfold, a cost may grow
+ * at most by the factor `MAX_RATIO`.
+ */
 const AGE_FACTORS = ["events", "restarts"];
 const MAX_RATIO = 2;
-/** The ratios of these costs are judged. The first call for a key is a single sample, so its time is only shown. */
+/**
+ * The costs whose growth is checked against `MAX_RATIO`. The time of the first read by key is reported but not checked,
+ * because it is measured only once.
+ */
 const JUDGED = ["memoryMB", "startMs", "last10Ms", "sinceMs", "activeKeyMs", "silentKeyMs", "appendMs"];
 const KEY_READS = ["activeKeyFirstReadKB", "activeKeyReadKB", "silentKeyFirstReadKB", "silentKeyReadKB"];
 const MAX_KEY_READ_KB = 20_000;

@@ -8,8 +8,9 @@ export const GROWTH = 10;
 const scaled = (count, scale) => Math.max(1, Math.round(count * scale));
 
 /**
- * `restarts` counts the incarnations of each writer. Each incarnation needs an event, so the product of writers and
- * restarts must shrink as much as the events do. Both therefore shrink by the square root of the scale.
+ * Returns the sizes of the keeper's histories, with the number of events multiplied by `scale`. `restarts` counts the
+ * incarnations of each writer. A history needs at least writers × restarts events, because each incarnation has an
+ * event. Writers and restarts are therefore each multiplied by the square root of `scale`.
  */
 export function keeperSizes(scale, factors) {
   const root = Math.sqrt(scale);
@@ -18,7 +19,10 @@ export function keeperSizes(scale, factors) {
   return withGrown({ events, writers, restarts, keys }, factors);
 }
 
-/** A box is the only writer of its log, and its readings have no keys. Only its events and restarts can grow. */
+/**
+ * Returns the history sizes for a box (an edge device). A box is the only writer of its log, and its readings have no
+ * keys, so only the numbers of events and restarts vary.
+ */
 export function boxSizes(scale, factors) {
   const restarts = scaled(100, scale);
   return withGrown({ events: Math.max(scaled(10_000, scale), GROWTH * restarts), restarts }, factors);

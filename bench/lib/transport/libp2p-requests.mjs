@@ -1,6 +1,6 @@
 /**
- * Measures js-libp2p with a stream for each request. Like the requests of meshwork, these have time limits of their own, and a slow one delays no
- * other.
+ * Measures js-libp2p with a separate stream for each request. This matches how meshwork behaves: each request has its
+ * own timeout, and a slow request does not delay other requests.
  */
 import { ECHO, MANY_STREAMS, start as startLibp2p } from "./libp2p.mjs";
 

@@ -26,8 +26,8 @@ export async function steadyLeaf(stage, uplink, { everyMs = 0, sendEveryMs = 0 }
 }
 
 /**
- * Measures the traffic for delivering a backlog, including the new connection. The leaf restarts, because it would
- * otherwise back off for minutes before it dials.
+ * Measures the traffic with which a leaf reconnects and delivers its backlog after an outage. The leaf is restarted
+ * when the outage ends, because its reconnection back-off could otherwise last for minutes.
  */
 export async function leafBacklog(stage, uplink) {
   const { leaf, options, arrived } = await startFleet(stage, uplink, {});
@@ -42,8 +42,8 @@ export async function leafBacklog(stage, uplink) {
 }
 
 /**
- * Measures an idle full member. It dials all other members, because they cannot dial through its NAT, and it would
- * otherwise have too few neighbours.
+ * Measures an idle full member behind a NAT. The other members cannot dial through the NAT, so the measured member gets
+ * all of them as seeds. Otherwise it would have too few neighbours.
  */
 export async function idleMember({ hosts, cloud, settleMs, seconds }, uplink) {
   const office = await spawnFleetHost(hosts, cloud.namespace);
@@ -57,7 +57,10 @@ export async function idleMember({ hosts, cloud, settleMs, seconds }, uplink) {
   return { ...(await uplink.rate(seconds)), neighbors: (await member.neighbors()).length };
 }
 
-/** Starts two keepers, so that the figures show if a leaf talks to more than its home. */
+/**
+ * Starts a leaf and two keepers. A leaf should talk only to its home, and any traffic to the second keeper would show
+ * up in the measurement.
+ */
 async function startFleet({ hosts, cloud }, { box }, more) {
   const office = await spawnFleetHost(hosts, cloud.namespace);
   const keeping = { type: "office", keep: ["readings", "settings"], bind: `${cloud.address}:0`, sharedProcess: true };

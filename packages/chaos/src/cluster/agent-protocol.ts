@@ -71,8 +71,8 @@ export interface AgentCalls {
   /** Allocates memory and keeps it. */
   hoard: [input: { readonly bytes: number }, output: Nothing];
   /**
-   * Turns blind mode on or off. A blind agent keeps reporting its earlier state and refuses requests, which tests
-   * whether a fault's checks can fail.
+   * Turns blind mode on or off. A blind agent keeps reporting its earlier state and refuses requests, so its node seems
+   * not to notice any fault. This is a self-test: with blind agents, the checks of every fault must fail.
    */
   blind: [input: { readonly shut: boolean }, output: Nothing];
   failure: [input: Nothing, output: { readonly code: string } | null];

@@ -54,8 +54,8 @@ interface Slot {
   home?: string;
   latest?: string;
   /**
-   * Set if the node must start with a small disk or a fake clock. `disk` is the node's data directory on the small
-   * disk, and is used until the node next starts under normal conditions.
+   * Set if a fault needs the node to start with a small disk or a fake clock. `disk` is the node's data directory on
+   * the small disk. The data moves back to the usual directory at the first start after `release`.
    */
   settled?: { readonly env: Readonly<Record<string, string>>; readonly disk?: string };
 }
@@ -265,8 +265,8 @@ export class ChaosResources {
 }
 
 /**
- * Copies a node's newest data to the directory `to`. The node must not be running. The node cannot start from an older
- * copy, because only the newest data holds its latest generation, and events that may exist nowhere else.
+ * Copies a node's most recently used data directory to `to`. The node must not be running. An older copy would lack the
+ * node's latest generation, and events that may exist nowhere else.
  */
 function moveData(slot: Slot, to: string): void {
   const from = slot.latest ?? slot.home;

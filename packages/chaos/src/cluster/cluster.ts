@@ -74,8 +74,8 @@ export class Cluster {
   #gone: ClusterNode[] = [];
   readonly #disturbed = new Set<string>();
   /**
-   * Ids of nodes that a soak starts, stops or replaces independently of the fault. Beyond `MAX_CHANGING`, the oldest id
-   * is dropped, because its node left long ago.
+   * The ids of nodes that a soak test starts, stops or replaces independently of the current fault. If the set exceeds
+   * `MAX_CHANGING`, the oldest id is dropped; that node has long left the mesh.
    */
   readonly #changing = new Set<string>();
   /** The processes that this run is ending. Each stays here until the launcher no longer lists it. */

@@ -89,7 +89,10 @@ export type Contacts = Readonly<Record<string, readonly string[]>>;
 
 /** What faults need besides processes: the collector that nodes export to, temporary nodes, and the hosts of a lab. */
 export interface ChaosEnvironment {
-  /** Maps the name of a fault to the reason why this cluster cannot run it, even though the machine supports it. */
+  /**
+   * The faults that this cluster's configuration rules out, although the machine supports them. The key is the fault's
+   * name, and the value is the reason.
+   */
   readonly obstacles: Readonly<Record<string, string>>;
   /** The cluster's lab, or undefined if the cluster runs in the machine's own network. */
   readonly lab: LabEnvironment | undefined;

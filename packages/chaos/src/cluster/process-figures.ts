@@ -5,7 +5,7 @@ import { runInNewContext } from "node:vm";
 export interface ProcessFigures {
   /** V8's heap after a forced garbage collection. This and the next two figures are null if no collection was requested. */
   readonly heapBytes: number | null;
-  /** The heap without code that V8 compiled since the first reading. This figure is judged for leaks. */
+  /** The heap size, minus the code that V8 has compiled since the first reading. The leak check uses this figure. */
   readonly heapDataBytes: number | null;
   /** Memory outside the heap that belongs to objects on it, mainly buffers. */
   readonly externalBytes: number | null;

@@ -54,8 +54,8 @@ export interface FaultRun {
   /** Returns how many times the fault has forced its target to reopen all connections. Default: once. */
   interruptions?(): number;
   /**
-   * Whether `observer` may consider the node `id` dead during the fault, because the fault kills that node or cuts it
-   * off. Default: no node may be considered dead.
+   * Returns whether `observer` is allowed to declare the node `id` dead during the fault. That is the case if the fault
+   * kills the node, or cuts it off from `observer`. Default: no node may be considered dead.
    */
   excuses?(observer: { readonly id: string }, id: string): boolean;
 }

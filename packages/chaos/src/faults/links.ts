@@ -57,8 +57,9 @@ async function answersFrom(
 }
 
 /**
- * Resolves with the time at which a request to `other` failed as unreachable or timed out. A request to an unlisted
- * node fails with a different code, so this also proves that `witness` still lists `other`.
+ * Sends a request from `witness` to `other`. If the request times out or fails as unreachable, resolves with the time
+ * of the failure. These two errors also prove that `witness` still lists `other`, because a request to an unlisted node
+ * fails with a different code.
  */
 async function refusalBy(witness: ClusterNode, other: ClusterNode): Promise<number | undefined> {
   try {
@@ -140,7 +141,7 @@ export const lossyLink = labFault({
         await run.revert();
         lost = (await injector.lostPackets()) - lostBefore;
       },
-      // Late answers alone prove nothing, because a busy machine causes them too.
+      // Check that the lab really dropped packets, because a busy machine also causes late answers.
       verifyHealed: async () => (lost > 0 ? undefined : "no packet was lost: the fault had no effect"),
     };
   },

@@ -150,8 +150,8 @@ async function waitingSpans(node: ClusterNode): Promise<number> {
 }
 
 /**
- * Waits until no node has spans queued for the collector. The queues are checked twice, because a queue is also empty
- * while an export attempt is running.
+ * Waits until no node has spans queued for the collector. A queue also looks empty during an export attempt, which may
+ * still fail. The queues must therefore be empty at two readings, `QUIET_MS` apart.
  */
 async function spansArrive(nodes: readonly ClusterNode[]): Promise<string | undefined> {
   const deadlineMs = monotonicMs() + ARRIVAL_MS;

@@ -1,6 +1,6 @@
 /**
- * Faults of a node's disk, clock, memory and CPU. They need a lab, because the lab records the resources that they
- * create, so that these can be removed after a crash.
+ * Faults of a node's disk, clock, memory and CPU. These faults create mounts, files and control groups. They need a
+ * lab, because a lab records such resources and can remove them after a crash.
  */
 import { monotonicMs } from "../clock.js";
 import type { ClusterNode } from "../cluster/cluster-node.js";
@@ -32,8 +32,8 @@ export const diskFull = labFault({
         await injector.fillDisk(host);
         const fullAtMs = monotonicMs();
         const lost = await Promise.all(witnesses.map((witness) => gone(witness, fullAtMs, fullAtMs + CRASH_KNOWN_MS)));
-        // Fail only if most observing nodes drop the target, because in a soak test, another fault may cut some of them
-        // off from the target.
+        // The target must stay listed while its disk is full. In a soak test, another fault may cut a few observing
+        // nodes off from the target, so fail only if a majority has dropped it.
         if (lost.filter((lostAtMs) => lostAtMs !== undefined).length > witnesses.length / 2)
           throw new Error("most witnesses dropped the node while it should have kept running on the full disk");
         return target.crash();
@@ -164,7 +164,7 @@ export const cpuStarvation = labFault({
         throttled = await injector.unlimit(host);
         await target.call("burn", { on: false });
       },
-      // Slow answers alone prove nothing, because a busy machine causes them too.
+      // Check that the kernel really throttled the node, because a busy machine also causes slow answers.
       verifyHealed: async () =>
         throttled >= LEAST_THROTTLED
           ? undefined

@@ -20,9 +20,9 @@ import type { ClusterNode } from "../cluster/cluster-node.js";
 import type { FaultRun } from "../faults/fault.js";
 
 /**
- * Each time a fault closes a node's connections, the node may open this many connections per node of the cluster. That
- * allows two connections to each peer for requests, and some more to replace gossip neighbours. A connection storm
- * opens hundreds per second.
+ * The limit for detecting a connection storm. Each time a fault closes a node's connections, the node may open this
+ * number times the cluster's size. That allows two connections to each peer for requests, and some more to replace
+ * gossip neighbours. A storm opens hundreds per second.
  */
 const CONNECTIONS_PER_NODE = 6;
 const MAX_LINES = 20;

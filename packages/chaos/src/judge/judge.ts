@@ -49,8 +49,9 @@ export interface JudgeOptions {
   /** Multiplies every time limit, for busy machines. Default 1. */
   readonly patience?: number;
   /**
-   * Turns on a self-test of the checks: from the injection on, the agents of all nodes keep reporting their old state.
-   * If a fault still passes, its checks do not depend on any evidence from the nodes.
+   * Turns on a self-test of the checks. From the injection on, the agents of all nodes keep reporting their old state,
+   * so no node seems to detect the fault. The verdict must then be `failed`; a pass reveals checks that ignore what the
+   * nodes report.
    */
   readonly blind?: boolean;
   readonly signal?: AbortSignal;
@@ -122,8 +123,8 @@ export async function judge(fault: Fault, options: JudgeOptions): Promise<Verdic
     const prepared = await fault.prepare(stage);
     run = { witnesses: witnessesOf(cluster, prepared.targets), ...prepared };
     const wholeWithinMs = WHOLE_BEFORE_MS * patience;
-    // The targets must also answer requests before the fault. The fault then hits connections that are in use, and the
-    // same check after the fault is a fair comparison.
+    // Send requests to the targets before the fault too. This opens the connections that the fault should hit. It also
+    // shows that a target that is unreachable afterwards was reachable before.
     const unanswered = () => answering(run as PreparedRun, cluster, monotonicMs() + wholeWithinMs);
     const before = (await cluster.whole(wholeWithinMs, signal)) ?? (await unanswered());
     if (signal.aborted) return failed("interrupted");

@@ -22,7 +22,7 @@ test("a queue that drains, or that was as long before the fault, is not reported
   expect(
     await findGrowingQueues(nodeWith(busy, { requestsPending: 50, bufferedBytes: 0 }), { requestsPending: 50 }, 5_000),
   ).toEqual([]);
-  // Other traffic keeps the queues changing. One reading at which a queue is short is enough.
+  // Other traffic keeps the queue lengths changing, so a queue counts as drained if it is short at any one reading.
   expect(
     await findGrowingQueues(nodeWith(busy, { ...busy, bufferedBytes: 0 }, { ...busy, requestsPending: 0 }), {}, 5_000),
   ).toEqual([]);

@@ -16,8 +16,9 @@ import { judge, type Verdict } from "./judge.js";
 import { stageOf } from "./targets.js";
 
 /**
- * Reports namespaces as unavailable if the machine cannot cut network links, because a lab needs both abilities. All
- * faults that need a lab are then skipped with the reason why cuts are unavailable.
+ * Returns the abilities that a chaos run can use. A lab needs both network namespaces and the ability to cut network
+ * links. If the machine cannot cut links, namespaces are reported as missing too, with the same reason, so that all lab
+ * faults are skipped.
  */
 export function forLab(abilities: Abilities): Abilities {
   const { namespaces, cuts } = abilities;

@@ -32,8 +32,8 @@ export const ABILITIES = {
 } as const;
 
 /**
- * The name of the scratch resources. It is random instead of based on the pid, because a killed process with the same
- * pid may have left its resources behind.
+ * The name of the temporary resources in which features are tried. The name is random. A name based on the pid could
+ * collide with resources that a killed process has left behind.
  */
 const SCRATCH = `mwlprobe${randomBytes(4).toString("hex")}`;
 

@@ -13,7 +13,7 @@ add rule inet door input meta l4proto udp ct state new counter drop
 `;
 
 /**
- * The number of conntrack zones. The firewall rotates through them instead of reusing one zone, because a zone
- * remembers its flows for two minutes after their last packet.
+ * The number of conntrack zones. The firewall must start without any known flows, but a zone remembers a flow for two
+ * minutes after its last packet. Each use of the firewall therefore takes the next zone.
  */
 export const MAX_ZONES = 65_535;

@@ -87,7 +87,10 @@ function filterRules({ device, hubAddress }: NatSides): string[] {
   ];
 }
 
-/** Matches by source network instead of outgoing interface, because packets of a delayed link leave through another interface. */
+/**
+ * Returns the nftables match for packets that leave the NAT's network. It does not name the outgoing interface, because
+ * packets of a delayed link leave through a tunnel device instead of `eth0`.
+ */
 const outgoing = ({ network, device }: NatSides) => `ip saddr ${network} oifname != ${device}`;
 const hashed = ({ seed }: NatSides) => `jhash ip saddr . udp sport mod ${PORTS} seed ${seed} offset ${FIRST_PORT}`;
 const plain = (sides: NatSides) => `add rule ip nat source ${outgoing(sides)} snat to ${sides.publicAddress}`;

@@ -78,7 +78,10 @@ async function flood(asker: MeshNode, answerer: MeshNode, { signal }: TestStage)
   return { ...figures, connectionsOpened: asker.stats().connectionsOpened - openedBefore };
 }
 
-/** Leaves one stream unread for a while and uses another one meanwhile. */
+/**
+ * Checks back-pressure: a stream that nobody reads must block its own writer, while a second stream keeps working.
+ * Returns the problems found.
+ */
 export async function backPressureProblems(
   { a, b }: EndpointPair,
   { stillMs = STILL_MS, otherWithinMs = OTHER_WITHIN_MS } = {},

@@ -11,7 +11,7 @@ const CASES = 256;
 const MAX_FRAME_BYTES = 1 << 20;
 /** Frame lengths close to the sizes of a frame header, of the decoder's first buffer and of a single read. */
 const LENGTHS = [0, 1, 3, 4, 5, 1_023, 1_024, 1_025, 65_532, 65_536, 70_000];
-/** The timeout for an answer. Only an endpoint that never answers takes this long, even on a slow machine. */
+/** The timeout for an answer. It is so long that even a slow machine does not reach it. */
 export const ANSWER_LIMIT_MS = 60_000;
 
 /** The framer under test. frames.test.ts passes broken ones. */

@@ -74,7 +74,8 @@ export async function swarmForms(stage: TestStage): Promise<string> {
         }),
       );
       const problems = swarmProblems(swarm, MAX_NEIGHBORS);
-      // Retry, because while two nodes become or cease to be neighbours, only one of them may list the other.
+      // Retry for a while. When two nodes connect or disconnect, there is a moment in which only one of them lists the
+      // other as a neighbour.
       if (problems.length > 0 && monotonicMs() < deadlineMs) {
         await sleep(POLL_MS);
         continue;
@@ -111,7 +112,7 @@ async function withCluster<T>(
   work: (cluster: Cluster) => Promise<T>,
 ): Promise<T> {
   const cluster = await Cluster.up({ lab: undefined, ...shape });
-  // Ends the cluster at once, so that whatever the test waits for fails.
+  // On abort, stop the cluster at once. The test's pending calls then fail, which ends the test.
   const abort = () => void cluster.down();
   signal.addEventListener("abort", abort, { once: true });
   try {

@@ -36,8 +36,8 @@ const KINDS: Readonly<Record<string, CountKind>> = {
 };
 
 /**
- * The size limits that these collections enforce themselves, for a single gossip channel. A limit does not indicate how
- * quickly its collection fills.
+ * The built-in size limits of collections that fill and empty with the current traffic. Each limit applies to a single
+ * gossip channel, and says nothing about how quickly the collection fills.
  */
 const FLOW_CAPS: Readonly<Record<string, number>> = {
   receivedIds: 20_000,

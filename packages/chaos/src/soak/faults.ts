@@ -118,7 +118,10 @@ const restoreBackup: SoakFault = {
 
 const COPY_ATTEMPTS = 5;
 
-/** Copies the data directory of a running node, as a backup would. Meanwhile the node may remove files, for example one that it renames. */
+/**
+ * Copies the data directory of a running node, as a backup would. If the node removes or renames a file during the
+ * copy, the copy starts again.
+ */
 async function backUp(dataDir: string): Promise<string> {
   const copy = `${dataDir}.copy`;
   for (let attempt = 1; ; attempt++) {
@@ -133,8 +136,8 @@ async function backUp(dataDir: string): Promise<string> {
 }
 
 /**
- * The most times that a node's copy is started. The copy soon notices the original node and stops. It is then started
- * again, as a service manager would do, until a keeper has some of its events.
+ * The maximum number of starts of a cloned node. A clone soon notices the original node and stops. The fault restarts
+ * the clone, as a service manager would, until a keeper has stored some of the clone's events.
  */
 const MAX_CLONE_STARTS = 10;
 const CLONE_STOPS_MS = 60_000;
@@ -191,8 +194,8 @@ const clone: SoakFault = {
       await rm(dataDir, { recursive: true, force: true });
       await stage.diskLost(target, dataDir);
     };
-    // Peers are connected either to the node or to its copy. Each start of the copy takes these connections over, and
-    // so counts as an interruption.
+    // The node and its clone have the same id, so a peer is connected to only one of them. Each start of the clone
+    // takes the peers' connections over, and counts as an interruption.
     return { ...listedAgain(target), inject, revert, interruptions: () => starts + 1 };
   },
 };

@@ -15,7 +15,10 @@ import {
 /** The judged metrics. The heap including compiled code is not among them, because compiled code grows for an hour without being a leak. */
 type MemoryMetric = "heapDataBytes" | "externalBytes" | "pssBytes" | "rssBytes";
 
-/** `hasHighWater` marks metrics of the whole process, which include memory that V8 does not manage. */
+/**
+ * `hasHighWater` is true for metrics of the whole process. They include memory outside V8's heap, which rises for hours
+ * before it levels off, even without a leak.
+ */
 const METRICS: Readonly<Record<MemoryMetric, { readonly name: string; readonly hasHighWater: boolean }>> = {
   heapDataBytes: { name: "heap without compiled code", hasHighWater: false },
   externalBytes: { name: "external memory", hasHighWater: false },
@@ -79,8 +82,9 @@ export function leakCheck(state: SoakState, slopes: readonly SlopeRow[], directo
 }
 
 /**
- * Lists the series that are not judged as leaks although the whole confidence interval of their growth is above the
- * limit. They are grouped by the reason.
+ * Describes the memory series that grow faster than the leak limit, but for a harmless reason such as a single jump. A
+ * series is listed if the whole confidence interval of its growth is above the limit. The result has one sentence for
+ * each reason.
  */
 function excusedText(rows: readonly SlopeRow[]): string[] {
   const highWater = `memory outside the heap may still rise to its high-water mark before minute ${HIGH_WATER_MINUTE}`;
@@ -94,8 +98,8 @@ function excusedText(rows: readonly SlopeRow[]): string[] {
 }
 
 /**
- * Returns how many hours a soak needs to decide the inconclusive series. PSS and RSS need longer, because they are
- * judged only after their high-water mark.
+ * Returns how many hours a soak must run to decide whether the inconclusive series leak. PSS and RSS need longer,
+ * because they rise until `HIGH_WATER_MINUTE` even without a leak.
  */
 function hoursToTell(open: readonly SlopeRow[]): number {
   return open.some(({ metric }) => METRICS[metric].hasHighWater) ? HIGH_WATER_MINUTE / 60 + 2 : 2;

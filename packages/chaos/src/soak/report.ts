@@ -41,8 +41,8 @@ export interface SoakReport {
 
 export const DEATH_BOUND_MS = 5_000;
 /**
- * The minute of the report's second resource reading. It matches the project's original measurements, so that the
- * figures can be compared.
+ * The minute of the soak at which the report shows the resource usage for the second time. The project's first
+ * measurements were taken at the same minute, so the figures are comparable.
  */
 const SECOND_READING_MINUTE = 32;
 

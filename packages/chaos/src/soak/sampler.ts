@@ -163,7 +163,10 @@ export class Sampler {
 /** A series covers at most one week. */
 const MAX_MINUTES = 10_080;
 
-/** Keeps the minimum of each minute. This shows what a process retains, without the memory of its current work. Minutes without a sample stay null. */
+/**
+ * Stores `value` if it is the lowest sample of its minute so far. The minimum shows the memory that a process retains,
+ * without short-lived allocations. Minutes without a sample stay null.
+ */
 export function keepLeast(minima: (number | null)[], minute: number, value: number): void {
   if (minute < 0 || minute >= MAX_MINUTES || !Number.isFinite(value)) return;
   while (minima.length <= minute) minima.push(null);

@@ -9,9 +9,10 @@
 import { Random } from "@meshwork/protocol/testing";
 
 /**
- * Some bounded collections fill up only after hundreds of respawns, for example the list of departed nodes. Memory growth is measured from minute 15
- * on. For the first ten minutes nodes therefore leave five times as often, so that this filling is not mistaken for a leak. A continued soak has new
- * processes and fills them again.
+ * Some bounded collections, such as the list of departed nodes, keep growing for hundreds of respawns, which would look
+ * like a leak. They should be full before minute 15, when the measurement of memory growth begins. Nodes are therefore
+ * replaced five times as often during the first ten minutes. This phase is repeated when a soak is continued, because
+ * the processes are new.
  */
 const FILLING_MS = 600_000;
 const FILLING_FACTOR = 5;
@@ -55,7 +56,10 @@ export type SoakEvent = {
   | { readonly kind: "churn"; readonly how: "kill" | "leave" }
 );
 
-/** Lists the places in the order in which `mesh up` fills them: by type, then by mesh. Half of each type and of each mesh are mortal. */
+/**
+ * Lists the slots for nodes in the order in which `mesh up` fills them: by type, then by mesh. Half of the slots of
+ * each type and of each mesh are `mortal`, which means that faults may kill their process.
+ */
 export function makePlaces(meshes: readonly string[], types: ReadonlyMap<string, number>): Place[] {
   const places: Place[] = [];
   for (const [type, count] of types) {
@@ -69,8 +73,9 @@ export function makePlaces(meshes: readonly string[], types: ReadonlyMap<string,
 }
 
 /**
- * Returns the scheduled events from `fromMs` on, which is the time at which a continued soak resumes. Earlier events
- * are drawn too, so that the later events get the same random numbers.
+ * Returns the scheduled faults and respawns from `fromMs` on, which is the time at which a continued soak resumes. The
+ * earlier part of the schedule is generated and discarded, so that the rest gets the same random numbers as in an
+ * uninterrupted soak.
  */
 export function makeSchedule(plan: SoakPlan, places: readonly Place[], fromMs = 0): SoakEvent[] {
   const faultRandom = new Random(plan.seed, "faults");

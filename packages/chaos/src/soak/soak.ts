@@ -45,11 +45,14 @@ const CHECKPOINT_MS = 60_000;
 const MAX_NOTED = 200;
 const MAX_LOST = 20;
 /**
- * How long to wait for a survivor to notice a change. This exceeds the limit for passing, so that the report can show
- * how late a survivor was.
+ * How long to wait until a surviving node notices that another node has ended or joined. The wait is longer than the
+ * delay that the soak accepts, so that the report can show how late a slow node was.
  */
 const LEARN_TIMEOUT_MS = 30_000;
-/** For this long after a fault has hit a node, the node is allowed to notice changes of other nodes late. */
+/**
+ * A node may be slow just after a fault has hit it. For this long after the fault, the soak does not record how quickly
+ * that node notices changes.
+ */
 const AFTERMATH_MS = 10_000;
 const POLL_MS = 250;
 
@@ -81,7 +84,10 @@ class Soak implements SampledSoak {
   readonly #disks = new Map<string, string>();
   /** The `Place.index` of each node that a fault or a respawn is working on. */
   readonly #busy = new Set<number>();
-  /** For each node id, the time until which the node is excused for noticing changes late. */
+  /**
+   * The nodes that a fault has hit, by id. The value is the time until which the soak does not record how quickly the
+   * node notices changes.
+   */
   readonly #impaired = new Map<string, number>();
   readonly #respawns = new Set<Promise<void>>();
   #others: SampledProcess[] = [];
@@ -261,8 +267,8 @@ class Soak implements SampledSoak {
       onInvariants: (report) => this.#add(report),
     });
     if (this.signal.aborted) return;
-    // Discard the recordings that the fault's checks have already evaluated. Later recordings belong to the time
-    // between two faults.
+    // Discard the directory changes and test messages that `judge` has already evaluated, so that the soak does not
+    // count them again.
     cluster.nodes.forget();
     if (fault.settles === true && verdict.outcome !== "skipped") await this.#leaveConditions(targets[0] as ClusterNode);
     for (const { id } of targets) this.#impaired.set(id, monotonicMs() + AFTERMATH_MS);

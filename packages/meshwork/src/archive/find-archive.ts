@@ -1,4 +1,7 @@
-/** Finds the archive of a topic for `mesh archive`, in the sources from which `mesh node` takes its settings. */
+/**
+ * Finds the archive of a topic for `mesh archive`. It reads the same settings as `mesh node`: flags, environment
+ * variables, `mesh.env` and the node's last start.
+ */
 import { resolve } from "node:path";
 import { readMembership } from "@meshwork/node";
 import { parseKeptName } from "@meshwork/protocol";
@@ -37,8 +40,8 @@ export function findArchive(io: Io, topic: string, flags: Values): FoundArchive 
   const mesh = checkedMesh(id);
   const key = `${mesh}/${topic}`;
   const signedName = name.tenant === undefined ? key : `@${authorityOf(mesh, dataDir)}/${name.topic}`;
-  // Use the key file only for a bucket, so that a copy in a directory can be checked although the node's settings name
-  // a bucket key.
+  // Use the key file only if the archive is a bucket. The user may check a local copy of the archive while the node's
+  // settings still name the bucket's key.
   return { url, key, signedName, ...(keyFile !== undefined && isUrl(url) && { keyFile }) };
 }
 

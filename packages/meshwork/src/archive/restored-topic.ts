@@ -66,7 +66,8 @@ export class RestoredTopic {
   async finish(): Promise<boolean> {
     if (this.#lock === undefined) return false;
     await this.#onDisk(async () => {
-      // The passes come first, because a closed mesh accepts no events without them.
+      // Store the writers' passes before the events, because a node of a closed mesh accepts events only if it has
+      // their writer's pass.
       await this.#storePasses();
       // Remove the target first, because Windows cannot rename onto an empty folder. If the folder has files, `rename`
       // reports that.

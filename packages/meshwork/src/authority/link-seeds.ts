@@ -1,6 +1,6 @@
 /**
- * Chooses the members that a mesh names in its link code for `mesh link`. Nodes of the other mesh ask them for further
- * members.
+ * Chooses the members that `mesh link` puts into a link code as seeds. Nodes of the linked mesh contact these seeds to
+ * find the other members.
  */
 import type { MeshNode } from "@meshwork/node";
 import { type DirectoryEntry, MAX_LINK_SEEDS, type Seed } from "@meshwork/protocol";

@@ -36,7 +36,8 @@ export function intactNodes(directories: readonly string[], onDamaged: (error: u
 
 /**
  * Returns the nodes below `root`, or else the user's running nodes in other directories. In the default directory
- * `./.mesh`, nodes of other users are ignored, because they could lead a command into their own mesh.
+ * `./.mesh`, nodes of other users are ignored. Otherwise another user could place a node there, and make a command
+ * connect to that user's mesh.
  */
 export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error: unknown): void => {}): LocalNode[] {
   const isNamed = root !== join(cwd, DEFAULT_DATA_DIR);

@@ -1,9 +1,11 @@
 /**
- * Chooses the data directory of `mesh node`: `./.mesh/<mesh>.<type>`, then `-2` and so on. The same command can then run several times, and each
- * repetition continues a node that has stopped.
+ * Chooses the data directory of `mesh node`: the first of `./.mesh/<mesh>.<type>`, `<mesh>.<type>-2` and so on that no
+ * running node uses. Repeating the command thus restarts a stopped node if there is one, and otherwise creates a new
+ * node.
  *
- * A ticket admits a certain node. The file `ticket` in the directory contains the hash of the ticket that its node uses, and is written before
- * the node redeems it. If the answer is lost, the next start asks again under the same id.
+ * A redeemed ticket is bound to the id of the node that redeemed it. Before a node redeems a ticket, the ticket's hash
+ * is written to the file `ticket` in the node's directory. If the issuer's answer is lost, the next start finds that
+ * directory, and retries with the same id.
  */
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";

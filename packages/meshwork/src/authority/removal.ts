@@ -71,9 +71,9 @@ export async function findNode(
 }
 
 /**
- * Returns the sites of the roster that match `text`. A replacement often has the label of the lost machine, so revoked
- * sites count only if no other site matches. A site that is only retired does count, because its label would otherwise
- * select the replacement for removal.
+ * Returns the sites of the roster that match `text`. A replacement machine often has the same label as the lost
+ * machine. Sites that are already revoked are therefore returned only if no other site matches. Retired sites are
+ * always returned: otherwise a user who wants to revoke a lost, retired machine would revoke its replacement.
  */
 async function matchingSites(node: MeshNode, authority: Authority, text: string) {
   const { mesh } = authority;
@@ -133,8 +133,8 @@ function isMatch({ id, mesh, type }: Pick<DirectoryEntry, "id" | "mesh" | "type"
 }
 
 /**
- * Finds the nodes that joined with the same ticket as the node that is being revoked. They keep their passes, although
- * the revoked node's owner may have started them too. Only the issuer of the ticket knows these nodes.
+ * Finds the nodes that joined with the same ticket as the node that is being revoked. Their passes stay valid, but they
+ * may belong to the same owner as the revoked node. Only the issuer of the ticket knows these nodes.
  */
 export async function sameTicket(node: MeshNode, authority: Authority, id: string) {
   const { mesh, charter } = authority;
@@ -150,10 +150,10 @@ export async function sameTicket(node: MeshNode, authority: Authority, id: strin
 }
 
 /**
- * Shows the newest charter to the linked meshes, so that a removed node loses access to them too. A member of a linked
- * mesh applies the charter and passes it on, even though it then refuses this command's temporary node. A revocation
- * that is not in the charter has to be sent in a request, which the command makes as a guest. Returns the names of the
- * links whose members could not be told of the removal of `id`.
+ * Tells the linked meshes that the node `id` is revoked, so that it loses access to them too. A temporary node presents
+ * the newest charter in a handshake. The linked mesh refuses the connection, but still applies and spreads the charter.
+ * If the revocation is stored outside the charter, the temporary node connects as a guest and sends it in a request.
+ * Returns the names of the links that could not be told.
  */
 export async function tellLinkedMeshes(authority: Authority, id: string): Promise<string[]> {
   const file = new LinksFile(authority);

@@ -22,8 +22,9 @@ export function ruleBefore(rules: readonly Rule[], topic: string): Rule | undefi
 }
 
 /**
- * Returns the next rules, sorted by topic. A new rule begins as a copy of the pattern that covered its topic, because only
- * the longest match applies: `--days` for one topic would otherwise lift the pattern's rights.
+ * Returns the rules after the change, sorted by topic. Only the rule with the longest match applies to a topic. A
+ * topic's new rule therefore begins as a copy of the pattern rule that applied before. Otherwise, setting only `--days`
+ * would remove the pattern's access restrictions from the topic.
  */
 export function changedRules(rules: readonly Rule[], topic: string, change: RuleChange, use: TopicUse): Rule[] {
   const before = ruleBefore(rules, topic);
@@ -65,7 +66,10 @@ const sorted = (types: readonly string[]) => (types.length === 0 ? undefined : [
 export interface LockedOut {
   readonly name: string;
   readonly loses: readonly Right[];
-  /** False if the member's pass names no type. No list allows such a member. */
+  /**
+   * False if the member's pass names no node type. A rule that restricts a right to certain types denies that right to
+   * such a member.
+   */
   readonly hasProvenType: boolean;
 }
 

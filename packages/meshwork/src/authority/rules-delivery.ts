@@ -19,8 +19,8 @@ import {
 
 const ANSWER_MS = 5_000;
 /**
- * The maximum number of members to try. One answer is enough, but earlier versions know no rules, and in an open mesh a
- * member may not follow the authority.
+ * The maximum number of members to try until one answers. A member may not answer because its version has no rules, or
+ * because it is in an open mesh and does not follow the authority.
  */
 const ASKED = 8;
 const PARALLEL = 16;

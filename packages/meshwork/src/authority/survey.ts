@@ -13,7 +13,10 @@ import { until } from "./until.js";
 const MAX_SEEDS = 16;
 /** How long to wait for the temporary node's directory to become complete. */
 const COMPLETE_MS = 5_000;
-/** The maximum number of members that are asked for links. One answer is enough, but earlier versions know no links. */
+/**
+ * The maximum number of members to ask for the mesh's links until one answers. Members of earlier versions do not
+ * support this request.
+ */
 const ASKED = 8;
 
 /**

@@ -97,8 +97,8 @@ export async function withTemporaryNode<T>(
 }
 
 /**
- * Returns the memberships that the temporary node starts with. An observer's own mesh has no other members, and follows
- * an authority so that nobody can join it.
+ * Returns the memberships that the temporary node starts with. Every node must belong to a mesh, so a node that only
+ * observes gets a placeholder mesh named `own`. That mesh has an authority, so that no other node can join it.
  */
 function followedBy({ mesh, authority, guest }: Entry, own: string, id: string): Map<string, StoredMesh> {
   if (authority === undefined) return new Map([[own, { root: randomBytes(32).toString("hex"), seeds: [] }]]);

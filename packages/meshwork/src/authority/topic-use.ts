@@ -40,8 +40,8 @@ export async function topicUseOf(
   const withPattern = [{ topic: pattern }, ...rules];
   const isCovered = (topic: string) => ruleFor(withPattern, topic)?.topic === pattern;
   const present = ruleFor(rules, pattern);
-  // Ignore members that keep a topic against its rule. Neither their type nor the writers that they name may get into
-  // the next rule.
+  // Ignore members that keep a topic although its rule forbids that. The next rule lists the types of former keepers
+  // and writers, and such members must not influence these lists.
   const allowed = node.directory
     .entries({ mesh })
     .filter(({ type, record }) => record.keeps !== undefined && (present?.keepers?.includes(type) ?? true));

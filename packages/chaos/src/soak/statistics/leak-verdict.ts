@@ -32,8 +32,8 @@ export interface LeakFinding {
   /** True if a single jump in memory use can explain the growth. */
   readonly oneStep: boolean;
   /**
-   * True if the growth is fast enough for a leak, but memory outside the heap may still be rising to its high-water
-   * mark.
+   * True if memory grows as fast as with a leak, but the run is too short to tell. Memory outside the heap rises until
+   * `HIGH_WATER_MINUTE` even without a leak.
    */
   readonly rising: boolean;
 }
@@ -43,8 +43,8 @@ export const LEAK_MB_PER_HOUR = 0.5;
 /** Growth is measured from this minute on. Before it, caches fill and V8 adjusts the size of its heap. */
 export const SETTLED_FROM_MINUTE = 15;
 /**
- * The minute by which memory outside the heap reaches its high-water mark, in a node that accepts a new peer every ten
- * seconds.
+ * Memory outside the heap rises for hours even without a leak. It has levelled off by this minute, in a node that
+ * accepts a new peer every ten seconds.
  */
 export const HIGH_WATER_MINUTE = 240;
 const CONFIDENCE = 0.95;

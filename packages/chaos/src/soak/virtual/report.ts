@@ -15,8 +15,8 @@ const NOT_SIMULATED: Readonly<Record<string, string>> = {
 };
 const MAX_NAMED = 5;
 /**
- * These collections hold records of departed nodes, which expire after 24 h. After a longer quiet time, the records
- * must be gone.
+ * These collections hold records of departed nodes, which expire after 24 h. If the mesh stays idle for longer than
+ * that after the last fault, the records must be gone.
  */
 const REMEMBERED = ["directoryTombstones", "directoryDepartures", "healingEntries"];
 const REMEMBERED_MS = 24 * 3_600_000;
@@ -151,8 +151,8 @@ function rememberedCheck({ after, options, stopped }: FinishedVirtualSoak): Chec
       detail: `the quiet time lasts ${hours(options.quietMs)} h, but the records expire after 24 h`,
     };
   }
-  // `healingEntries` is the list of nodes to dial in order to heal a partition. Seeds never leave that list, so it may
-  // keep one entry for each member.
+  // `healingEntries` counts the nodes to dial in order to heal a partition. Seeds stay in that list for good, so the
+  // check allows as many entries as the mesh has members.
   const broken = [...after].flatMap(([node, { counts }]) =>
     REMEMBERED.filter((count) => (counts[count] ?? 0) > (count === "healingEntries" ? options.nodes : 0)).map(
       (count) => `${count} of ${node}: ${counts[count]}`,

@@ -113,10 +113,11 @@ export async function runVirtualSoak({ options, progress, signal }: VirtualRun):
       const watch = new MembershipWatch(cluster);
       verdicts.push({ atMs, fault, ...strike(cluster, watch, fault, isMortal) });
       world.runFor(everyMs);
-      // Ignore the deaths during a partition. Its sides rightly declare each other dead, and their obituaries may reach
-      // the other side (swarm.ts).
+      // Do not count false deaths during a partition. Each side correctly declares the other side's nodes dead. These
+      // obituaries may later cross to the other side, where they would look like false deaths (swarm.ts).
       watches.push(fault.endsWith("partition") ? new MembershipWatch(cluster) : watch);
-      // The time is rounded up, because a remaining fraction of a millisecond might never pass.
+      // Round the remaining time up. A tiny fraction of a millisecond might not advance the virtual clock, and the loop
+      // would never end.
     } else world.runFor(Math.min(QUIET_STEP_MS, Math.ceil(durationMs + quietMs - atMs)));
     // Yield to the event loop, so that signals are handled and progress is printed.
     await turn();

@@ -66,8 +66,8 @@ interface Outcome {
 /** Stores each line as it arrives. After Ctrl+C or SIGTERM, it reads no further, and stores the lines that it has read. */
 async function storeLines(io: Io, target: Target): Promise<Outcome> {
   const { data, file = "-" } = target.flags;
-  // Reading can be interrupted only if the input arrives in parts. A terminal or node of an earlier version reads its
-  // whole input at once, and stops only when its process ends.
+  // Ctrl+C can interrupt the reading only if the input is streamed. Earlier versions of the command and the node read
+  // all of standard input at once, which stops only when the process ends.
   const canStop = data === undefined && (file !== "-" || io.readInputParts !== undefined);
   const stop = new AbortController();
   if (canStop) io.untilInterrupted().addEventListener("abort", () => stop.abort());

@@ -62,8 +62,8 @@ export function addConsole(program: Command, context: CommandContext): void {
     .action(async (flags: ConsoleFlags & { readonly json?: boolean }) => {
       const { io, colours } = context;
       const options = resolveOpenOptions(flags, io, context.node);
-      // Turn off Rust backtraces, because every invalid signature would cost a stack walk. One worker thread is enough
-      // for the sockets of one node.
+      // Turn off backtraces in the Rust library, which would otherwise capture one for every invalid signature. One
+      // worker thread is enough for the sockets of one node.
       delete process.env.RUST_BACKTRACE;
       process.env.TOKIO_WORKER_THREADS ??= "1";
       // Import the server on demand, because no other command needs it.
@@ -79,7 +79,8 @@ export function addConsole(program: Command, context: CommandContext): void {
         ...(isOwn && { onOpening: onShutdown }),
       });
       if (isOwn) void exitOnNodeFailure(node);
-      // A script may send a signal as soon as the address is printed, so the command listens for signals first.
+      // Listen for signals before printing the console's address, because a script may send a signal as soon as it sees
+      // the address.
       const ended = isOwn ? [] : [once(io.untilInterrupted(), "abort")];
       const { name, seed, bootMs } = node;
       if (flags.json) {

@@ -37,7 +37,7 @@ ${examples(["mesh cp video.mp4 239dc9:", "mesh cp notes.txt home.drop.239dc9:mon
         const startMs = performance.now();
         const progress = new Progress(context.io);
         const answer = text(stream);
-        // If the node refuses the file, the pipeline below fails with the same error.
+        // Avoid an unhandled rejection. If the node refuses the file, the pipeline below reports the same error.
         answer.catch(() => {});
         await pipeline(createReadStream(file), counting(size, startMs, progress), stream).finally(() =>
           progress.clear(),

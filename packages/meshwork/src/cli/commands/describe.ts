@@ -15,7 +15,8 @@ export function addDescribe(program: Command, context: CommandContext): void {
     .action(async (name: string, options: ClientOptions) => {
       const client = clientOf(context, options);
       const node = await client.call("GET /api/nodes/{name}", { path: { name } });
-      // The console may have dropped the boot trace to make room for newer ones. The rest is still worth showing.
+      // The console may have dropped the boot trace to make room for newer traces. In that case, describe the node
+      // without it.
       const boot = await client
         .call("GET /api/boot/{name}", { path: { name: node.name ?? name } })
         .catch(() => undefined);

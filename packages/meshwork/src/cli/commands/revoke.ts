@@ -40,7 +40,8 @@ ${examples(["mesh revoke mesh1.broker.239dc9", "mesh revoke Berlin", "mesh revok
 
 async function revoke(context: CommandContext, given: string, flags: RevokeFlags): Promise<void> {
   const { io } = context;
-  // A label can contain a colon too, but it is shorter than a link code.
+  // A colon marks a link code. A site's label can also contain a colon, but a link code is too long to pass
+  // `isSiteLabel`.
   const line = given.includes(":") && !isSiteLabel(given) ? parseLinkLine(given) : undefined;
   const text = line?.root ?? given;
   const authority = openAuthority(io, { mesh: flags.mesh ?? parseName(text)?.mesh, authority: flags.authority });
