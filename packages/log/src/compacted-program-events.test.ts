@@ -20,7 +20,8 @@ async function survivorsOf(authors: readonly Author[]): Promise<number[]> {
     return log.append(encodeEvent({ key, body: Buffer.alloc(20), ...(isOfProgram && { isOfProgram }) }));
   };
   for (const author of authors) await append("group/fraud", author === "program");
-  // A compaction skips the newest file, and runs only if it frees enough bytes.
+  // Add events that supersede each other, because a compaction skips the newest file and runs only if it frees enough
+  // bytes.
   for (let n = 0; n < 30; n++) await append("filler");
   const bytesBefore = log.bytes;
   expect(await log.compact()).toBeLessThan(bytesBefore);

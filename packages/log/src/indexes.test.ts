@@ -80,7 +80,10 @@ async function search(log: Log, beginning: Beginning): Promise<string[]> {
 
 const KEYS = [undefined, "a", "a/b", "a/b/c", "b/b", "b/1/2/3/4/5", "rare/1"];
 const FILTERS = [undefined, undefined, "a", "a/#", "a/+", "+/b", "b/1/2/3/4/+", "rare/1", "rare/#", "none", "#"];
-/** Returns a clock that advances at each call, so that no event counts as having arrived after a reader's request. */
+/**
+ * Returns a clock that advances at each call. A log never leaves out events that arrive at or after the time of a
+ * reader's request, so the test's events need earlier times than its requests.
+ */
 const ticking = (): NonNullable<LogOptions["clock"]> => {
   let nowMs = 0;
   return { nowMs: () => (nowMs += 1_000), after: (_, run) => clearImmediate.bind(null, setImmediate(run)) };

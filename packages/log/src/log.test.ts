@@ -294,8 +294,8 @@ test("a writer that leaves out ever more events is refused, until the missing on
   let refused = 0;
   for (const batch of batches) if (batch.first % 2 === 0 && (await office.take([batch])) !== undefined) refused++;
   expect(refused).toBe(5);
-  // The limit on gaps can refuse a batch even if the batches that fill the gaps arrive with it. Real nodes retry, so
-  // the test copies again.
+  // The log may again refuse some batches because of its limit on gaps, although other batches of the same copy fill
+  // those gaps. Real nodes retry, so the test copies twice.
   await copyLog(till, office);
   await office.take([batches[0]!]);
   await copyLog(till, office);

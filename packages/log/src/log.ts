@@ -148,7 +148,7 @@ interface CopiedItem extends Queued {
 
 type Item = OwnItem | CopiedItem;
 
-/** This process's incarnation, with the last number and the last hash that it has stored. */
+/** This process's incarnation, with the number of its last stored event and the hash of its last stored batch. */
 type Run = Pick<BatchHead, "incarnation" | "origin" | "last" | "hash">;
 
 export class Log implements PositionGate {
@@ -171,14 +171,13 @@ export class Log implements PositionGate {
   #writtenLast = 0;
   #run: Run | undefined;
   /**
-   * The last events of this node that a keeper has, one for each branch. They are needed only if the local log lacks
-   * them.
+   * The last events of this node that a keeper has, one for each branch. If the node has lost its disk, it continues
+   * numbering after these events.
    */
   #keptEnds: readonly End[] = [];
   /**
-   * Whether events are pushed to keepers before they are on the local disk, which is the normal case. False from a
-   * failed write until the next successful write. Otherwise keepers would go on storing events that a full local disk
-   * refuses.
+   * Whether events are pushed to keepers before they are on the local disk, which is the normal case. It is false from
+   * a failed write until the next successful write, so that keepers do not go on storing events whose appends fail.
    */
   #pushesEarly = true;
   readonly #handles: ReadHandles;
@@ -459,8 +458,8 @@ export class Log implements PositionGate {
 
   #checkNames({ id, writer, incarnation, first, last }: Batch): void {
     const missing = countOf(this.seen.missing(writer, incarnation, first, last));
-    // If the log has only a part of the batch, two processes have used the same event ids. Readers get the events that
-    // arrived first, and from this batch only the events with new ids.
+    // Batches are stored whole. So if the log has only some of this batch's event ids, a cloned process has used the
+    // same ids for other events. For each duplicate id, readers get only the event that arrived first.
     if (missing > 0 && missing <= last - first) this.#options.onCopied(id);
   }
 
@@ -479,8 +478,8 @@ export class Log implements PositionGate {
     const batches = [...copies.values()];
     if (own.length > 0) batches.push(...this.#nextBatches(own.map(({ events }) => events)));
     if (batches.length === 0) return;
-    // Record the arrival before readers can see the batches, because a reader that wants only new events may begin at
-    // any time.
+    // Record the arrival time before readers can see the batches. A read of only new events may begin during the write,
+    // and uses the arrival times to decide which events are new.
     const arrivedAtMs = this.#options.clock.nowMs();
     for (const batch of batches) this.#arrivals.add(batch, arrivedAtMs);
     await this.#write(batches, !own.some(({ staysUntilStored }) => staysUntilStored));
@@ -689,7 +688,7 @@ export class Log implements PositionGate {
    * Deletes the oldest files while the log is larger than `maxBytes`. `keptElsewhere` holds the events that another
    * node has on its disk now. If it is set, a file is deleted only if that node has all of the file's events.
    *
-   * Positions remember deleted events, so the node does not pull them again. Resolves with the number of deleted files.
+   * The deleted events stay in `seen`, so the node does not pull them again. Resolves with the number of deleted files.
    */
   trim(maxBytes: number, keptElsewhere?: Position): Promise<number> {
     return withSpareRoom(this.#options.disk, () => this.#files.trim(maxBytes, keptElsewhere));

@@ -25,12 +25,13 @@ export const DEAD_AFTER_TICKS = 11;
 /** The time from the first ping to a silent member until the verdict on whether that member is dead. */
 export const EXAMINATION_MS = DEAD_AFTER_TICKS * TICK_MS;
 /**
- * A member that showed a sign of life within this time cannot have been rightly declared dead, because a verdict needs
- * at least two seconds of silence.
+ * A member counts as certainly alive if it showed a sign of life within this time. The time is shorter than the two
+ * seconds of silence that any node needs before it declares a member dead.
  */
 export const LIFE_SIGN_MS = 1_500;
 /**
- * A node has stalled if it wakes up this much later than planned. The data that waited in its sockets is then stale.
+ * A node assumes that its own process has stalled if a timer fires this much later than planned. Data that waited in
+ * its sockets during the stall is old, and does not prove that the sender is still alive.
  */
 export const STALL_MS = 2_500;
 
@@ -42,7 +43,7 @@ export const HELPER_BUDGET_MS = 1_000;
 /** The time between the pings that a member sends to a suspect on another node's behalf. */
 export const PING_GAP_MS = 500;
 /**
- * The answer to an indirect probe may arrive this long after the probe's time limit. On slow nodes, where the limit is
- * long, the answer may take twice the limit.
+ * How long past an indirect probe's time limit the asking node waits for the answer. If the time limit is longer than
+ * this value, the node waits for twice the limit in total.
  */
 export const ANSWER_SLACK_MS = 1_000;

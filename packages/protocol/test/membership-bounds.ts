@@ -353,7 +353,7 @@ export function floodWithInventions({ maxMembers, holds, status }: Invention): v
   for (const content of inventions(INVENTED, status)) {
     topic.runTo(startMs + (FLOOD_MS * sent++) / INVENTED, () => topic.heardAtMs.set(hostile, topic.nowMs));
     topic.receive(content, hostile);
-    // Reconnecting does not give the neighbour a second burst.
+    // The hostile neighbour reconnects regularly, which must not refill its token bucket.
     if (sent % 10_000 === 0) {
       topic.hand({ kind: "neighbor-down", peer: hostile });
       topic.hand({ kind: "neighbor-up", peer: hostile });

@@ -141,8 +141,9 @@ export class CatchUp {
   }
 
   /**
-   * Returns a promise while a new keeper with limits is still learning which events the other keepers have deleted. A
-   * push has to wait for the promise, because writers of earlier versions would send these events at once.
+   * Returns a promise while a new keeper with retention limits is still learning which events the other keepers have
+   * deleted. The keeper must wait for the promise before it answers a push. Otherwise a writer of an earlier version
+   * would see those events as missing, and upload them again.
    */
   beforePush(): Promise<void> | undefined {
     const { limits, clock } = this.#options;
@@ -206,8 +207,9 @@ export class CatchUp {
   #adopt(): void {
     const { log, limits, onAdopted, omit } = this.#options;
     const own = omit === "adopt-deleted" ? undefined : limits?.();
-    // Wait for all keepers, because a keeper that has not answered may still hold the events. A compacting keeper must
-    // also finish its pulls, so that it has the newer values of the deleted events' keys.
+    // Apply other keepers' deletions only when all keepers have answered, because one of them may still hold the
+    // events. A compacting keeper must also finish its pulls first, so that it has the newer values that superseded the
+    // deleted events.
     if (!(own?.compacts ? this.#hasPulledAll : this.#haveAllAnswered)) return;
     this.#mustAdopt = false;
     const hasNewerValues = ({ held }: KeeperAnswer) => !own?.compacts || log.seen.contains(held);
@@ -224,7 +226,8 @@ export class CatchUp {
         this.#check();
       },
       () => {
-        // The disk may be full, or the topic may have no folder before its first event. The next check tries again.
+        // Recording the deletions has failed: the disk may be full, or the topic's folder may not exist yet. The next
+        // check tries again.
         this.#isAdopting = false;
         this.#mustAdopt = true;
       },

@@ -72,8 +72,9 @@ export function encodeWithLineages(position: Position, receiverHas?: Position): 
 
 /**
  * Encodes which events this log has, of one writer or of all writers. A writer can get this message after each of its
- * events, so the message has to be short. The writer's deleted events are therefore rounded up to a single range. That
- * is safe, because a writer queries the exact state before it deletes anything.
+ * events, so the message has to be short. It therefore reports all of the writer's events up to the last deleted one as
+ * deleted, even if the log still has some of them. That is safe, because a writer queries the exact state before it
+ * deletes anything.
  *
  * Omit `receiverHas` if the receiver already knows the writers' earlier incarnations.
  */
@@ -356,8 +357,8 @@ export class Chunks {
       this.#bytes += batch.bytes.length;
     }
     this.#memory?.set(this.#takenBytes + this.#bytes);
-    // Free memory only once this read has delivered something. Otherwise many reads could keep ending each other
-    // without any progress.
+    // `makeRoom` frees memory by ending reads of the same peer or client. Call it only after this read has delivered
+    // something, or many new reads could keep ending each other without any progress.
     if (this.#takenBytes > 0) this.#share?.makeRoom();
     // Drop batches that arrive after the reader has gone, because nobody would consume them or account for them.
     if (this.#share?.isClosed) {

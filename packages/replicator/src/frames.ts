@@ -51,8 +51,8 @@ export class FrameEncoder {
   }
 
   /**
-   * Compresses bytes into frames. A trailing `QUESTION` gets its own uncompressed frame, because the keeper wakes up
-   * only when it sees these four bytes.
+   * Compresses bytes into frames. A trailing confirmation request (`QUESTION`) gets its own uncompressed frame. The
+   * keeper's transport may delay short chunks unless it finds these four bytes in them, so they must stay recognizable.
    */
   encode(bytes: Uint8Array): Buffer {
     const asks = QUESTION.equals(bytes.subarray(-QUESTION.length));
@@ -130,7 +130,10 @@ export class FrameDecoder {
     if (this.#head !== undefined || this.#filled > 0) throw new DecodeError("the last frame is cut off");
   }
 
-  /** Frees the received bytes, because an error can keep a failed stream in memory. */
+  /**
+   * Frees the received bytes. Call this when the stream fails, because the error object can keep the decoder from being
+   * garbage-collected.
+   */
   discard(): void {
     this.#chunk = NOTHING;
     this.#partial = NOTHING;

@@ -8,7 +8,10 @@ import type { Clock, MayGrow } from "@meshwork/log";
 import { TokenBuckets } from "@meshwork/protocol";
 
 export const GROWTH = {
-  /** A writer gets a branch for each restored backup, so one stream rarely brings more than one. */
+  /**
+   * The maximum number of new branches that one stream may add. A branch results from a restored backup, so a stream
+   * rarely adds more than one.
+   */
   branchesOfStream: 4,
   branchesAtOnce: 100,
   branchesPerHour: 60,

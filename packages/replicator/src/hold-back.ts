@@ -19,12 +19,16 @@ import type { Position } from "@meshwork/log";
 /** The time within which all reachable keepers are expected to answer a writer that has just started or reconnected. */
 const ANSWERS_MS = 5_000;
 /**
- * When a program has waited this long for a confirmation, the writer pushes its events even to a keeper that is still
- * catching up. Most keepers catch up sooner, so the writer rarely has to upload its history.
+ * A writer normally holds back its events from a keeper that is still pulling them from other keepers. When a program
+ * has waited this long for a confirmation, the writer pushes anyway. Most keepers catch up sooner, so the writer rarely
+ * has to upload its history.
  */
 const AWAITED_MS = 3_000;
 
-/** A writer's view of a keeper other than the one from which it may be holding back events. */
+/**
+ * What a writer knows about one of the other keepers, when it decides whether to hold back its events from a keeper
+ * that is catching up.
+ */
 export interface OtherKeeper {
   /** The writer's events that the keeper has last reported as seen. Undefined if it has not answered yet. */
   readonly confirmed: Position | undefined;
@@ -89,8 +93,9 @@ export class HoldBack {
     const ahead = others.filter(({ confirmed }) => confirmed === undefined || !seen.contains(confirmed));
     const overdue = needs.filter((need) => nowMs >= dueAtMs(need));
     const complete = others.filter(({ isComplete }) => isComplete).length;
-    // Stop holding back permanently if no other keeper is ahead, or if the caught-up keepers are too few for an overdue
-    // wait. For any other overdue wait, the writer pushes only until that wait ends.
+    // Stop holding events back from this keeper for good in two cases: no other keeper has events that it could pull,
+    // or a program has waited too long for more copies than the caught-up keepers can confirm. If a program has waited
+    // too long although enough keepers have caught up, the writer pushes to this keeper only until that wait ends.
     this.#isReleased ||= (others.length > 0 && ahead.length === 0) || overdue.some(({ keepers }) => keepers > complete);
     const untilMs =
       this.#sinceMs === undefined || this.#isReleased || overdue.length > 0
@@ -104,8 +109,9 @@ export class HoldBack {
   }
 
   /**
-   * Like `decide`, for a leaf. A program's waiting time counts from the keeper's answer at the earliest, so that the
-   * leaf has time to switch to another keeper.
+   * Like `decide`, for a leaf. A program that has waited for `AWAITED_MS` forces the push. Unless the leaf is closing,
+   * that time counts from the keeper's first answer at the earliest, so that the leaf can first switch to another
+   * keeper.
    */
   decideForLeaf(needs: readonly Need[], isClosing: boolean, nowMs: number): number {
     const dueOf = (need: Need) => (isClosing ? dueAtMs(need) : Math.max(need.sinceMs, this.#sinceMs ?? 0) + AWAITED_MS);

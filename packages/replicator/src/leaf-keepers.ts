@@ -15,8 +15,8 @@ import { type MeshError, setNewest } from "@meshwork/protocol";
 import type { Keeper } from "./topic-core.js";
 
 /**
- * A leaf keeps using extra keepers for this long after a program has last asked for more copies. Reconnecting would
- * cost about as many bytes as sending one event every ten seconds for this time.
+ * After a program has asked for several copies, a leaf keeps pushing to the extra keepers for this long. At one event
+ * every ten seconds, that costs about as many bytes as reconnecting to them would.
  */
 const LINGER_MS = 300_000;
 const FIRST_AVOID_MS = 30_000;

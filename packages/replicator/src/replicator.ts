@@ -414,8 +414,8 @@ export class Replicator {
     });
     const ended = readSeen(channel, (seen: TopicSeen) => {
       const theirs = decodeHas(seen, log.seen.incarnations);
-      // A node that was restored from an old backup does not know its own later incarnations. Only the keeper's first
-      // answer lists them.
+      // Learn this node's incarnations from the keeper's first answer, because later answers do not list them. A node
+      // that was restored from a backup has forgotten the incarnations that it had after the backup.
       if (own === undefined) adoptIncarnations(log, theirs.seen);
       if (own === undefined && seen.isFramed && request.frames !== undefined)
         encoder = new FrameEncoder(this.frameCounts);
@@ -450,7 +450,8 @@ export class Replicator {
       lane.sendNow();
     }
     let usedAtMs = clock.nowMs();
-    // Expect no confirmation while a backlog is being sent, because sending it may take hours.
+    // Returns the events that the keeper must confirm in time, or the stream is ended. There are none while a backlog
+    // is being sent, because that may take hours.
     const expected = () => (backlog === undefined ? ownEvents() : new Position());
     const stopWatching =
       leaf === undefined
@@ -555,7 +556,8 @@ export class Replicator {
       const seen = log.seen.copy();
       const digest = digestOf(seen);
       const theirs = await network.request(keeper, TOPIC_OPERATIONS.compare, encodeTopicCompare({ topic, digest }));
-      // A digest does not show which events the keeper has deleted, so report an empty `held`.
+      // Equal digests mean that both keepers have seen the same events. They do not show which events the other keeper
+      // still holds, so report an empty `held`.
       if (digest.equals(theirs)) {
         onReport({ seen, held: new Position() });
         this.#unproven.delete(keeper);
@@ -757,8 +759,9 @@ export class Replicator {
       }
       if (group.unnamed > 0) return;
       if (group.names !== undefined) return this.handle({ kind: "named", wait: group.wait });
-      // None of the appends was stored, so give up their wait, and keep later events from joining it. The log may not
-      // have called `onTake`, because it refuses an oversized event before any write begins.
+      // None of this group's appends was stored, so cancel the group's wait for copies, and close the group to later
+      // events. The start of a write normally closes it, but the log refuses an oversized event without starting a
+      // write.
       this.#copies.seal();
       this.#giveUp(group.wait);
     };
@@ -886,7 +889,8 @@ export class Replicator {
 
   /**
    * Recovers events that the local disk has lost. Other keepers may have these events, and so may their writers. The
-   * writers believe that this keeper still has the events, so it sends its digest to make them push again.
+   * writers believe that this keeper still has the events, so the keeper sends them the digest of its position, which
+   * makes them push again.
    */
   lost(events: Position): void {
     const { topic, log, keeps, network, idsOf } = this.options;

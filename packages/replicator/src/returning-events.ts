@@ -1,7 +1,8 @@
 /**
- * Stops writers from bringing back events that are too old for this keeper. A keeper cannot adopt the deletions of
- * another keeper that has tighter limits or runs an earlier version, so writers push those events again. This class
- * checks the time of each such batch, and leaves out the expired batches.
+ * Stops writers from bringing back events that are too old for this keeper. A keeper normally copies the other keepers'
+ * lists of deleted events, but not from a keeper that has tighter limits or runs an earlier version. Writers then see
+ * those events as missing here, and push them again. This class checks the time of each such batch, and leaves out the
+ * expired batches.
  *
  * The limit `bytes` deletes events in the order of their arrival, so returning old events would push out newer events.
  * A keeper near that limit therefore also leaves out old events that another keeper has deleted.

@@ -306,8 +306,9 @@ const MAX_LEFT_OUT_BYTES = 1024 * 1024;
  * Encodes the stream item that tells a reader with a key filter which events were left out. The item is sent between
  * batches. Returns an empty buffer if the position is too long; the reader may then be offered these events again.
  *
- * The item lists each writer's incarnations back to an incarnation in `readerHas`. Without that chain, the reader would
- * mistake the events for a new branch.
+ * The item also lists each writer's earlier incarnations, back to one that is in the reader's position, `readerHas`.
+ * Without that list, the reader could not tell that the events continue a branch that it knows, and would record them
+ * as a new branch.
  */
 export function encodeLeftOut(events: Position, readerHas?: Position): Buffer {
   const related = encodePosition(events, readerHas && POSITION_LIMITS.incarnations / 2, readerHas);
@@ -393,7 +394,10 @@ export class BatchSplitter {
     return this.#size;
   }
 
-  /** Frees the bytes of an incomplete batch, because an error can keep a failed stream in memory. */
+  /**
+   * Frees the bytes of an incomplete batch. Call this when the stream fails, because the error object can keep the
+   * stream and its splitter from being garbage-collected.
+   */
   discard(): void {
     this.#parts = [];
   }

@@ -95,11 +95,11 @@ export class Absences {
   }
 
   /**
-   * Returns the events from before the oldest file that a keeper wants back.
+   * Returns the events from before the oldest file that a keeper should pull again.
    *
-   * A keeper with limits normally wants only the events of lost files. It also wants the deleted events if it deleted
-   * them as a writer. A keeper without limits always wants the deleted events: it never deletes any itself, so they may
-   * date from a time when the node only wrote.
+   * A keeper with retention limits normally wants only the events of lost files. It also wants the deleted events if
+   * the node deleted some before it became a keeper. A keeper without limits always wants the deleted events, because
+   * it is meant to hold the whole topic.
    */
   wantedBy(keeps: "everything" | "within limits"): Position {
     const wanted = this.#lostAgain.copy();
@@ -140,11 +140,11 @@ export class Absences {
   }
 
   /**
-   * Records the result of a compaction. Call this before the compaction removes the old files.
+   * Records which events are deleted and lost after a compaction. Call this before the compaction removes the old
+   * files.
    *
-   * If the process crashes before the old files are gone, they become current again, with the events that the
-   * compaction dropped. These events were then recorded as deleted too early. That is harmless, because newer events
-   * have superseded them.
+   * If the process crashes between the two steps, the log reopens with the old files. Some events in those files are
+   * then already recorded as deleted. That is harmless, because newer events have superseded them.
    */
   async compacted(deleted: Position, lost: Position): Promise<void> {
     if (lost !== this.#lost) await this.#store(LOST, lost);
@@ -165,15 +165,16 @@ export class Absences {
         found.add(writer, incarnation, first, last);
       });
       this.#lost = this.#lost.without(found);
-      // A full disk may have no room for the record until the file is gone.
+      // On a full disk, storing the list of lost events can fail. It is then stored below, after the removal has freed
+      // space.
       await this.#store(LOST, this.#lost).catch(() => (isLostStored = false));
     }
     // Update `deleted` before the file is removed, because other nodes may ask at any time what the log still has.
     await this.#update(left);
     await removeLogFile(this.#disk, file.name);
     if (!isLostStored) await this.#store(LOST, this.#lost);
-    // Store the record last, because a full disk has no room until the file is gone. After a crash between the two
-    // steps, a keeper pulls the events of this file once more.
+    // Store the list of deleted events last, because a full disk has no room for it until the log file is gone. If the
+    // process crashes before the list is stored, a keeper pulls the events of the removed file once more.
     await this.#store(DELETED, this.deleted);
   }
 }

@@ -161,7 +161,8 @@ export class Arrivals {
   }
 
   /**
-   * Whether many nodes have written since the time `ms`. Every write calls this, so it checks only the oldest entry.
+   * Whether at least `MANY_WRITERS` nodes have written since the time `ms`. `#writers` holds that many writers in order
+   * of time, so checking its oldest entry is enough.
    */
   areMany(ms: number): boolean {
     const [oldestMs = 0] = this.#writers.values();

@@ -141,12 +141,13 @@ const MAX_BATCHES = 1_000_000;
 /** The maximum number of source topics for which a compaction tracks the results that `derive` has written. */
 const MAX_SOURCES = 1_000;
 /**
- * Each range of dropped batches becomes a gap in the position of every reader, and of every log that copies the
- * remaining events. A log accepts 1,000 gaps for each writer, and may copy from several keepers that have dropped
- * different ranges. So one keeper drops far fewer ranges than that.
+ * The maximum number of separate ranges of one writer's batches that a compaction drops. Each dropped range becomes a
+ * gap in the position of every reader, and of every log that copies the remaining events. A log accepts 1,000 gaps for
+ * each writer, and may copy from several keepers that have dropped different ranges. So one keeper drops far fewer
+ * ranges than that.
  *
- * The limits have a price. If ever more batches have to stay, such as batches without keys, the superseded batches
- * between them stay too, and the log grows.
+ * Beyond the limit, superseded batches stay on disk. A log therefore keeps growing if superseded batches alternate with
+ * batches that must stay, such as batches without keys.
  */
 const MAX_RANGES_PER_WRITER = 250;
 const MAX_RANGES = 20_000;
@@ -162,7 +163,10 @@ interface Change extends ChangeStamp {
 /** Consecutive batches of one writer that the compaction plans to drop. */
 interface DroppedRange {
   bytes: number;
-  /** True if other events are already missing in or next to this range, so keeping it would not avoid the gap. */
+  /**
+   * True if the log already lacks events in or next to this range. Readers' positions then have a gap here even if the
+   * range is kept.
+   */
   hasGap: boolean;
   readonly batches: number[];
 }
@@ -192,7 +196,10 @@ class NewestEvents {
   readonly #incarnationOf: number[] = [];
   readonly #incarnations: Pick<Batch, "writer" | "incarnation">[] = [];
   readonly #numbers = new Map<string, number>();
-  /** Maps each source topic to the batches with results of `derive` that no later event has settled. */
+  /**
+   * Maps each source topic of `derive` to the batches with results that were written after the last checkpoint of
+   * `derive`. These batches stay, because only they record that their source events were processed.
+   */
   readonly #unsettled = new Map<string, Set<number>>();
 
   get count(): number {

@@ -42,7 +42,8 @@ export async function countExpired(
   for (const [index, file] of files.entries()) {
     const times = await timesOf({ disk, indexes }, file, nowMs);
     const isOld =
-      // A file whose events are all dated in the future is deleted when a later file expires.
+      // `times` is undefined if all events of the file are dated in the future. Such a file is deleted when a later
+      // file expires.
       times === undefined ||
       ageOf(times.newestMs) > maxAgeMs ||
       (nowMs - times.newestMs > maxAgeMs && (await isKept(disk, file, deleted)));

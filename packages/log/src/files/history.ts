@@ -22,7 +22,10 @@ export interface OwedEvents {
    * position.
    */
   owed(): AsyncGenerator<Batch[]>;
-  /** Throws if a non-live read has left out events in a way that the reader could not notice. */
+  /**
+   * Call this at the end of a non-live read. Throws if the reader has missed archived events, for example because they
+   * expired during the read, and has no other way to notice that.
+   */
   checkEnd(): void;
 }
 

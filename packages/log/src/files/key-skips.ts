@@ -29,7 +29,7 @@ export class KeySkips {
   /** Describes the file from the offset `at` on. A part that is skipped can begin before `at`. */
   async from(at: number): Promise<FilePart> {
     const { size } = this.#file;
-    // A live reader gets a few batches at a time, and reading them costs less than asking the index.
+    // If only a few bytes are left, as is usual for a live reader, reading them costs less than querying the index.
     if (size - at < this.#indexes.blockBytes / 8) return { end: size };
     if (at >= (this.#blocks.at(-1)?.end ?? 0)) {
       const index = await this.#indexes.of(this.#file);

@@ -32,15 +32,15 @@ export interface Beginning extends Pacing {
 /** A search by time assumes that writers' clocks are ahead of this node's clock by at most this much. */
 const MAX_AHEAD_MS = 3_600_000;
 /**
- * The maximum length of `#passed`. If more parts of the log lie between two wanted events, the reader's position gets a
- * gap there.
+ * The maximum number of log parts without matching keys that a search remembers in `#passed`. If more such parts lie
+ * between two wanted events, the reader's position gets a gap there.
  */
 const MAX_PASSED = 512;
 
 export interface LeftOut {
   /** The events that the reader skips. */
   readonly left: Position;
-  /** The number of events that the reader wants beyond those found on the disk. */
+  /** How many of the requested `last` events were not found on the disk. */
   readonly wanted: number;
 }
 
@@ -65,8 +65,9 @@ class Search {
   readonly #writers = new Set<string>();
   /**
    * The parts of the log without matching keys that the search has passed since it last found a wanted event. If the
-   * search finds another wanted event, the events of `#writers` in these parts are not marked as skipped. Otherwise the
-   * reader's position would get a gap for each wanted event.
+   * search then finds an older wanted event, the events of `#writers` in these parts count as unread too. That keeps
+   * each writer's unread events in one range. Otherwise the reader's position would have a separate gap for each wanted
+   * event.
    */
   readonly #passed: Passed[] = [];
 
@@ -180,7 +181,8 @@ class Search {
         removeSpans(this.#left, await passed(this.#writers));
         await this.#pause();
       }
-      // Only the oldest wanted batch can begin with events that the reader skips.
+      // If this batch completes the requested number of events, the reader skips its events before `first`. Otherwise
+      // the reader gets the whole batch.
       this.#take([...between, { ...span, first: count < this.#wanted ? span.first : first }], count);
     }
     if (otherKeys.length > 0) this.#pass((writers) => otherKeys.filter(({ writer }) => writers.has(writer)));

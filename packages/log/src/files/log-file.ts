@@ -51,7 +51,10 @@ export interface LogDisk extends Pick<Disk, "open"> {
    * The incarnations that the log knows. The positions decoded from file heads share this object instead of copying it.
    */
   readonly known?: Incarnations | undefined;
-  /** Verifies a signature that does not match its checksum, because either of the two may be the damaged one. */
+  /**
+   * Verifies a batch's signature cryptographically. It is called when a signature does not match its stored checksum,
+   * to find out which of the two is damaged.
+   */
   readonly isSigned?: ((batch: Batch) => boolean) | undefined;
   /** Replaces a damaged signature if this node wrote the batch. Returns undefined for a batch of another node. */
   readonly resign?: ((batch: Batch) => Batch | undefined) | undefined;
@@ -165,8 +168,8 @@ export async function withLogFile<T>(disk: LogDisk, name: string, work: (file: O
 /**
  * Removes trailing checksums that belong to no batch of this file, and returns the remaining checksums.
  *
- * Such checksums exist if somebody has replaced the file with an older or an empty file. They would hide the checksums
- * of new batches.
+ * Such checksums exist if somebody has replaced the log file with an older or an empty file. Lookups rely on the
+ * checksums being sorted by offset, so they would miss new checksums that are appended after the stale ones.
  */
 async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums | undefined> {
   const stored = await SignatureSums.read(disk, name);
@@ -273,8 +276,9 @@ function hashOf(bytes: Uint8Array): Buffer {
 export const CHUNK_BYTES = 4 * (BATCH_BYTES + HEAD_BYTES);
 const SEARCH_BYTES = 4 * 1024 * 1024;
 /**
- * Events can contain the batch marker. Each false marker makes the search for an intact batch decode many bytes in
- * vain, so the search gives up after this many bytes.
+ * After damage, the log looks for the next intact batch by searching for `BATCH_MARKER`. An event's body can contain
+ * that marker too, and each false match is decoded in vain. The search gives up when it may have decoded this many
+ * bytes.
  */
 const MAX_TRIED_BYTES = 512 * 1024 * 1024;
 

@@ -72,7 +72,10 @@ export class LogFiles {
   #checkedAtMs: number;
   /** The size of all batches that this process has written. */
   writtenBytes = 0;
-  /** Incremented whenever running reads may need events from the archive, for example after a file was deleted. */
+  /**
+   * This counter tells running reads to check the archive again. It is incremented whenever they may need archived
+   * events, for example after a file was deleted.
+   */
   interruptions = 0;
   /** Resolves when the events of the most recently removed file are recorded in `deleted`. */
   removed: Promise<void> = Promise.resolve();
@@ -191,8 +194,8 @@ export class LogFiles {
     } catch (error) {
       // The disk may be full. Whatever the failed write has left must not be read as events.
       entry.newest = undefined;
-      // If the failed batches were exposed early, the reads that push to keepers may already be past their offset.
-      // Later batches must then go into a new file, or those reads would skip them.
+      // With `onEarly`, reads that push to keepers saw the failed batches before the write, and may have moved past
+      // their offset. Those reads would miss batches written at the same offset, so later batches go into a new file.
       this.#beginsFile ||= onEarly !== undefined;
       await file.truncate(entry.size).catch(() => {
         this.#beginsFile = true;
@@ -219,8 +222,8 @@ export class LogFiles {
   /** The last file, or undefined if it cannot take more batches. */
   get #ready(): DiskFile | undefined {
     const [size, { maxFileBytes }] = [this.#files.at(-1)?.size ?? 0, this.#options];
-    // A file is full only if its batches are at least as large as its head. After many restarts of writers, the head
-    // alone can exceed a small `maxFileBytes`.
+    // A file is full only if its batches are at least as large as its head. The head grows with each restart of a
+    // writer, and could otherwise fill a small `maxFileBytes` by itself.
     const isFull = this.#beginsFile || (size >= maxFileBytes && size >= 2 * this.indexes.headBytes);
     return isFull ? undefined : this.#current;
   }
@@ -455,8 +458,9 @@ export class LogFiles {
       await this.#removeOldest();
     }
     // Only whole files can be deleted, and a topic with few events would never fill its only file. So begin a new file
-    // when the oldest event has reached half the maximum age. Earlier files without an age, such as an empty file that
-    // a full disk has left, must not prevent that.
+    // when the oldest event of the last file has reached half the maximum age. This step is skipped if an earlier file
+    // has events that are too young to expire. An empty file, which a full disk can leave behind, does not count as
+    // young.
     const last = this.#files.at(-1);
     if (last === undefined || hasYoungFile) return;
     const times = await timesOf(this, last, nowMs);

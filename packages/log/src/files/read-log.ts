@@ -121,8 +121,8 @@ export async function* readLog(source: LogSource, position: Position, options: R
     offset.at = at;
     const batches = progress.add(read.batches, read.next - at);
     if (!options.unchecked || batches.length === read.batches.length) return { batches, next: read.next };
-    // A damaged head can make a new batch look like a batch that the reader already has. Yield damaged batches too, so
-    // that the reader's hash check finds the damage.
+    // This read has not checked the hashes, so a new batch with damaged event numbers could be skipped as already read.
+    // Check the skipped batches, and yield the damaged ones too, so that the receiver notices the damage.
     const added = new Set(batches);
     return { batches: read.batches.filter((batch) => added.has(batch) || isDamaged(batch)), next: read.next };
   };

@@ -24,7 +24,7 @@ export interface Pacing {
  * readers.
  */
 const SMALL_BYTES = 32 * 1024;
-/** A read uses large chunks only while its share is big enough for this multiple of the share's current usage. */
+/** A read uses large chunks only if its peer or client then occupies at most 1/`PLENTY` of its memory share. */
 const PLENTY = 4;
 /** A decoded batch takes about this much memory besides its bytes. */
 const BATCH_OBJECT_BYTES = 700;

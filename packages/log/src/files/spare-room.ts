@@ -1,9 +1,9 @@
 /**
  * Frees space on a full disk by removing index and checksum files. A log works without these files.
  *
- * The space is needed because a deletion has to write a little before it frees anything: a record, the head of a new
+ * The space is needed because deleting events requires a small write first: a list of missing events, the head of a new
  * file, or the events that a compaction keeps. If the disk has run out of inodes, index and checksum files are also
- * removed to allow new files of events.
+ * removed so that new log files can be created.
  */
 import type { Disk } from "../disk/disk.js";
 import { isNoSpace } from "../disk/no-space.js";

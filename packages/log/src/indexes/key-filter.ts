@@ -27,7 +27,8 @@ export function filterOf(lists: readonly Buffer[]): Buffer {
       words[hash % words.length]! |= bitsOf(hash);
     }
   }
-  // Most keys occur in many blocks, so the filter is usually far too large at first.
+  // Halve the filter while it stays sparse. Its first size counted a key once for each block that has the key, and is
+  // usually far too large.
   while (words.length > 1) {
     const all = words;
     const half = all.subarray(all.length / 2).map((word, at) => word | all[at]!);

@@ -26,7 +26,10 @@ export function addKeyHashes(key: string, hashes: Set<number>): void {
   hashes.add(hashKey(key, hashes));
 }
 
-/** Returns a hash that every matching key has. Returns undefined if the filter begins with a wildcard. */
+/**
+ * Returns the hash under which an index lists all keys that match the filter. It is the hash of the filter's levels
+ * before the first wildcard. Returns undefined if the filter begins with a wildcard.
+ */
 export function hashOfFilter(filter: string | undefined): number | undefined {
   if (filter === undefined) return undefined;
   const levels = filter.split("/");

@@ -15,8 +15,9 @@ import { randomInt } from "node:crypto";
  */
 const FIELDS = 3;
 /**
- * A link of 0 or more is the index of the chain's first entry. In that first entry, the link is negative: it is
- * `NO_PREVIOUS`, or it encodes the previous incarnation as `NO_PREVIOUS - 1 - previous`.
+ * The value of an entry's link field if the incarnation has no predecessor. The first entry of a chain has a negative
+ * link: either this value, or the previous incarnation encoded as `NO_PREVIOUS - 1 - previous`. In all other entries,
+ * the link is the index of the chain's first entry.
  */
 const NO_PREVIOUS = -1;
 /** A search first scans this many latest entries. That answers nearly all searches without the hash table. */

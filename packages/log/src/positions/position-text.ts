@@ -101,8 +101,9 @@ export function encodePosition(
 }
 
 /**
- * Returns the last event of this end's branch that the receiver is known to share. Only a few of the receiver's
- * branches are compared, because a result that is too low merely lengthens the list of incarnations.
+ * Returns the number of the last event that lies both on the branch of `end` and on a branch of the receiver. Only a
+ * few of the receiver's branches are compared, so the result may be too low. The encoded position then lists more
+ * incarnations than necessary, which is harmless.
  */
 function lastSharedWith(receiver: Position, { incarnations }: Position, writer: string, end: End): number {
   const sharedBy = ({ incarnation, n }: End) =>
@@ -203,8 +204,9 @@ export function hasRoomForBranch(
 }
 
 /**
- * Whether other nodes could still decode these branches of a writer, given the predecessors that `incarnations`
- * records. One newly learned origin can lengthen the known history of many branches at once.
+ * Whether these branches of a writer stay within the limit on incarnations that other nodes apply when they decode a
+ * position. Branches share their earlier incarnations, so learning a single predecessor can raise the count for many
+ * branches at once.
  */
 export function areDecodable(incarnations: Incarnations, writer: string, ends: readonly End[]): boolean {
   const branches = ends.map(({ incarnation }) => incarnation);

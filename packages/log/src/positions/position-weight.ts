@@ -16,13 +16,14 @@ import { bytesOfPosition, decodePosition, type EndShape } from "./position-text.
  */
 export const WEIGHT_MARGIN = 10_000;
 /**
- * A gap has a low weight, because it is quick to process and honest readers collect many gaps. For example, a table on
- * a machine that is off at night gets up to 250 gaps per writer from each compaction that it misses.
+ * The weight (estimated processing cost) of one gap in a position. It is low, because a gap is quick to process and
+ * honest readers collect many gaps. For example, a table on a machine that is off at night gets up to 250 gaps per
+ * writer from each compaction that it misses.
  */
 const GAP_WEIGHT = 1 / 10;
 /**
- * This many incarnations per branch add no weight, because the positions of programs list that many. A writer lists
- * more when it opens a stream.
+ * This many incarnations per branch add nothing to a position's weight, because an ordinary position string lists that
+ * many. The position that a writer sends when it opens a stream can list more.
  */
 const FREE_INCARNATIONS = 3;
 const INCARNATION_WEIGHT = 1 / 4;

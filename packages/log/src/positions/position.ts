@@ -122,8 +122,8 @@ export class Position {
   }
 
   /**
-   * Adds the events `first` to `last`. Returns how many earlier events this call has skipped. The skipped events remain
-   * gaps until they are added.
+   * Adds the events `first` to `last`. If `first` does not directly follow the branch's last known event, the events in
+   * between become a gap. Returns the number of events in that new gap.
    */
   add(writer: string, incarnation: string, first: number, last: number = first): number {
     const ends = this.endsOf(writer);
@@ -152,7 +152,10 @@ export class Position {
     return Math.max(0, first - 1 - known);
   }
 
-  /** Merges these ends with the writer's other ends again, which restores the two rules at the top of this file. */
+  /**
+   * Merges these ends with the writer's other ends again. Afterwards no end lies on another end's branch, and branches
+   * agree on the gaps in the events that they share.
+   */
   #joinAgain(writer: string, ends: readonly End[]): void {
     const again = new Set(ends);
     const others = this.endsOf(writer).filter((end) => !again.has(end));
@@ -239,9 +242,9 @@ export class Position {
   }
 
   /**
-   * Returns a position with the same events, in which no branch ends with a gap. An encoded position lists only the
-   * last incarnations of each end, so a reader could not tell that the events in a long trailing gap are on that
-   * branch.
+   * Returns a position with the same events, in which no branch ends with a gap. This matters because an encoded
+   * position lists only the last incarnations of each branch. A long trailing gap can contain earlier incarnations, and
+   * a reader could not tell that their events belong to this branch.
    */
   trimmed(): Position {
     const { incarnations } = this;
@@ -295,7 +298,7 @@ export class Position {
    * positions, which could have very many branches.
    */
   countDistinctLacking(other: Position): number {
-    // A reader's position can name thousands of writers that `other` does not have.
+    // Copy only the writers that `other` has too, because a reader's position can name thousands of further writers.
     const shared = [...this.#ends].filter(([writer]) => other.#ends.has(writer));
     const own = new Position(this.incarnations, shared);
     const counted = own.rebasedOn(new Incarnations(other.incarnations));
@@ -359,9 +362,9 @@ function lackedBy(end: End, shared: number, first: number, last: number): Ranges
 }
 
 /**
- * Returns the ends that, together with the end at index `nearest`, break one of the two rules at the top of this file.
- * That happens if two branches turn out to be related only after both were added. `shared` is the result of
- * `#sharedByEach`.
+ * Returns the ends that are inconsistent with the end at index `nearest`: they lie on its branch, or disagree with it
+ * about the gaps in shared events. That happens if two branches turn out to be related only after both were added.
+ * `shared` is the result of `#sharedByEach`.
  */
 function endsBreakingRules(ends: readonly End[], shared: readonly number[], nearest: number): End[] {
   return ends.filter(({ n, gaps }, at) => {

@@ -2,7 +2,10 @@
 export type Range = readonly [first: number, last: number];
 export type Ranges = readonly Range[];
 
-/** Counts the ranges that this file and `gaps.ts` have walked or built, as a measure of how much work a step costs. */
+/**
+ * Counts the ranges that this file and `gaps.ts` have visited or built. The count measures the cost of operations on
+ * positions without depending on the machine's speed.
+ */
 export const rangeWork = { steps: 0 };
 
 /** Returns the numbers that are in both sets. */

@@ -190,9 +190,9 @@ export class Admission {
   }
 
   /**
-   * Whether this pass ever admitted the node, even if the node or the issuer of the pass has since been removed. Events
-   * are checked this way, because they stay readable after a removal. `former` is an earlier charter that names the
-   * issuer.
+   * Whether this pass ever admitted the node, even if the node or the issuer of the pass has since been revoked. This
+   * check applies to the writers of stored events, because events stay readable after their writer is revoked. `former`
+   * is an earlier charter that names the issuer.
    */
   hasAdmitted(id: string, credential: Uint8Array, former?: Uint8Array): boolean {
     const pass = readable(credential, decodePass);

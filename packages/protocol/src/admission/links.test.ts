@@ -117,7 +117,8 @@ test("16 links with two addresses, relays and offers fit into a broadcast, and n
 test("two meshes of one name are neither signed nor read, because their nodes could be mistaken for each other", () => {
   expect(() => testLinks({ links: [link(), link({ root: testId(201) })] })).toThrow("two meshes are called lima");
   expect(() => testLinks({ links: [link({ name: "mesh1" })] })).toThrow("two meshes are called mesh1");
-  // Simulate a signer that lacks this check, by patching the mesh's own name to equal the name of the link.
+  // `signLinks` refuses a link that has the mesh's own name. To test the decoder, patch the signed bytes so that the
+  // two names are equal.
   const { bytes } = testLinks({ mesh: "mesh2", links: [link({ name: "mesh1" })] });
   const text = Buffer.from(bytes).toString("latin1").replace("mesh2", "mesh1");
   expect(() => decodeLinks(Buffer.from(text, "latin1"))).toThrow("two meshes are called mesh1");

@@ -187,9 +187,9 @@ export interface Caller {
 const CALLER = new Message({ mesh: meshName(1), seed: seedField(2), nonce: uint(3) });
 
 /**
- * Encodes the broadcast with which a node reports that a node of a linked mesh has called it. If the link code
- * contained no address, this is the only way for the other members to learn an address of that mesh
- * (docs/protocol/admission.proto). The broadcast needs no signature, because the reported node has to prove its mesh
+ * Encodes the broadcast with which a member announces the id and address of a linked mesh's node that has called it. If
+ * the link code contained no address, this is the only way for the other members to learn an address of that mesh
+ * (docs/protocol/admission.proto). The broadcast needs no signature, because the announced node has to show its pass
  * when a member connects to it.
  */
 export function encodeCaller(caller: Caller): Uint8Array {

@@ -61,8 +61,9 @@ export interface PassHolder {
 }
 
 /**
- * Passes for meshes have their own signature domain, because a node's id is also a key. Otherwise a node of the type
- * `berlin` could use its pass to act as the authority of a mesh called `berlin`.
+ * Passes for meshes have their own signature domain, because they otherwise look like passes for nodes. A mesh's pass
+ * holds the authority's key in place of a node id, and the mesh's name in place of a node type. With a shared domain, a
+ * node of the type `berlin` could use its pass to act as the authority of a mesh called `berlin`.
  */
 const MESH_PASS: SignedKind = { what: "pass", domain: "meshwork/mesh-pass/1", lead: [], maxBytes: MAX_PASS_BYTES };
 const NODE_PASS: SignedKind = { ...MESH_PASS, domain: "meshwork/pass/1" };

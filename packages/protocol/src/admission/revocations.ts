@@ -18,8 +18,9 @@ export const MAX_REVOCATIONS = 100_000;
 /** The number of revoked ids in one signed page. With the longest mesh name, a full page takes about 4,020 bytes. */
 export const REVOCATIONS_PER_PAGE = 240;
 /**
- * A full list has 416 pages. The limit is higher, because copies of the authority's file can sign different pages with
- * the same index.
+ * The maximum number of revocation pages that a node stores for a mesh. A full list needs 416 pages. The limit is
+ * higher, because operators with separate copies of the authority's file can sign different pages with the same index,
+ * and nodes keep all of those pages.
  */
 export const MAX_REVOCATION_PAGES = 1_024;
 const REVOCATIONS_KIND = 0x02;

@@ -58,7 +58,8 @@ export class ActiveView extends PeerSet {
   }
 
   /**
-   * True if the peer is a member, and a peer of another implementation occupies a slot that is reserved for members.
+   * Whether the peer may claim one of the slots that are reserved for members. That is the case if the peer is a
+   * member, and a neighbour that runs another gossip implementation occupies such a slot.
    */
   hasReservedPlaceFor(peer: string): boolean {
     return this.#mustKeepMembers && this.#roleOf(peer) === "member" && this.#count("member") < MEMBER_PLACES;

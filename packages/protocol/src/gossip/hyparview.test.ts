@@ -237,7 +237,8 @@ describe("leaving", () => {
         from(1, { kind: "forward-join", peer: { id: peer(id), data: undefined }, ttl: 0 });
       passive(7);
       passive(8);
-      // The pending request still occupies the last slot, so the ShuffleReply before the refusal triggers no request.
+      // A peer that refuses a request first sends a ShuffleReply. That reply triggers no new request, because the
+      // pending request still occupies the last free slot.
       expect(from(7, { kind: "shuffle-reply", nodes: [] })).toEqual(["disconnect-peer 7"]);
       const next = ["neighbor low to 8", "neighbor-request in 500"];
       expect(from(7, { kind: "disconnect", alive: true })).toEqual([]);

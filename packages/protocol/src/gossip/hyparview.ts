@@ -168,9 +168,10 @@ export class HyParView {
   }
 
   /**
-   * Accepts the newcomer, evicting another neighbour if necessary, and tells all other neighbours about it. Any pending
-   * request to the newcomer is forgotten first. iroh-gossip keeps that request, and therefore does not answer a
-   * restarted peer until the old connection times out.
+   * Accepts the newcomer, evicting another neighbour if necessary, and tells all other neighbours about it. A Join is
+   * answered with a Neighbor message, which is not sent while an earlier request to that peer is pending. So any
+   * pending request is forgotten first. iroh-gossip keeps that request, and therefore does not answer a restarted peer
+   * until the old connection times out.
    */
   #onJoin(from: string, data: Uint8Array | undefined, nowMs: number, out: GossipOutput[]): void {
     this.#requests.delete(from);
@@ -315,8 +316,9 @@ export class HyParView {
    * Removes a neighbour. If the peer is alive, it moves to the passive view, and stays there when its connection
    * closes.
    *
-   * A request to an evicted peer deliberately stays pending, although the peer's next request then looks like an
-   * answer. This dampens evictions: if 100 nodes join one contact at once, evictions end after 2 s instead of 100 s.
+   * A Neighbor request to an evicted peer deliberately stays pending. This node then treats the peer's next Neighbor
+   * request as an answer, and does not reply. That shortens chains of evictions: if 100 nodes join through one peer at
+   * once, evictions end after 2 s instead of 100 s.
    */
   #remove(peer: string, reason: RemovalReason, out: GossipOutput[]): void {
     this.active.delete(peer);
@@ -371,8 +373,9 @@ export class HyParView {
   }
 
   /**
-   * Asks at most one candidate to become a neighbour, if a slot is free. A neighbour with a pending request occupies
-   * one slot. iroh-gossip counts such a neighbour twice, which leaves views half full.
+   * Asks at most one candidate to become a neighbour, if a slot is free. Neighbours and pending requests both occupy
+   * slots, but a peer that is in both groups counts once. iroh-gossip counts such a peer twice, which leaves views half
+   * full.
    */
   #refill(skip: string | undefined, out: GossipOutput[]): void {
     let taken = this.active.sizeWithoutObservers + this.#requests.size;
@@ -396,9 +399,9 @@ export class HyParView {
   }
 
   /**
-   * True if the most recently asked peer refused, and this node has very few neighbours. The ShuffleReply that came
-   * with the refusal triggered no new request, because the pending request still occupied a slot. Without this check,
-   * two nodes could stay isolated until the next shuffle.
+   * Whether the most recently asked peer has refused to become a neighbour, and this node has very few neighbours. The
+   * node must then ask the next candidate when the request's timer fires, because the refusal itself triggers no new
+   * request. Without this check, two nodes could stay isolated until the next shuffle.
    */
   #isAloneAfterRefusal(asked: string): boolean {
     return (

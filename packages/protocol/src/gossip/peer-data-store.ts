@@ -14,10 +14,14 @@ import { MAX_MESSAGE_SIZE, type PeerInfo } from "../wire/gossip-codec.js";
  */
 const FRAME_MAX_BYTES = MAX_MESSAGE_SIZE - 1;
 /**
- * The other 40 bytes hold two enum tags, the id, an option flag, the data's length (≤ 2 bytes) and the ttl (≤ 3 bytes).
+ * The maximum size of the peer data in a ForwardJoin. The frame needs 40 more bytes for two enum tags, the id, an
+ * option flag, the data's length (≤ 2 bytes) and the ttl (≤ 3 bytes).
  */
 const FORWARD_JOIN_DATA_MAX_BYTES = FRAME_MAX_BYTES - 40;
-/** The other 39 bytes hold two enum tags, the origin, the count (≤ 2 bytes) and the ttl (≤ 3 bytes). */
+/**
+ * The maximum size of the list of nodes in a Shuffle. The frame needs 39 more bytes for two enum tags, the origin, the
+ * count (≤ 2 bytes) and the ttl (≤ 3 bytes).
+ */
 const NODES_MAX_BYTES = FRAME_MAX_BYTES - 39;
 
 export class PeerDataStore {

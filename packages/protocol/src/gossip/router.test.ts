@@ -72,7 +72,7 @@ describe("closing a connection", () => {
     const { feed, from } = makeRouter();
     feed(A, JOIN);
     feed(B, JOIN);
-    // Topic B asks peer 1, which has not sent anything there yet.
+    // A ForwardJoin makes the node send peer 1 a Neighbor request on topic B, on which peer 1 has sent nothing yet.
     expect(from(B, 2, { kind: "forward-join", peer: { id: peer(1), data: undefined }, ttl: 0 })).toContainEqual({
       topic: B,
       output: { kind: "send", to: peer(1), message: NEIGHBOR },

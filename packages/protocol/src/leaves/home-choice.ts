@@ -116,8 +116,8 @@ export class HomeChoice {
     const isWanted = (each: Candidate) =>
       home === undefined || (each.failures < MOVE_ATTEMPTS && this.#fitOf(each) > this.#fitOf(home));
     const due = ranked.filter((each) => each.notBeforeMs <= nowMs && isWanted(each));
-    // Prefer the nodes with the fewest failures. A dial takes longer than the first pauses, so the best-ranked nodes
-    // would otherwise be retried before the rest get a turn.
+    // Prefer the nodes with the fewest failures. The first back-off pauses are shorter than a dial, so a failed node is
+    // due again as soon as the next dial ends. By rank alone, the leaf would keep retrying the same few nodes.
     const [first] = due.sort((one, other) => one.failures - other.failures);
     return first?.id ?? Math.min(...ranked.map(({ notBeforeMs }) => notBeforeMs).filter((atMs) => atMs > nowMs));
   }
@@ -134,7 +134,7 @@ export class HomeChoice {
 
   /** Call this when a keeper has agreed to be the home. */
   settled(id: string, nowMs: number): void {
-    // The leaf may have had no network, so its failures say nothing about the other nodes.
+    // Reset the back-off of all nodes. The earlier dials may have failed only because the leaf had no network.
     if (this.#home === undefined) this.retryAll();
     if (id !== this.home) this.#home = { id, sinceMs: nowMs };
     this.prefer(id);

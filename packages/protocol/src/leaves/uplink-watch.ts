@@ -17,7 +17,10 @@ const REPEATED_PACKETS = 3;
  * The peer's code counts as hung if it leaves frames unanswered for this long. A healthy home confirms events sooner.
  */
 const UNHEARD_MS = 120_000;
-/** A NAT is assumed to forget mappings too soon if the leaf's port has changed at this many keep-alives in a row. */
+/**
+ * If the leaf's public port changes at this many keep-alives in a row, the leaf assumes that its NAT drops idle
+ * mappings faster than the keep-alives renew them.
+ */
 const NEW_PORTS = 3;
 
 export interface UplinkCounters {
@@ -25,7 +28,10 @@ export interface UplinkCounters {
   readonly receivedPackets: number;
   /** The number of QUIC path challenges from the peer, which sends them whenever it sees the leaf at a new address. */
   readonly pathChallenges?: number | undefined;
-  /** The time between the last frame from the peer's application code and the last frame that the leaf has sent. */
+  /**
+   * How long the leaf has been sending without an answer from the peer's application code: the time from the last
+   * received frame to the last sent frame.
+   */
   readonly unheardMs: number;
 }
 
@@ -62,7 +68,8 @@ export class UplinkWatch {
 
   #isForgetful(isChallenged: boolean): boolean {
     const keepAlives = ++this.#checksSinceNewPort / this.#keepAliveChecks;
-    // One new port causes several challenges within a few round trips.
+    // Ignore path challenges that follow a change of port within half a keep-alive interval, because one change causes
+    // several challenges.
     if (!isChallenged || keepAlives < 1 / 2) return false;
     this.#checksSinceNewPort = 0;
     this.#newPorts = keepAlives > 2 ? 1 : this.#newPorts + 1;

@@ -25,7 +25,10 @@ const FEW = 50;
 const MESHES = 4;
 const STEP_MS = 10_000;
 
-/** The figure is stable after ten collections: the code is compiled, and weakly held objects are gone. */
+/**
+ * The number of garbage collections before the heap is measured. After ten, the heap's size is stable: the code is
+ * compiled, and weakly held objects are gone.
+ */
 const COLLECTIONS = 10;
 
 function heapBytes(): number {

@@ -123,7 +123,8 @@ test("a newcomer in a large mesh takes its long intervals for what they are once
   directory.expectMembers(2_000, 1e9);
   expect(directory.apply(signed, sync, 1e9).kind).toBe("accepted-new");
   expect(directory.expire(1e9 + 600_000)).toEqual([]);
-  // After ten minutes, the directory stops expecting the members that never arrived.
+  // After ten minutes, the directory forgets the mesh size that a sync partner reported, so records expire as soon as
+  // they do in a small mesh.
   expect(directory.expire(1e9 + 610_001).length).toBe(1);
 });
 

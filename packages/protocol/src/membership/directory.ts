@@ -193,9 +193,9 @@ export class Directory {
   }
 
   /**
-   * Records for ten minutes how many members a sync partner has. Records in a large mesh declare long refresh
-   * intervals. Without this hint, a new node with a nearly empty directory would cap these intervals, and let the
-   * members expire too early.
+   * Remembers for ten minutes how many members a sync partner has. A directory caps the lifetime of records according
+   * to the size of the mesh, because members of a larger mesh refresh their records less often. Without this hint, a
+   * new node with a nearly empty directory would assume a small mesh, and let members expire too early.
    */
   expectMembers(live: number, nowMs: number): void {
     this.#expectedMembers = Math.max(this.#expectedMembers, Math.min(live, this.#maxMembers));

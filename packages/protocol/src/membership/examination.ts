@@ -28,8 +28,8 @@ import { compareVersions, type RecordVersion } from "../wire/version-order.js";
  */
 const REPORT_CHECKED_TICKS = 22;
 /**
- * If no other member confirms the suspect's death, this node may itself be cut off. It then continues the examination,
- * but probes only every 5 s.
+ * The number of ticks (5 s) between probes once the normal time for a verdict has passed. An examination lasts that
+ * long if no other member confirms the suspect's death, which may mean that this node itself is cut off.
  */
 const LATE_ROUND_TICKS = 20;
 /**
@@ -94,9 +94,10 @@ export class Examination {
 
   answered(helper: string, reply: IndirectReply, held: RecordVersion): void {
     if (reply.outcome === "reached") {
-      // A recent sign of life counts as if it had arrived just now, because such a short silence is normal.
+      // If the other member heard from the suspect within `LIFE_SIGN_MS`, treat the suspect as heard just now, because
+      // such a short silence is normal.
       this.livesElsewhere(reply.heardAgoMs <= LIFE_SIGN_MS ? 0 : reply.heardAgoMs);
-      // Allow this helper to be asked again, because it is the most likely to reach the suspect.
+      // This member has just reached the suspect, so allow the next round to ask the same member again.
       this.asked.delete(helper);
     } else if (
       reply.outcome === "unreached" &&

@@ -129,7 +129,8 @@ export class Examinations {
     const alike = [...this.#open.values()].filter((other) => other.isByReport === isByReport);
     if (alike.length >= MAX_EXAMINATIONS) return;
     this.#open.set(peer, new Examination(peer, nowMs, report));
-    // Tick at once only if no tick is scheduled, because an extra tick would shorten all other open examinations.
+    // Tick at once only if no tick is scheduled. All examinations share one timer and end after a fixed number of
+    // ticks, so an extra tick would shorten those that are already open.
     if (!Number.isFinite(this.#tickAtMs)) this.#tickAtMs = nowMs;
   }
 

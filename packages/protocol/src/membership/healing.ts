@@ -35,8 +35,8 @@ const ANNOUNCE_GAP_MS = 5_000;
 const SYNC_WITHIN_MS = 3_000;
 const REPUBLISH_GAP_MS = 60_000;
 /**
- * After a split mesh has merged, members republish their records within this time multiplied by the number of members,
- * so that they do not all publish at once.
+ * After a split mesh has merged, each member republishes its record at a random time, so that members do not all
+ * publish at once. The window for that time grows by this much per member.
  */
 const REPUBLISH_PER_MEMBER_MS = 10;
 const MIN_REPUBLISH_MS = 2_000;

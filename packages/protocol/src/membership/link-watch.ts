@@ -78,7 +78,8 @@ export class LinkWatch {
   /** Checks the connections to all neighbours if a check is due. Returns the silent neighbours. */
   look(outputs: MembershipOutput[], nowMs: number): string[] {
     if (nowMs < this.nextAtMs) return [];
-    // A node that has stalled could not read pings, so their absence says nothing about the other end.
+    // If this node has stalled, it could not read pings. Reset the timers, so that it does not conclude from the
+    // missing pings that its neighbours have dropped it.
     if (nowMs - this.nextAtMs > STALL_MS) for (const link of this.#links.values()) this.#agree(link, nowMs);
     this.nextAtMs = nowMs + LOOK_MS;
     const silent: string[] = [];

@@ -168,8 +168,9 @@ export class Members {
   }
 
   /**
-   * Returns the member to evict from a full directory, which is the newest member that has never connected. So invented
-   * ids evict only each other. Returns undefined if all members have connected.
+   * Returns the member to evict from a full directory, which is the newest member that has never connected. In a flood
+   * of invented ids, each id therefore evicts the previous invented id instead of a real member. Returns undefined if
+   * all members have connected.
    */
   victim(self: string): Member | undefined {
     if (this.#evictable.length === 0) {

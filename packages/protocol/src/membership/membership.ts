@@ -88,7 +88,8 @@ const LATE_AFTER_MS = 2_000;
 /** A new node publishes its record after its first sync, or at the latest after this time. */
 const INTRODUCTION_MS = 5_000;
 /**
- * The average number of nodes that answer an outdated record of a departed member with that member's leave or obituary.
+ * When an outdated record of a departed member is broadcast, each node decides at random whether to respond with that
+ * member's leave or obituary. This is the average number of nodes that respond.
  */
 const ANSWERS_TO_BURIED = 3;
 
@@ -407,9 +408,9 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Whether a broadcast obituary may be outdated because it was delayed. That happens after a stall of this node, and
-   * after a network split. A split is assumed if a signer rejoined this directory so recently that it cannot have
-   * probed the accused since then.
+   * Whether a broadcast obituary may have been delayed, and may therefore be outdated. That is assumed in two cases.
+   * The first is that this node has just resumed after a stall. The second is that a signer joined this directory less
+   * than `EXAMINATION_MS` ago, so the signer may have probed the accused during a network split.
    */
   #hasWaited({ issuer, witness = issuer }: Obituary, nowMs: number): boolean {
     const listedAtMs = ({ id }: ObituarySigner) => this.directory.get(id)?.firstSeenAtMs ?? nowMs;
@@ -481,7 +482,8 @@ export class Membership implements HealingView {
 
   #synced({ peer, ok, apart }: Extract<MembershipEvent, { kind: "synced" }>, nowMs: number): void {
     this.#syncs.ended(peer, ok, this.#neighbors.has(peer), nowMs);
-    // The node now knows how large the mesh is, which determines how long its record is valid.
+    // Publish the record after the first sync. Its refresh interval depends on the size of the mesh, which the node
+    // knows only now.
     if (ok && !this.#isIntroduced) this.#own?.publication.within(0, nowMs);
     this.#isIntroduced = this.#isIntroduced || ok;
     if (this.#hasMissed) this.#syncs.spread(this.#syncPartners(), peer, nowMs);

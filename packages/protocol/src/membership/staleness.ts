@@ -4,7 +4,10 @@
  * Each member publishes every max(120 s, 5 s × members). A node therefore receives at most one refresh every 5 s, in a
  * mesh of any size. A record lives for three of its intervals, so it survives two lost broadcasts.
  */
-/** With a shorter interval, refreshes would be the largest cost of an idle node in a small mesh. */
+/**
+ * The minimum time between two refreshes of a record. With a shorter interval, refreshes would be the largest cost of
+ * an idle node in a small mesh.
+ */
 export const MIN_REFRESH_INTERVAL_MS = 120_000;
 export const REFRESH_PER_MEMBER_MS = 5_000;
 /** Each interval varies by this fraction, so that members that started together do not refresh together. */
@@ -17,7 +20,10 @@ const MIN_STALENESS_MS = 10_000;
  * declare any interval.
  */
 const MAX_OWN_INTERVALS = 12;
-/** A refresh can take this multiple of its interval to arrive, allowing for jitter and network delay. */
+/**
+ * The longest expected time between two refreshes of a record, as a multiple of the refresh interval. It allows for
+ * jitter and network delay.
+ */
 const ONE_REFRESH = 1.25;
 
 /**

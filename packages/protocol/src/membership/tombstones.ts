@@ -43,8 +43,8 @@ export function buries(tombstone: Tombstone, record: RecordVersion): boolean {
 }
 
 /**
- * Returns the leave or obituary for a node that still sends the old record. An expiry is never passed on, because other
- * nodes may have newer records.
+ * Returns the leave or obituary with which to answer a node that still sends the departed member's record. Returns
+ * undefined if the member merely expired here, because other nodes may have newer records of it.
  */
 export function tombstoneAnswer(tombstone: Tombstone): Uint8Array | undefined {
   return tombstone.leave ?? tombstone.obituary;

@@ -43,8 +43,8 @@ export interface PeerPort {
   /** Sends a ping if the peer has shown no recent sign of life. If `dial` is true, connects first if necessary. */
   ping(peer: string, dial: boolean, asNeighbor: boolean): void;
   /**
-   * Whether the peer has shown a sign of life since this time. This includes signs that `MeshPeer.heard` is not told
-   * of.
+   * Whether the peer has shown a sign of life since this time. This includes QUIC acknowledgements, which do not
+   * trigger `MeshPeer.heard`.
    */
   wasHeardSince(peer: string, ms: number): boolean;
   /** Returns the peer's relation to this mesh, according to the peer's hello. */

@@ -222,8 +222,9 @@ export class SyncLanes {
     port.endLane(peer, lane);
     this.#tellEnd(peer, ok, applied + sent);
     report({ kind: "synced", entries: applied, durationMs: port.now() - startMs });
-    // Report the peer's versions only now, because they can trigger a broadcast. A new neighbour opens its session
-    // before gossip lists it as a neighbour, so an earlier broadcast would miss it.
+    // Report the versions of the peer's charter, links and rules only after the sync. If the peer's documents are
+    // outdated, this node may broadcast its own. A new neighbour begins to sync before gossip lists it as a neighbour,
+    // so an earlier broadcast would not reach it.
     if (session.theirCharter !== undefined) onCharterSerial(session.theirCharter);
     if (session.theirLinks !== undefined) onLinkSerials(session.theirLinks, peer);
     if (session.theirRules !== undefined) onRulesVersion?.(session.theirRules, peer);

@@ -13,7 +13,10 @@ import type { PoolLimits } from "./pools.js";
 /** The fractions of a pool that one linked mesh may use, and that all linked meshes may use together. */
 export const LINKED_MESH_SHARES = { one: 1 / 4, all: 1 / 2 };
 
-/** Each peer or client keeps its full guaranteed minimum (`least`) until the pool's `scale` falls below this value. */
+/**
+ * A node that is short of memory shrinks its pools by the factor `scale`. Below this value of `scale`, the minimum that
+ * each peer or client is guaranteed (`least`) shrinks too.
+ */
 const RESERVE_SCALE = 1 / 8;
 
 /** A user is a peer, an HTTP client, an MQTT user, or the address of a client that has not logged in yet. */

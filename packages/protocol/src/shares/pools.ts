@@ -73,9 +73,11 @@ const TABLE = {
   httpConnections: { what: "HTTP connections", total: 8_192, ...each(12 * KIB) },
   httpWaiting: { what: "HTTP requests that wait behind others on their connection", perUser: 2_000, total: 16_000 },
   httpStreams: { what: "HTTP streams of events", total: 4_096, ...each(16 * KIB) },
-  // A connection to a keeper has 1,024 streams, and the node needs some of them for itself.
+  // The total is below the 1,024 streams that a connection to a keeper allows, because the node needs some streams for
+  // itself.
   keeperStreams: { what: "HTTP streams of topics that this node does not keep", total: 1_000, leaves: 1 / 4, ...each(28 * KIB) },
-  // A peer runs at most 1,024 requests of this node at a time, and this node's own programs need some of these slots.
+  // The total is below the 1,024 concurrent requests that a peer accepts from this node, so that the node's own
+  // programs can still make requests.
   httpCalls: { what: "running calls of HTTP clients", total: 1_000, leaves: 1 / 4, ...each(8 * KIB) },
   httpReaders: { what: "named readers of HTTP clients", perUser: 100, total: 2_000 },
   httpConfirmations: { what: "confirmations that are being added to the positions of readers (further ones wait)", perUser: 2, total: 64 },

@@ -225,8 +225,8 @@ export class Share {
   }
 
   /**
-   * Moves work that waits for a time slice to the front when its share closes. The memory of such work is no longer
-   * counted, so the work should end soon.
+   * Called when work begins to wait for CPU time. If the share closes during the wait, the work moves to the front of
+   * the queue. A closed share no longer counts the work's memory, so the work should finish and free that memory soon.
    */
   readonly #onWait = (waiter: () => void, waiting: Promise<void>): void => {
     const hasten = () => this.#parts.time.hasten(this.user.name, waiter);

@@ -33,8 +33,8 @@ export const SLICE_MS = 10;
 /** The size of the token bucket of CPU time that each peer or client has. An ordinary request takes less than this. */
 const BURST_MS = 2;
 /**
- * A token bucket refills by this fraction of the elapsed time. So even fifty busy peers or clients leave half of the
- * CPU time for queued work.
+ * The token bucket of each peer or client gains this much CPU time per unit of elapsed time. Work that is paid from a
+ * bucket skips the queue. At this rate, even fifty busy peers or clients leave half of the CPU time for queued work.
  */
 const REFILL = 1 / 100;
 /**
@@ -43,8 +43,9 @@ const REFILL = 1 / 100;
  */
 const MAX_DEBT_MS = 50;
 /**
- * The recent CPU usage of a peer or client is halved by a pause of this length. Waiting work is ranked by that usage.
- * The token buckets would not do for ranking, because all busy buckets are overdrawn to the limit.
+ * The recorded CPU usage of a peer or client is halved after it has been idle for this long. Waiting work is ranked by
+ * that usage. The token buckets cannot serve for ranking, because the buckets of all busy peers and clients are equally
+ * overdrawn.
  */
 const HALF_LIFE_MS = 5_000;
 /**
@@ -53,8 +54,8 @@ const HALF_LIFE_MS = 5_000;
  */
 export const HURRIED_TURNS = 16;
 /**
- * Queued work is never postponed for new connections while this many pieces of it belong to closed connections.
- * Otherwise those pieces could pile up without limit.
+ * Queued work is normally postponed while new connections arrive. That stops once this many pieces of queued work
+ * belong to closed connections, because such pieces could otherwise pile up without limit.
  */
 const MANY_URGENT = 1_000;
 const SWEEP_FROM = 4_096;
@@ -133,8 +134,9 @@ export class TimeSlices {
   }
 
   /**
-   * Like `step`, but it always returns a promise. If many callers awaited `step` at the same moment, all of them would
-   * pass before the first one has used any time. So each step waits until the previous caller has gone on.
+   * Like `step`, but it always returns a promise. Callers are checked one at a time, each after the previous caller has
+   * resumed. With a plain `await step()`, many simultaneous callers would all pass the check before any of them had
+   * used CPU time.
    */
   turn(user: string, onWait?: OnWait): Promise<void> {
     return new Promise((resolve) => {

@@ -23,8 +23,8 @@ export interface EventSource {
   /** The topics from which the source event was itself derived. */
   readonly earlier?: readonly string[] | undefined;
   /**
-   * An encoded position in the derived topic. This event also marks as processed all source events that the events in
-   * that position have marked.
+   * An encoded position of earlier events in the derived topic. Every source event that those earlier events mark as
+   * processed also counts as marked by this event.
    */
   readonly covers?: Uint8Array | undefined;
 }

@@ -20,8 +20,8 @@ export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: st
   const owner = ownerOfTopic(topic, isMqtt);
   const own = owner === undefined || groupOfFailed(topic) === undefined ? undefined : ruleFor(rules, topic);
   if (owner === undefined || own === undefined) return owner;
-  // A topic such as `orders.payment.failed` is not a companion if it has a rule of its own, or if a wildcard rule
-  // covers it while `orders` has no rule.
+  // A name such as `orders.payment.failed` looks like a dead-letter topic of `orders`. It is treated as an independent
+  // topic if a rule names it exactly, or if a wildcard rule matches it and no rule matches `orders`.
   return own.topic === topic || rightsRuleFor(rules, owner, mqttTopic) === undefined ? undefined : owner;
 }
 
@@ -39,8 +39,8 @@ export function rightsRuleFor(rules: readonly Rule[], topic: string, mqttTopic?:
 }
 
 /**
- * Adapts a wildcard rule to the roster, so that only keepers may write it. The rule's `writers` are meant for the
- * topics of programs.
+ * Returns the rule that applies to the roster's topic if only a wildcard rule matches it. Only the wildcard rule's
+ * keepers may write the roster, because its `writers` are meant for the topics of programs.
  */
 const ofRoster = ({ topic, keepers, formerKeepers }: Rule): Rule => ({
   ...{ topic, keepers, formerKeepers },
@@ -57,8 +57,8 @@ function narrowed(ofOwner: Rule, own: Rule): Rule {
     ...ofOwner,
     writers: inBoth("writers"),
     readers: inBoth("readers"),
-    // Allow the keepers of both rules. The owner's keepers write the failed events, and the other rule's keepers may
-    // hold an ordinary topic of this name.
+    // Allow the keepers of both rules, because a name such as `orders.payment.failed` can have two uses. The keepers of
+    // `orders` write dead-lettered events to it, and the keepers of `orders.*` may hold it as an ordinary topic.
     keepers: inAny(ofOwner.keepers, own.keepers),
     // Events from writers that only the more specific rule allows stay readable.
     formerWriters: inAny(ofOwner.formerWriters, own.formerWriters, own.writers),

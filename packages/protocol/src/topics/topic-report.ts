@@ -41,8 +41,8 @@ export interface GroupReport {
 export function reportOfFigures(figures: TopicFigures): TopicReport {
   const { keeps, events, bytes, maxBytes = bytes, waiting, waitingMs = 0, damagedFiles } = figures;
   if (!keeps) {
-    // If no event waits for a keeper, the used space does not matter, because the writer can delete its events at any
-    // time.
+    // `ownShare` shows how close the writer is to refusing appends for lack of space. It is 0 if keepers have confirmed
+    // all events, because the writer can then delete them at any time.
     const ownShare = waiting === 0 || maxBytes === 0 ? 0 : bytes / maxBytes;
     return { bytes, damagedFiles, waiting, waitingSeconds: waitingMs / 1_000, ownShare };
   }

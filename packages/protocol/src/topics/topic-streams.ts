@@ -139,8 +139,8 @@ export const MAX_FIGURES = { topics: 200, groups: 50 } as const;
 export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "archive"> {
   readonly topic: string;
   /**
-   * The size at which the node deletes old events, or refuses new events if no keeper has the old ones yet. Undefined
-   * if there is no limit.
+   * The topic's size limit at this node, or undefined if there is none. At the limit, the node deletes old events. A
+   * writer whose old events have reached no keeper refuses new events instead.
    */
   readonly maxBytes?: number;
   /** True if the node keeps only the newest value of each key. Earlier versions omit this field. */

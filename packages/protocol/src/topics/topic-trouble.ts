@@ -30,8 +30,9 @@ export function isTopicTroubled(figures: TopicFigures): boolean {
 }
 
 /**
- * Whether a truncated list may have omitted topics or groups that need an alert. Such entries are sorted first, so that
- * is possible only if the last entry is one of them, or if the list comes from an earlier version, which does not sort.
+ * Whether a truncated list may have omitted topics or groups that need an alert. A node sorts such entries to the
+ * front, so some may be missing only if the last listed entry still needs an alert. Earlier versions do not sort, so
+ * any list that they have truncated may hide such entries.
  */
 export function mayHideTrouble(topics: readonly TopicFigures[]): boolean {
   if (topics.length >= MAX_FIGURES.topics && topics.at(-1)!.isTroubled !== false) return true;

@@ -16,7 +16,10 @@ import type { RecordVersion } from "./version-order.js";
 
 /** The leading byte of an obituary. It cannot be a protobuf tag, because it would have field number 0. */
 export const OBITUARY_LEAD = 0x01;
-/** With the longest mesh name an obituary has 318 bytes. The rest is for future fields. */
+/**
+ * The maximum size of an obituary. Even with the longest mesh name, an obituary has only 318 bytes, which leaves room
+ * for future fields.
+ */
 export const MAX_OBITUARY_BYTES = 512;
 
 /** Names the node that is accused of being dead, and the version of its record. */

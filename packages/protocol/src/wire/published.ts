@@ -20,7 +20,10 @@ import {
   type Verify,
 } from "./signed.js";
 
-/** The space that remains in a broadcast after the publisher's id, its signature and a trace context. */
+/**
+ * The maximum body size of a published message. It is what remains of a broadcast after the publisher's id, its
+ * signature and a trace context.
+ */
 export const PUBLISHED_MAX_BODY_BYTES = 3_840;
 
 const KIND: SignedKind = {

@@ -11,7 +11,7 @@
  */
 import { DecodeError } from "../errors.js";
 
-/** A batch of 512 spans is about 130 kB. */
+/** The maximum size of a telemetry batch. For comparison, a batch of 512 spans has about 130 kB. */
 export const MAX_TELEMETRY_BATCH_BYTES = 768 * 1_024;
 /**
  * A batch is forwarded at most once. A node that knows no telemetry intake can send its batch through a node that knows
