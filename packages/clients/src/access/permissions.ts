@@ -28,8 +28,8 @@ const nameIn = (node: MeshNode, topic: string, mesh: string | undefined): string
   mesh === undefined || mesh === node.mesh ? topic : `${mesh}/${topic}`;
 
 /**
- * Whether the patterns match a companion topic but not the topic that owns it. For example, `sales.*` matches
- * `sales.fraud.failed` but not `sales`.
+ * Whether the topic is a companion topic whose owning topic the patterns do not match. For example, `sales.*` matches
+ * `sales.fraud.failed`, but not its owner `sales`. Returns false if a pattern is the companion topic's exact name.
  */
 function lacksOwner(node: MeshNode, patterns: readonly string[], topic: string, mesh: string | undefined): boolean {
   if (ownerOfTopic(topic, () => true) === undefined || patterns.includes(nameIn(node, topic, mesh))) return false;

@@ -35,7 +35,8 @@ export class HeldEvents {
   }
 
   add(name: string, event: HeldEvent): void {
-    // Another program of this node may still hold the event, if the group has reassigned it and that news is delayed.
+    // If the group has reassigned the event, another program of this node may still hold it. End that earlier
+    // assignment first.
     this.#events.get(name)?.end({ isBack: true });
     this.#events.set(name, event);
     this.#bytes += event.bytes;

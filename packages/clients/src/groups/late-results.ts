@@ -16,7 +16,10 @@ export interface GroupName {
   readonly topic: string;
   readonly mesh: string | undefined;
   readonly group: string;
-  /** Whether programs of this node have worked in the group. The keeper may not have stored the group yet. */
+  /**
+   * Whether this client has joined the group at this node. If so, the group exists, even if no keeper has stored its
+   * record yet.
+   */
   readonly isKnown: boolean;
   /** The client's long-lived share, which outlasts the HTTP request. */
   readonly share: Share;

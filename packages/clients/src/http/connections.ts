@@ -18,8 +18,8 @@ export const MAX_STRANGERS = 2_048;
 /** The objects of a request and its answer take about this much memory. */
 const REQUEST_BYTES = 7 * 1024;
 /**
- * Incomplete request headers of up to this size are not counted. The size also covers the TLS overhead of the largest
- * body.
+ * Incomplete request headers of up to this size are not charged to the client. Their size is estimated from the bytes
+ * read, which include the TLS overhead of the previous body. This allowance is large enough for that overhead.
  */
 const USUAL_HEAD_BYTES = 16 * 1024;
 /** A connection is paused while more than this many of its requests wait. */
@@ -251,7 +251,8 @@ export class Connections {
   }
 
   /**
-   * Charges CPU time. The first read of a connection comes before its token, so that read is charged to the address.
+   * Charges CPU time to the connection's client. The time for the first `READ_BYTES` is charged to the IP address
+   * instead, because those bytes may be parsed before the token is checked.
    */
   #spend({ socket, share, address }: Connection, ms: number): void {
     if (socket.bytesRead > READ_BYTES) return void share.spend(ms);
@@ -331,8 +332,8 @@ function closeInTurn(socket: Socket, connection: Connection, shares: Shares): vo
 }
 
 /**
- * Releases the reserved memory when the running route handler ends. Until then, Node.js keeps all requests of the
- * closed connection in memory.
+ * Releases the memory reserved for a request on a closed connection. If a route handler is still running there, the
+ * release waits for it, because Node.js keeps all of the connection's requests in memory until then.
  */
 function dropAfterRoute({ route }: Connection, hold: Hold | undefined): void {
   const release = () => hold?.release();

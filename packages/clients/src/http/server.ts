@@ -315,7 +315,7 @@ export class ClientServer {
     });
   }
 
-  /** Closes the server. Running responses end first, because their routes stop with the node. */
+  /** Closes the server. Running responses have a moment to finish before their connections are destroyed. */
   async close(): Promise<void> {
     this.#certificate?.stop();
     // The callback runs even if the server has never listened.
@@ -323,7 +323,8 @@ export class ClientServer {
       this.#server.close(() => resolve());
     });
     this.#server.closeIdleConnections();
-    // An append that waits for copies is answered when the node closes its topics.
+    // Wait until the fully received changes are answered. An append that waits for copies cannot block this, because
+    // that wait ends when the node closes its topics.
     await Promise.all([...this.#changing].flatMap(([{ complete }, handled]) => (complete ? [handled] : [])));
     this.#server.closeIdleConnections();
     // `destroyAll` also ends WebSockets, which `closeAllConnections` would leave open.

@@ -161,8 +161,8 @@ export class ClientTables {
     };
     const isConditional = (headers["if-match"] ?? headers["if-none-match"]) !== undefined;
     await (isConditional ? this.#inTurn(`${topic.key} ${key}`, apply) : apply());
-    // Return an ETag only if the key still has this value. The ETag of another client's newer change would let this
-    // client overwrite that change.
+    // Return an ETag only if the key still has the value that this client has set. Otherwise the ETag would belong to
+    // another client's newer value, and this client's next If-Match would overwrite that value unseen.
     await share.turn();
     const tag = textsOf(table).get(key) === (text && withoutSpaces(text)) ? tagOf(table, key) : undefined;
     answer(response, hasCopies ? 204 : 202, "", tag === undefined ? {} : { etag: tag });
@@ -203,7 +203,8 @@ export class ClientTables {
     const waiting = right === "read" ? share : exchange.untilDone();
     await this.#open.use(waiting, params.topic!, textIn(query, "mesh"), async (table) => {
       await share.turn();
-      // Error responses get these headers too, because a key may be missing only because the table is out of date.
+      // Error responses get these headers too. They tell a client whether a missing key may be due to an outdated
+      // table.
       response.setHeader("mesh-current", String(table.isCurrent));
       response.setHeader("mesh-missed-events", String(table.hasMissedEvents));
       await work(table);

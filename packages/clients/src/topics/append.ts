@@ -68,8 +68,8 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       stored = event;
       onDisk();
     };
-    // Send events to keepers only once they are on disk, because an error response states exactly which events are
-    // stored.
+    // If a request has several lines or an Idempotency-Key, its events go to keepers only after they are on this disk.
+    // Otherwise a keeper could have an event that the error response reports as not stored.
     const hooks = { onStored, staysUntilStored: name !== undefined || line !== undefined };
     return new Promise<[EventName, number]>((resolve, reject) => {
       const done = (error: unknown, incarnation: string, n: number) => {

@@ -271,7 +271,7 @@ const badAfter = (text: string) =>
 
 /**
  * Decodes and checks a client's position, and charges it to `memory`. Keep `memory` reserved until the route handler
- * returns, because the handler may still wait for CPU time after its client has left. Throws MESH_E_OVERLOADED, or the
+ * returns, because the handler can hold the position even after its client has left. Throws MESH_E_OVERLOADED, or the
  * error that `invalid` returns.
  */
 async function admitted(

@@ -92,8 +92,8 @@ export class Reader {
     this.#isInMesh = record.done !== undefined || !record.isCurrent;
     if (!record.isCurrent) this.#loadLater();
     if (this.isEarlier && !record.isCurrent) return;
-    // Earlier versions treated readers of the same name at two nodes as separate. They stay separate, so that each gets
-    // all events.
+    // Earlier versions stored a reader's cursor only at its node, so two nodes could have readers of the same name. If
+    // the mesh already has the other node's cursor, keep this cursor local, so that both readers still get all events.
     this.#isOfThisNode = this.isEarlier && record.done !== undefined;
     if (!this.#isOfThisNode) return this.#take(record);
     warn(`the reader ${name.name} of ${name.client} stays with this node, because another one has its name`);
@@ -109,7 +109,8 @@ export class Reader {
     if (isOutdated) return;
     if (known !== undefined && isLater(epoch, known)) await this.#reset();
     files.epoch = epoch;
-    // Write the file first. After a crash, the reader would otherwise mistake its own record for another node's.
+    // Upgrade the local cursor file before storing the cursor in the mesh. `#load` treats a file in the old format plus
+    // a cursor in the mesh as a name conflict with another node, so a crash must not leave that state.
     if (isEarlier) await this.confirm(new Position());
     this.#record = store;
     const isSame = done !== undefined && this.hasPosition && areSame(done, this.cursor.position);

@@ -131,7 +131,8 @@ export class ArchiveRead implements OwedEvents {
       );
     if (view.losses.length === 0) return;
     const lost = [context.log.deleted.without(view.uploaded), ...view.losses.map(({ events }) => events)];
-    // The events of a damaged last object are lost if the disk has nothing left to upload.
+    // If the newest object is damaged, the keeper normally uploads its events again from the disk. If the disk has no
+    // events beyond the intact objects, the damaged object's events are lost.
     const lacksEnd = view.losses.at(-1)!.next === undefined && view.uploaded.contains(context.log.seen);
     if (lacksEnd || this.#lacksUnknown || lost.some(isUnnoticed)) throw catalog.lossError;
   }

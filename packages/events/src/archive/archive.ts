@@ -81,7 +81,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.context = { ...options, signal: this.#stop.signal };
     this.#file = new StateFile(options.folder);
     const { seen, lost } = options.log;
-    // After a crash in the middle of a deletion, the events of that file count as lost.
+    // A new log has to catch up with the bucket before it serves readers, and so does a log that has lost events. A
+    // crash while a file is being deleted also makes that file's events count as lost.
     this.#doubts = Number(this.#file.state.isBehind || seen.writerCount === 0 || !seen.contains(lost));
     this.catalog = new Catalog(this.context, this.#file.state.highest, (isRepaired) => this.#onLooked(isRepaired));
     this.#fetcher = new Fetcher(this.context, this.catalog);
@@ -355,7 +356,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const { log, host, signal } = this.context;
     await log.flush().catch(() => {});
     if ((this.catalog.view?.uploaded ?? new Position()).contains(log.held)) return;
-    // Wait only briefly for a running upload. At worst, it later stores a second object with the same number.
+    // Wait only briefly for a running upload. If that upload finishes later, the bucket merely has two objects with the
+    // same number, and keepers choose one of them.
     if (this.#round !== undefined) await within(host.clock, CLOSING_MS / 2, this.#round);
     await sleep(host.clock, this.#uploader.place * CLOSING_STEP_MS, signal);
     await this.catalog.look();

@@ -22,8 +22,8 @@ export class BeginningSearch {
   readonly #matches: ((key: string | undefined) => boolean) | undefined;
   readonly #found: Position;
   /**
-   * The events with other keys since the last match. They are added together with the next match, so that the position
-   * has no gaps.
+   * The events that the search has passed since the last event that matched the key filter. They are added to `#found`
+   * with the next match, so that `#found` has no gaps.
    */
   #passed: Position;
   #wanted: number;
@@ -56,8 +56,8 @@ export class BeginningSearch {
     for (const { last, events, next } of losses) {
       // If the last objects are lost, no later object records which events they had.
       const lost = next === undefined ? this.#deleted.without(uploaded) : events.sharedWith(this.#deleted);
-      // Compare the next object's upload time rather than its event times, because it may contain only old events that
-      // arrived late.
+      // The lost events are older than the next object's upload, so compare that time with `sinceMs`. The next object's
+      // event times are no upper bound, because it may contain only old events that arrived late.
       const mayBeNew = next === undefined || (this.#wanted > 0 && next.storedAtMs >= this.#sinceMs);
       if (mayBeNew || last + Number(this.#wanted > 0) >= this.#reached) this.#found.merge(lost);
     }

@@ -26,7 +26,8 @@ interface Loss extends Hole {
   /** The events of the damaged or missing objects. They are unknown if no intact object follows. */
   readonly events: Position;
   /**
-   * Set if the hole has lost events whose ids are unknown. They come after `before`, and none is newer than `newestMs`.
+   * Set if the ids of the lost events are unknown. Those events are not in the position `before`, and none is newer
+   * than `newestMs`.
    */
   readonly unknown: { readonly before: Position; readonly newestMs: number } | undefined;
 }
@@ -122,7 +123,8 @@ export class Catalog {
       const names = new Set(damaged.size === 0 ? [] : chain.objects.map(({ name }) => name));
       for (const name of damaged) if (!names.has(name)) damaged.delete(name);
       for (const name of this.#repetitions.keys()) if (!damaged.has(name)) this.#repetitions.delete(name);
-      // An unreadable object may merely have expired, so the loop lists the bucket again in that case.
+      // If `#survey` finds an unreadable object, it returns undefined and the loop lists the bucket again. The object
+      // may merely have expired since the last listing.
       view = await this.#survey();
     }
     const { objects } = this.view!;
@@ -174,8 +176,8 @@ export class Catalog {
     }
     if (downloads.damaged.size !== damagedBefore) return undefined;
     this.#holes = holes;
-    // The next upload refers to a damaged object as its parent only if that reference is needed to choose between
-    // earlier objects with the same number.
+    // Normally, the next upload has no parent if the newest object is damaged. But parent references decide between
+    // objects with the same number. While such a decision is still open, even a damaged object is used as the parent.
     const last = (chain.settled >= chain.highest - 1 ? objects : chain.objects).at(-1);
     const next = { number: chain.highest + 1, parent: last?.number === chain.highest ? last.hash : NO_PARENT };
     return { objects, uploaded, readable, expired, settled: settled.sharedWith(uploaded), losses, keeper, next };
@@ -217,7 +219,8 @@ export class Catalog {
    */
   #isHealed({ first, last, next }: Hole, events: Position, uploaded: Position): boolean {
     if (next === undefined || events.count > 0) return false;
-    // If only the very last object was lost, no keeper had deleted its events yet.
+    // Keepers never delete the newest object's events from their disks. So if only that object was lost, its events
+    // were still available for the next upload.
     return first === last || uploaded.contains(this.#context.log.deleted);
   }
 

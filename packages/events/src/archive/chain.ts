@@ -20,8 +20,8 @@ export const isIn = ({ first, last }: Hole, { number }: ArchiveObject): boolean 
 export class Chain {
   objects: readonly ArchiveObject[] = [];
   /**
-   * The objects whose events later uploads may not have accounted for, such as the loser of two uploads with the same
-   * number. The oldest object comes first.
+   * The objects that may hold events which the rest of the archive lacks, such as the loser of two uploads with the
+   * same number. The oldest object comes first.
    */
   strays: readonly ArchiveObject[] = [];
   #losers: readonly ArchiveObject[] = [];
@@ -48,9 +48,9 @@ export class Chain {
     const chain = chainOf(listed, (twins, next) => this.choose(twins, next));
     this.objects = this.objects.filter(isEarlier).concat(chain);
     this.#losers = this.#losers.filter(isEarlier).concat(losersOf(listed, chain));
-    // Find the objects that may have been unreadable when their successor was uploaded. Normally such a successor has
-    // no parent. But an object that follows twins (objects with the same number) is recorded as the parent even if it
-    // is damaged.
+    // Find the objects that may have been unreadable when the next object was uploaded. Usually that shows as
+    // `NO_PARENT` in the next object. An object that follows two objects with the same number is used as a parent even
+    // if it is unreadable, so it is always included.
     const afterTwins = new Set(this.#losers.map(({ number }) => number + 1));
     const bypassed = this.objects.filter(
       ({ number }, at, all) => at + 1 < all.length && (all[at + 1]!.parent === NO_PARENT || afterTwins.has(number)),
@@ -66,9 +66,10 @@ export class Chain {
   }
 
   /**
-   * Returns the highest settled number: it has only one object, and a higher number was already seen before this
-   * listing. Any keeper that later sees a second object with that number also sees the higher number, so no keeper
-   * builds on the second object.
+   * Returns the highest object number that is settled, which means that no competing upload can replace the object.
+   * Number n is settled if this listing has only one object n, and an earlier listing already showed a higher number. A
+   * second object n may still arrive. But every keeper that sees it also sees the higher number, so no keeper uses it
+   * as a parent.
    */
   settledIn(listed: readonly ListedObject[]): number {
     const numbers = objectsIn(listed).map(({ number }) => number);

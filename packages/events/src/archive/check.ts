@@ -85,8 +85,8 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   /** Has one entry for each damaged object since the last object that could be opened. */
   let repetitions: Repetition[] = [];
   /**
-   * Ranges of damaged or missing objects after which the archive continues without a gap. A range's faults are dropped
-   * once later objects repeat the events of all its damaged objects.
+   * The ranges of damaged or missing objects whose events a keeper may have uploaded again. If later objects turn out
+   * to contain all those events, the range is not reported as a fault.
    */
   const bypassed: { readonly faults: readonly Fault[]; readonly repetitions: readonly Repetition[] }[] = [];
   let done = 0;

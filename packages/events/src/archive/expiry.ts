@@ -1,6 +1,7 @@
 /**
- * Deletes expired objects from the bucket (rule 10 of docs/archive-format.md). An `expired` marker is stored first. It
- * stops keepers from treating the objects as missing, and a late upload from reviving their numbers.
+ * Deletes expired objects from the bucket (rule 10 of docs/archive-format.md). An `expired` marker is stored first, so
+ * that keepers do not report the objects as missing. The marker also makes keepers ignore a late upload with an expired
+ * number.
  *
  * Owner: an Archive.
  */
@@ -24,8 +25,8 @@ export class Expiry {
   readonly #catalog: Catalog;
   #ranAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * This process has deleted the objects up to this number. An `expired` marker with a higher number does not prove
-   * that more are deleted, because the keeper that wrote the marker may have died before deleting them.
+   * This process has deleted the objects up to this number. The `expired` marker cannot replace this field, because a
+   * keeper writes the marker first and may die before it deletes the objects.
    */
   #swept = 0;
 

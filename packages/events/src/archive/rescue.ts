@@ -61,7 +61,8 @@ export class Rescue {
     const needed: ArchiveObject[] = [];
     const [parentsOfNeeded, parentsOfSafe] = [new Set<string>(), new Set<string>()];
     for (const stray of strays.toReversed()) {
-      // The events of a needed object's parent must be uploaded first, even if this disk has them.
+      // Events must reach the archive in order. So if an object is uploaded again, its parent's missing events are
+      // uploaded first, even if this disk has them.
       const goesFirst = parentsOfNeeded.has(stray.hash);
       let isNeeded = false;
       if (goesFirst || !parentsOfSafe.has(stray.hash)) {

@@ -99,8 +99,8 @@ export class Uploader {
     this.#uploadedBytes = writtenBytes - bytes;
     this.onStored();
     if (bytes === 0) return false;
-    // Count the wait from the oldest event's time, so that a restart does not reset it. In case of a wrong clock, the
-    // wait never begins before the last upload.
+    // Count the wait from the oldest event's timestamp, so that a restart does not reset the wait. That timestamp may
+    // come from a wrong clock, so never count from earlier than the last upload.
     const lastMs = this.#catalog.localMs(view.objects.at(-1)?.storedAtMs ?? 0);
     this.#waitingSinceMs = Math.min(this.#waitingSinceMs, Math.max(lastMs, nowMs - (host.clock.wallMs() - oldestMs)));
     const isEndDamaged = view.losses.some(({ next }) => next === undefined);
@@ -158,8 +158,9 @@ export class Uploader {
 
   #positionBeforeNext({ objects, uploaded, next }: View): Position {
     const before = this.#copyOf(uploaded);
-    // If several objects are lost at the end, the disk may have deleted their events. Include those events in the
-    // position, so that the loss is noticed, and so that searches find the objects if they return.
+    // If several of the newest objects are lost, their events may already be deleted from the disk. List those events
+    // in the next object's `before`. Readers then notice the loss, and searches find the lost objects if they are
+    // restored.
     const lostObjects = next.number - 1 - (objects.at(-1)?.number ?? 0);
     if (lostObjects > 1) before.merge(this.#context.log.deleted);
     return before;

@@ -9,7 +9,10 @@ import { appendTo } from "../topics/topic.js";
 import type { Outbox } from "./outbox.js";
 import type { Progress } from "./progress.js";
 
-/** The minimum pause between checkpoints. No sensible retention limit deletes results within this time. */
+/**
+ * The minimum pause between checkpoints. A result must be covered by a checkpoint before retention deletes it, and no
+ * sensible retention limit is this short.
+ */
 const INTERVAL_MS = 1_000;
 /** Limits checkpoints to 86 MB a day. A checkpoint is large if the source has many writers. */
 const MAX_BYTES_PER_MS = 1;

@@ -152,8 +152,8 @@ export class Derivation {
     };
     signal.addEventListener("abort", closeSoon);
     try {
-      // Load the progress even if a keeper has not granted this node exclusive write access. `load` waits for an
-      // unreachable keeper, and its error explains the problem.
+      // `claimed` also resolves if a keeper is unreachable. That failure is checked only after `load`, because `load`
+      // waits for such a keeper and fails with a clearer error.
       await unlessAborted(writer.claimed(), ended);
       const progress = new Progress(topics, from, to);
       await progress.load(ended);

@@ -153,8 +153,8 @@ export class ResultWriter {
     };
     await Promise.all(streams.map(send));
     cancel();
-    // If this node is a keeper, it stores the results even without a confirmation. A crashed keeper may have them, so
-    // computing them again would duplicate them.
+    // If this node is a keeper, it stores the results even if no other keeper has confirmed them. Another keeper may
+    // have stored them just before it crashed, so discarding and recomputing them could create duplicates.
     const mayStoreAlone = this.#claim !== undefined && !streams.some(({ failure }) => isReplaced(failure?.error));
     if (!isConfirmed && !mayStoreAlone) throw this.#whyNoKeeper();
   }

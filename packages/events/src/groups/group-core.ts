@@ -86,8 +86,8 @@ interface Entry<J> {
   readonly key: string | undefined;
   failures: number;
   /**
-   * The number of workers that died while running the job. Once the job is suspected of causing crashes, further deaths
-   * are added to `failures` instead.
+   * The number of workers that died while running the job. After `SUSPECT_AFTER_CRASHES` such deaths, further deaths
+   * are counted in `failures` instead.
    */
   crashes: number;
   /** Whether the job is queued in `#ready`, `#returned` or `#suspects`, where it waits for a free worker. */

@@ -59,8 +59,8 @@ const LOST_MS = 30_000;
  */
 const PROBATION_JOBS = 200;
 /**
- * How long the attempt counts inherited from the previous leader apply. The inherited jobs are read first. If such a
- * job appears later, somebody has requested it again, and its count starts at zero.
+ * A new leader uses the previous leader's attempt counts only for this long, which is enough to read the unfinished
+ * jobs. A job that appears later was requested again, so its count starts at zero.
  */
 const INHERITED_MS = 30_000;
 /** The minimum pause between two writes of the leader's state. The pause grows with the size of the state. */
@@ -303,8 +303,8 @@ export class GroupLeader {
       const fate = source.fateOf(member);
       if (fate !== "alive") absence.unlistedAtMs = nowMs;
       const { sinceMs, limitMs, unlistedAtMs = sinceMs } = absence;
-      // The grace period is meant for a node whose process is blocked. If the node has been alive for `LOST_MS` and its
-      // worker has not reconnected, the worker has left.
+      // The grace period protects a worker whose blocked node has dropped out of the directory. Once the node has been
+      // listed as alive for `LOST_MS`, the grace period no longer applies, because the worker could have reconnected.
       const graceMs = nowMs - unlistedAtMs < LOST_MS ? (member.graceMs ?? 0) : 0;
       const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs);
       if (fate === "restarted" || nowMs - sinceMs >= waitMs) this.#gone(name);
@@ -335,8 +335,8 @@ export class GroupLeader {
 
   #succeeded(job: LeaderJob): void {
     const duplicates = this.#duplicates.get(job.id);
-    // If another leader has finished the job, the job may have failed there. Its other dead letters then still have to
-    // run.
+    // A job that another leader has finished may have ended there as a new dead letter. So further dead letters of the
+    // same event are run, instead of being dropped as duplicates.
     const isSettled = (job.isAgain || duplicates !== undefined) && this.#isSettled(job);
     if (isSettled) this.#duplicates.delete(job.id);
     else if (job.isAgain) setNewest(this.#rerun, job.id, true, MAX_RERUN);
@@ -441,7 +441,8 @@ export class GroupLeader {
       this.checkAbsent();
       this.#backlog?.check();
       this.#wakeRetries();
-      // Store a changed number of running jobs. Other keepers display it, and the next result can be an hour away.
+      // Store the state if the number of running jobs has changed, because other keepers display that number. Otherwise
+      // it would be stored only with the next result, which can take an hour.
       if (this.#core.running !== this.#runningStored) void this.#save();
       this.#tick();
     });

@@ -153,9 +153,9 @@ export class GroupMember {
   }
 
   /**
-   * Sends the pending results to the leader. Without a connection it sends nothing, because the next join message takes
-   * their place: that message lists the jobs that are done, and a failed or returned job is missing from its running
-   * jobs.
+   * Sends the pending results to the leader. Without a connection it sends nothing, because the next join message
+   * reports the same facts. That message lists the finished and the running jobs, and the leader requeues the worker's
+   * other jobs.
    */
   #flush(): void {
     const results = this.#results;

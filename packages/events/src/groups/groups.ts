@@ -132,8 +132,9 @@ export class Groups {
     const joined = new Promise<boolean>((...settlers) => {
       [settle, reject] = settlers;
     });
-    // With `fromNow`, the leader normally fixes the starting point. After `joined` has resolved, the program may
-    // append, so later joins use the time of this call instead.
+    // With `fromNow`, a new group normally starts when the worker reaches the leader. But `joined` may resolve before
+    // that, and the program may then append events. So that the group does not skip those events, later attempts to
+    // join ask to start at the time of this call.
     const calledAtMs = clock.wallMs();
     let { fromMs } = join;
     const resolve = (hasJoined: boolean) => {

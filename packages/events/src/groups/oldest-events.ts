@@ -68,8 +68,9 @@ export class OldestEvents {
   }
 
   /**
-   * Reads the log and caches the oldest unfinished event of each group. The search stops early if it has served some
-   * groups and a new search for the remaining groups can skip ahead. Returns the groups that still have no result.
+   * Reads the log and caches the oldest unfinished event of each group. Returns the groups that still have no result.
+   * After it has found some results, the search stops if a new search for the remaining groups could skip part of the
+   * log.
    */
   async #search(log: Log, groups: readonly Unfinished[]) {
     let remaining = groups;

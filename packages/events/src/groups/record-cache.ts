@@ -19,7 +19,10 @@ import type { ReadEvent } from "../topics/reading/read-event.js";
  * The most deletions that the cache remembers. It needs them because a record from before a deletion can arrive late.
  */
 export const MAX_DELETED = 5_000;
-/** Memory is counted in steps of this size, so a writer with a few ordinary records always has room. */
+/**
+ * A writer's cached bytes are rounded down to a multiple of this size before they are charged. So a few ordinary
+ * records cost nothing, and always fit.
+ */
 const STEP_BYTES = 256 * 1024;
 /**
  * An incremental update above this size is merged into its record immediately. Merging many large updates later would

@@ -17,8 +17,8 @@ import type { DoneElsewhere, GroupSource, GroupState, LeaderJob } from "./source
 /** A new leader waits this long for other keepers, which may know more about the group. */
 const LOAD_MS = 5_000;
 /**
- * If a new `fromNow` group is ready within this time, it starts after the events that the keepers have then. Otherwise
- * it starts with the events whose timestamp follows the first worker's request.
+ * If a new `fromNow` group has loaded within this time, it starts at the current end of the topic. Otherwise it starts
+ * with the events whose timestamps are later than the first worker's request.
  */
 const PROMPT_MS = 2_000;
 
@@ -89,8 +89,8 @@ export class TopicSource implements GroupSource {
     const { topics, key, fromNow, fromMs, share } = this.#options;
     if (!fromNow && fromMs === undefined) return new Position();
     await this.#catchUp(key, signal);
-    // After a long wait, start by timestamp. The worker has already told its program that the group exists, so the
-    // program may have appended events that the group must not skip.
+    // If loading has taken long, start at the time of the worker's request instead of at the current end of the topic.
+    // The program may have stopped waiting for the group, and appended events that the group must not skip.
     const isPrompt = topics.host.clock.wallMs() - this.#askedAtMs <= PROMPT_MS;
     const isNow = fromMs === undefined && isPrompt;
     // An archived topic needs `leftOut` below, which waits until a new keeper has caught up with the archive.
@@ -136,7 +136,8 @@ export class TopicSource implements GroupSource {
   async *readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncGenerator<LeaderJob> {
     const { topics, key, group, share } = this.#options;
     const requests = new GroupRecords(await topics.at(failedTopicOf(key, group)).gateOfRecords());
-    // Unlike a read of jobs, this read waits for free memory, because each group scans the records of all groups.
+    // Every group scans the records of all groups here, which can take much memory. So this read waits for free memory,
+    // unlike the reads of jobs in `#events`.
     const query = { key: recordKey("again", group), live: true, includeExpired: true, signal, share };
     for await (const event of topics.readings.events(groupsTopicOf(key), query)) {
       requests.add(event);

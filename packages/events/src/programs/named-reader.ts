@@ -94,8 +94,8 @@ async function* batchesOf(
     opened = await waitForCursor({ ...read, query });
     if (opened === undefined) return;
     const { cursor } = opened;
-    // Keepers track only live readers, to notice one that hangs. Other readers, such as a nightly script, are expected
-    // to pause.
+    // Keepers track a reader's lag in order to notice when it hangs. Only live readers are tracked, because other
+    // readers, such as a nightly script, are expected to fall behind.
     const tracking = query.live && !options.looks ? { untaken } : undefined;
     const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal, tracking };
     for await (const batch of topics.readings.batches(topic.key, rest)) {
@@ -179,7 +179,8 @@ async function save(read: NamedRead, store: RecordStore, position: Position): Pr
       try {
         return await unlessAborted(store.save(position), givenUp.signal);
       } catch (error) {
-        // A closing node ends the wait with a timeout, too. The next attempt then fails with MESH_E_CLOSED.
+        // A live reader retries after a timeout. A closing node also causes a timeout, but the retry then fails with
+        // MESH_E_CLOSED and ends the loop.
         if (!live || givenUp.signal.aborted || (error as MeshError).code !== "MESH_E_TIMEOUT") throw error;
         reportIfNoKeeper(read);
       }

@@ -59,7 +59,8 @@ export function settleFailed(node: Program, how: "retry" | "discard", change: Gr
     });
     if (count === 0) return 0;
     await records.set("again", { position, again });
-    // Two commands may run at the same time. At least one of them sees the other's request now, and stores both.
+    // Read the requests again, in case another command has stored one at the same time. At least one of the two
+    // commands now sees the other's request, and stores the two requests merged.
     const all = await records.requests();
     if (all !== undefined && !(position.contains(all.position) && again.contains(all.again)))
       await records.set("again", { position: all.position, again: all.again });

@@ -72,8 +72,8 @@ export class CaughtUp {
   }
 
   /**
-   * Compares the topics that both nodes keep. The roster is always included, so the comparison always fails for a dead
-   * node.
+   * Checks that this keeper has the other keeper's events in the topics that both keep. The roster is always compared
+   * too, so that at least one request is sent and a dead keeper cannot pass.
    */
   async #compare(id: string): Promise<boolean> {
     const { host, replicas, rights, keepers, realms } = this.#topics;

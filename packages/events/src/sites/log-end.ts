@@ -9,8 +9,9 @@ import type { Topics } from "../topics/topics.js";
 import { fieldsIn, isTime, MAX_END_CHARS } from "./records.js";
 
 /**
- * The safety margin for answers of earlier versions. Their answer omits a write in progress, whose events already have
- * a timestamp.
+ * Nodes of earlier versions do not report their time, so their watermark is set this long before the request. The
+ * margin is needed because their answer omits events that are still being written, although those events already have a
+ * timestamp.
  */
 const RUNNING_WRITE_MS = 1_000;
 
@@ -23,8 +24,8 @@ export interface LogEnd {
 }
 
 /**
- * Decodes the position at which a writer's log ends. The position must fit the size limit for an empty topic, because
- * the roster's keeper may not store the topic.
+ * Decodes the position at which a writer's log ends. The size limit of a position normally grows with the stored topic.
+ * The roster's keeper may not store that topic, so the limit for an empty topic applies.
  */
 export const endIn = (text: string): Position => gateOf({ seen: new Position(), deleted: new Position() }).admit(text);
 

@@ -154,7 +154,8 @@ export class RosterKeeper {
       default: {
         await store.readMesh();
         const sites = await this.#sitesOf(witness.keys(), share);
-        // Store new sites first, so that a crash cannot leave a change without its site.
+        // Store new sites first. Otherwise a crash could leave a stored label or expectation for a site that is not in
+        // the roster.
         await witness.storeUrgent();
         // The records of a change stay in memory, so they are charged to the requester for as long as this node runs.
         const [hold, bytesBefore] = [share.account.hold("rosterRecords", RECORD_BYTES), store.roster.bytes];
@@ -180,7 +181,7 @@ export class RosterKeeper {
       const key = rest[taken]!;
       const type = key.slice(TYPE_PREFIX.length);
       const entry = key.startsWith(TYPE_PREFIX) ? { type, ...store.roster.types.get(type) } : witness.viewOf(key)?.site;
-      // Count a key without a site too, because looking it up takes time.
+      // A key without a site counts towards the page size too, so that one page cannot take arbitrarily many lookups.
       bytes += Buffer.byteLength(JSON.stringify(entry ?? key));
       if (entry === undefined) continue;
       if ("id" in entry) sites.push(entry);

@@ -172,8 +172,9 @@ export class Rounds {
 
   /**
    * Returns a predicate for whether this keeper is responsible for collecting a site's watermarks. Normally, the
-   * running witness with the lowest id is responsible. For a leaf, its home is responsible if the home is a witness,
-   * and a keeper of an earlier version never is. If two witnesses disagree, both may query the site.
+   * running witness with the lowest id is responsible. A leaf is asked by its home if the home is a witness, and
+   * otherwise by the witness with the lowest id that supports leaves. If two witnesses disagree, both may query the
+   * site.
    */
   #askerTest(): (site: string) => boolean {
     const { topics, store } = this.#parts;

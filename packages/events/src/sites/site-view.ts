@@ -51,8 +51,8 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   const { nowMs, mesh } = viewpoint;
   const records = roster.sites.get(key);
   const cameMs = Math.max(...contacts.map((contact) => contact.cameMs));
-  // A retirement is void if a witness has seen the site afterwards. A keeper that is cut off can retire a site that
-  // other witnesses still see.
+  // A retirement is void if a witness has seen the site afterwards. That can happen if the site was retired at a keeper
+  // that was cut off from the other witnesses.
   const isRetired = (records?.retiredMs ?? -1) >= Math.max(cameMs, latest.lastMs - MAX_AHEAD_MS);
   const state = stateOf(latest, isRetired, viewpoint);
   const lastContactMs = state === "present" ? nowMs : latest.lastMs;

@@ -184,8 +184,8 @@ export class Witness {
     const keeps = record.keeps?.length ? record.keeps : undefined;
     const isLeaf = this.#host.members.homeOf?.(id) !== undefined || undefined;
     const retiredMs = this.#retiredMsOf(site);
-    // If the site was retired while this keeper was offline, treat it as newly returned, although this keeper never saw
-    // it leave.
+    // A site can leave and be retired while this keeper is offline, so that this keeper's record still says "present".
+    // When such a site is seen again, record a new arrival, which ends the retirement.
     const stays = known?.state === "present" && (this.#seen.has(site) || retiredMs < known.cameMs);
     const isSame =
       stays &&
@@ -207,7 +207,7 @@ export class Witness {
     const nowMs = this.#nowMs();
     const lastMs = Math.max(Math.min(known.lastMs, nowMs), Math.min(this.#vouchedMs(), nowMs - Math.floor(silentMs)));
     this.#note(writerOf(id), { ...known, state, lastMs });
-    // A lost leaf is no sign that this keeper is cut off, because leaves disconnect all the time.
+    // Losing a leaf does not suggest that this keeper is cut off, because leaves disconnect all the time.
     if (state === "away" && !known.isLeaf) this.#noteCutOff(writerOf(id));
   }
 

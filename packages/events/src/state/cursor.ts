@@ -23,8 +23,8 @@ export class Cursor {
   /** The confirmed events. Undefined after a reset, until the next confirmation. */
   #position: Position | undefined;
   /**
-   * Counts the resets. A store merges positions, so each reset must reach it, even if a confirmation follows before the
-   * next write.
+   * Counts the resets. Saving a position only adds to the stored position, so the next write must first remove the
+   * stored cursor if there was a reset since the last write.
    */
   #resets = 0;
   #storedResets = 0;

@@ -12,9 +12,9 @@ import { Position, weightOf } from "@meshwork/log";
  */
 export const MAX_PARKED_KEYS = 256;
 /**
- * Limits the total size, as measured by `weightOf`, of all per-key positions. Each of them counts as at least as large
- * as `rest`, because it is compared and merged with `rest`. For comparison, the per-key positions in the largest record
- * that a leader writes have about 22,000 writers in total.
+ * Limits the total size, as measured by `weightOf`, of a group's per-key positions. Each of them is compared and merged
+ * with `rest`, so it weighs at least as much as `rest`. The largest record that a leader writes has about 22,000
+ * writers in its per-key positions.
  */
 export const MAX_PARKED_WEIGHT = 30_000;
 

@@ -16,8 +16,8 @@ const SMALL_BYTES = 1_024;
 const OVERHEAD_BYTES = 256;
 
 /**
- * Decides how many increments may follow a whole cursor. Together they may be as large as that cursor, so on average a
- * write costs twice its increment.
+ * Decides how many increments may be written before the whole cursor is written again. The increments may add up to the
+ * size of the whole cursor, so the rewrites roughly double the bytes that are written.
  */
 export class IncrementBudget {
   /** The number of increments since the whole cursor. */

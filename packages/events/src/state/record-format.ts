@@ -144,8 +144,8 @@ function parkedPositionIn(
 ): GroupPosition | undefined {
   if (rows.length === 0 || rows.length > MAX_PARKED_KEYS) return undefined;
   const position = new GroupPosition(gate.admit(stringIn(ahead)));
-  // Count each per-key position as at least as large as `skipped`, because merging records can subtract `skipped` from
-  // each of them.
+  // The weight limits the cost of merging records. A merge can subtract `skipped` from every per-key position, so each
+  // of those positions weighs at least as much as `skipped`.
   const least = Math.max(weightOf(position.rest), weightOf(skipped));
   let weight = 0;
   for (const [key, text, behind] of rows) {

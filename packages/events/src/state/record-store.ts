@@ -96,8 +96,8 @@ export class RecordStore implements CursorStore {
     const found = this.#found;
     const query = { key: withIncrements(key), after: this.#loaded, live: true, includeExpired: true, signal, share };
     for await (const events of records.read(query)) {
-      // An operator's command can write under this node's id too. Recognise its event as a deletion, or by a timestamp
-      // after this store's last whole record.
+      // Events with this node's id normally come from this store, and are skipped. But an operator's command can run on
+      // this node too. Its event is either a deletion, or a whole record that is newer than this store's last one.
       const isCommand = (event: ReadEvent) =>
         event.key === key && (event.changedAtMs > this.#wholeAtMs || event.body.length === 0);
       const foreign = events.filter((event) => event.from.id !== self || isCommand(event));

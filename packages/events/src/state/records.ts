@@ -79,9 +79,10 @@ export class GroupRecords {
   }
 
   /**
-   * Like `get`, for a consumer that resumes. Compaction keeps only the newest event of a key, even if that event is not
-   * a valid record. In that case the consumer resumes at the topic's first event, because beginning at "now" would lose
-   * events. The same applies if a keeper has only increments, without their whole record.
+   * Like `get`, for a group or reader that resumes. Its record may be lost: compaction may have replaced it with an
+   * invalid event, or the keeper may have only its increments. In that case, this returns an empty record, so that
+   * reading resumes at the topic's first event. Treating the group or reader as new could start it at "now", and lose
+   * events.
    */
   toResume(key: string): GroupRecord | undefined {
     const known = this.get(key);

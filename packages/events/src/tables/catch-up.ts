@@ -179,8 +179,9 @@ export class CatchUp {
     const { topics, topic, signal, position, onMissed } = this.#options;
     let answers = await topics.readings.losses(topic, position(), signal);
     if (answers.some(hasLoss)) {
-      // Read again, because another keeper may still have the deleted events. If that keeper has compacted them, it has
-      // newer values for their keys.
+      // A keeper has deleted events that the table lacks. Read again, because another keeper may still have them.
+      // Events that another keeper has merely compacted are no loss, because that keeper has newer values for their
+      // keys.
       await this.read();
       const covered = position().copy();
       for (const { seen, dropped } of answers) if (dropped === undefined) covered.merge(seen);

@@ -181,8 +181,8 @@ export class OpenTable {
     const copies = checkedCopies(options);
     const labels = checkedLabels(host.clock, { key, headers: options.headers });
     const text = body && jsonTextOf(body);
-    // Refuse a client's value that would push the table over its limits for all readers. The node's own programs are
-    // not checked, because their limits may differ from those of other nodes.
+    // A table that exceeds its limits fails for all its readers, so refuse a client's value that would cause this. The
+    // node's own programs are not checked, because their limits may differ from those of other nodes.
     if (body !== undefined && this.#share !== undefined) this.view.checkRoom(key, body.length);
     await this.view.change(key, (changedAtMs) => {
       const onStored = ({ incarnation, n }: EventName) => {

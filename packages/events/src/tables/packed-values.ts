@@ -134,7 +134,8 @@ export class PackedValues implements ValueMap<HeldChange> {
       if (this.#rows.get(key) === id * MAX_SLAB_BYTES + change.at) this.#rows.set(key, this.#store(change));
     }
     this.#dropHolder(id);
-    // The moved values may have filled the slab that was the newest one.
+    // Moving the values may have started a new slab. The previously newest slab can then be dropped too if it is
+    // sparse.
     this.#dropIfSparse(newest);
   }
 

@@ -191,8 +191,8 @@ function lineOf({ key, changedAtMs, id, text }: Change): string {
 function contentOf(line: string): Change | Progress | undefined {
   const json = jsonOfLine(line);
   if (json === undefined) return undefined;
-  // A key or id cannot contain the marker, because its quotes would be escaped. A value in the earlier format can
-  // contain it.
+  // In the current format, the first `"value":` of the line belongs to `TEXT_MARK`. In the earlier format, `TEXT_MARK`
+  // can occur by chance inside the value. It cannot occur in a key or id, where quotes are escaped.
   const at = json.indexOf(TEXT_MARK);
   if (at >= 0 && json.indexOf('"value":') === at + TEXT_MARK.indexOf('"value":'))
     // Copy the value, because a slice of the string would keep a whole part of the file in memory.

@@ -72,7 +72,10 @@ export class VirtualBucket {
     body[this.#random.int(body.length)]! ^= 0xff;
   }
 
-  /** Returns the bucket as one process sees it. A request that outlives `close` counts among the process's timers. */
+  /**
+   * Returns the bucket as one process sees it. Each pending request counts as a timer of that process, so a request
+   * that outlives `close` shows up as a leak.
+   */
   clientOf(life: VirtualProcess): Bucket {
     return {
       url: "virtual://bucket",

@@ -11,7 +11,9 @@ const FAILS = { code: "MESH_E_ARCHIVE" };
 const numbers = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => `${from + at}`);
 const ALL = numbers(0, 100);
 const read = (node: VirtualNode, options?: ReadTopicOptions) => textsOf(node, "sales", options);
-/** Puts the events below 100 first, and keeps the order of each writer. */
+/**
+ * Sorts events by writer: one writer's texts are numbers below 100. The sort is stable, so each writer's order stays.
+ */
 const byWriter = (one: string, other: string) => Number(Number(one) >= 100) - Number(Number(other) >= 100);
 const bytesAt = async (node: VirtualNode) =>
   (await node.events.figures()).find(({ topic }) => topic === "sales")!.bytes;
@@ -484,7 +486,8 @@ for (const start of [shop, replaced])
       mesh.bucket.objects.delete(path);
       expect(await read(office)).toHaveLength(94);
       mesh.bucket.objects.set(path, object);
-      // The keeper finds the object after a minute. The searches begin before that, and their downloads end after it.
+      // The keeper notices the restored object after a minute. Time the reads so that they begin before that moment,
+      // and their slow downloads end after it.
       await mesh.sleep(MINUTE_MS - 3_000);
       mesh.bucket.delayMs = [3_000, 3_000];
       const reads = [{ since: times[9] }, { last: 91 }, { key: "k1", last: 10 }].map((options) =>

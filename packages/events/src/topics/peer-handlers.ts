@@ -80,8 +80,8 @@ export class TopicPeerHandlers {
     const { kept, tenants, replicas } = this.#topics;
     if (!kept.has(key)) throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key}`);
     tenants.check(key);
-    // Limit how many topics are opened concurrently. The CPU time for that is not charged to anybody, and a peer can
-    // request a thousand topics at once.
+    // Limit how many topics are opened concurrently. A peer can request a thousand topics at once, and the CPU time for
+    // opening them does not count against its share.
     const slot = replicas.ready(key) === undefined ? await share.queue("topicOpenings", 1) : undefined;
     share.checkOpen();
     const { replica, release } = await replicas.borrow(key, share).finally(() => slot?.release());
@@ -219,8 +219,8 @@ export class TopicPeerHandlers {
       return replica.server.compare(body, from.id);
     }
     rights.check(key, from, "readers");
-    // A replica compares with all keepers when it opens. If a comparison opened the replica of a topic without events,
-    // which closes again at once, the keepers would keep waking each other.
+    // If neither keeper has events, answer without opening the replica. An opening replica sends its own comparison to
+    // all keepers, and an empty replica closes again at once. The keepers would therefore trigger each other endlessly.
     if (EMPTY_DIGEST.equals(digest) && (await replicas.isUnused(key))) {
       tenants.check(key);
       return EMPTY_DIGEST;

@@ -122,8 +122,8 @@ export class Broker {
     this.system = new SystemTopics({
       ...{ ...options, clock, onError, sessions: sessionsTopic },
       figures: () => this.#systemFigures(),
-      // Store pending retained messages when another hub appears. A new hub skips earlier events, so it learns retained
-      // messages only from their companion topic.
+      // When another hub appears, write the pending retained messages to `<topic>.retained` at once. A new hub skips
+      // the earlier events of the main topic, so it can learn those messages only from there.
       onHub: () => dispatcher.retained.writes.hurry(),
       announce: (message) => dispatcher.announce(message),
     });

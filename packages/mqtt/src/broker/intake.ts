@@ -36,7 +36,10 @@ const WITHOUT_COPIES = { copies: 0, timeoutMs: COPIES_MS, hooks: { staysUntilSto
  * After a crash, the hub searches this many of its latest events for retained messages whose values it had not stored.
  */
 const LAST_EVENTS = 10_000;
-/** Pending retained values are stored after this many events, long before they fall out of `LAST_EVENTS`. */
+/**
+ * Pending retained values are stored after this many events. So after a crash, the unstored values are well within the
+ * last `LAST_EVENTS` events, which the hub searches.
+ */
 const WRITE_RETAINED_EVERY = 2_000;
 
 export interface IntakeOptions {

@@ -64,7 +64,10 @@ export const letsMessagesWait = ({ qos, earlier, filter }: Subscribed | StoredSu
 
 export class Mailboxes {
   readonly #subscriptions = new Subscriptions<Mailbox>();
-  /** The newest mailbox is indexed only when it is needed, because a client that takes over its session empties it at once. */
+  /**
+   * The newest mailbox, whose subscriptions are not in the index yet. Indexing is deferred because a client that
+   * replaces its own connection removes its mailbox again at once.
+   */
   #unindexed: Mailbox | undefined;
   readonly #boxes = new Map<string, Mailbox>();
   readonly #shares: Shares;

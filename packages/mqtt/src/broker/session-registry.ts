@@ -30,7 +30,10 @@ import { delayMsOf, type LastWill, Wills } from "./wills.js";
 const CHECKPOINT_MS = 5_000;
 /** If only QoS 0 messages arrive, the sessions' progress is stored only once in this many intervals. */
 const QUIET_CHECKPOINTS = 120;
-/** After the hub's start, a client has this long to come back, even if the delay of its will has passed meanwhile. */
+/**
+ * If a will's delay has run out while the hub was down, the will still waits up to this long after the hub's start, so
+ * that its client can reconnect.
+ */
 const RETURN_MS = 60_000;
 const DRAIN_CHECK_MS = 20;
 
@@ -86,7 +89,8 @@ export class SessionRegistry {
     const { store } = this.#options;
     const { clientId, expirySeconds, endedAtMs = store.nowMs, lastPacketId = 0 } = record;
     const isCrash = record.endedAtMs === undefined;
-    // After a crash, skip a whole window of packet ids, because the last ids in use were not stored.
+    // After a crash, advance the packet id by `MAX_IN_FLIGHT`. The ids that were in use last were not stored, and must
+    // not be used again for other messages.
     const ended = {
       ...record,
       endedAtMs,

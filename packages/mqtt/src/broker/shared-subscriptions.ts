@@ -116,8 +116,8 @@ export class SharedSubscriptions {
     };
     const joining: Joining = {
       ...{ group: groupOf(subscription.filter), parallel: WORK_LIMITS.parallel, retries: RETRIES, isUnordered: true },
-      // A keeper that does not know the group must begin it at the time of the original subscription, so that no
-      // message is missed.
+      // If a resumed subscription's group is unknown to the keeper, the group must start at the time of the original
+      // subscription. Otherwise the messages since then would be missed.
       ...{ fromNow: true, fromMs: isNew ? undefined : subscription.sinceMs },
       user: account.user,
       onJob: (job, answer) => this.#run(group, job, answer),

@@ -9,8 +9,9 @@ import { MeshError } from "@meshwork/protocol";
 import { isSharedGroup, sharedFilters } from "./shared-groups.js";
 
 /**
- * How long a group must be idle before it is deleted. Clients without a persistent session can return within this time
- * after a crash, and the alert M025 fires only after five minutes.
+ * How long a group must be idle before it is deleted. The time is long enough for clients without a persistent session
+ * to reconnect after a crash. It is shorter than the five minutes after which the idle group would raise the alert
+ * M025.
  */
 const UNUSED_MS = 100_000;
 /**

@@ -296,7 +296,8 @@ export class Connection implements SessionClient {
     const expirySeconds = Math.min(wantedSeconds, this.#longestSeconds);
     const share = broker.shares.open(clientUser(access.user));
     broker.store.checkRoom(share, clientId, expirySeconds > 0, will);
-    // A will of an ordinary size is never refused, so that a device can always take over its own connection.
+    // Only an unusually large will is refused for lack of memory. So an ordinary device can always reconnect while its
+    // old connection still uses up the memory.
     const willBytes = will === undefined ? 0 : memoryOfWill(will);
     if (willBytes > CONNECTION_BYTES && !share.hasRoom("overhead", willBytes))
       throw noRoom(share, "overhead", willBytes);

@@ -5,8 +5,8 @@
 import type { Hold, Share } from "@meshwork/protocol";
 
 /**
- * A large packet stops waiting for memory if the hub has received little data for this long. The packets ahead of it
- * are then evidently on slow connections.
+ * A large packet waits for the memory of other large packets that are still arriving. It stops waiting if the hub
+ * receives little data for this long, because those packets must then be on slow connections.
  */
 const WAIT_MS = 3_000;
 const MAX_WAITS = 10;

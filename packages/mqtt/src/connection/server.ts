@@ -121,7 +121,8 @@ export class Server {
   }
 
   /**
-   * Starts the periodic check. If `accept` created the timer, its closure would keep the first connection in memory.
+   * Starts the periodic check. This is a separate method, because a timer created inside `accept` would keep that
+   * call's connection in memory.
    */
   #beginChecks(): void {
     this.#checkedAtMs = performance.now();

@@ -12,8 +12,8 @@ import type { OnRefused, Places } from "./places.js";
 const WEB_SOCKET_PATH = "/mqtt";
 const SUBPROTOCOLS = ["mqtt", "mqttv3.1"];
 /**
- * A frame may be this many times as large as the packet limit. Some clients put several packets into a frame, and an
- * oversized packet should get an MQTT error.
+ * A WebSocket frame may be this many times as large as the packet limit, because some clients put several packets into
+ * a frame. The margin also lets a slightly oversized packet reach the broker, which answers with an MQTT error.
  */
 const PACKETS_OF_FRAME = 2;
 const FRAME_HEAD_BYTES = 6;

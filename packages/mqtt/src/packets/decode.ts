@@ -35,9 +35,9 @@ const answersToAnswers: readonly number[] = [Reason.success, Reason.packetIdNotF
 const authReasons: readonly number[] = [0x18, 0x19];
 
 /**
- * Returns the MQTT version in which to answer a CONNECT, even if the requested version is unsupported. The highest bit
- * of the protocol level is ignored: Mosquitto's bridges set that bit, and retry without it if they can parse the
- * refusal.
+ * Returns the MQTT version in which to answer a CONNECT, even if the requested version is unsupported. Mosquitto's
+ * bridges set the highest bit of the protocol level. That bit is ignored here, so that a refused bridge can parse the
+ * answer and retry without the bit.
  */
 export function versionOf(connect: Buffer): Version {
   const reader = new FieldReader(connect, unanswered);

@@ -140,8 +140,9 @@ export class RetainedMessages {
    * Returns a timestamp for a new retained message that is later than all known changes of the topic. Call `ended`
    * afterwards.
    *
-   * For a will, pass `heardAtMs`, the time at which its client was last heard. A will overrides this hub's changes, but
-   * not a later change at another hub, to which the device may have moved.
+   * For a will, pass `heardAtMs`, the time at which its client was last heard. The will is dated then, or just after
+   * this hub's own last change. So if the device has since moved to another hub and published there, the will does not
+   * override that message.
    */
   begin(topic: string, heardAtMs?: number): number {
     const { self, clock } = this.#options;

@@ -131,8 +131,8 @@ export class LinkedTopics {
     if (Array.isArray(theirs) || theirs === "none") return offered;
     if (isKept) return key;
     if (theirs instanceof MeshError) {
-      // A refusal that mentions a missing offer is treated as final sooner, because a node that is merely starting
-      // gives a different reason.
+      // A starting node refuses everybody for a while, but does not mention a missing offer then. So a refusal that
+      // does mention a missing offer is treated as final sooner.
       const isSure = own instanceof MeshError && theirs.detail.includes(OFFER);
       return { error: theirs, limitMs: isSure ? OFFER_KNOWN_MS : REFUSED_MS };
     }

@@ -39,8 +39,8 @@ export function typesThatWrote(rule: Rule, kind: TopicKind): string[] | undefine
 }
 
 /**
- * Returns the node types whose dead letters are accepted. Former writers are included, because the first rule of a
- * topic lists earlier keepers as former writers.
+ * Returns the node types whose dead letters are accepted, which are the types that keep or have kept the topic.
+ * `formerWriters` is included, because keepers from before the topic's first rule are listed there.
  */
 export function typesThatKept({ keepers, formerKeepers = [], formerWriters = [] }: Rule): string[] | undefined {
   return keepers && [...keepers, ...formerKeepers, ...formerWriters];

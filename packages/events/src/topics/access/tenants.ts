@@ -143,7 +143,8 @@ class RateLimit {
         this.#freeAtMs -= costMs;
       };
     } finally {
-      // The next batch waits for the earlier ones, even if this batch has given up.
+      // Let the next batch proceed only after all earlier batches, even if this batch was aborted while it waited for
+      // them.
       void before.then(leave);
     }
   }

@@ -9,7 +9,7 @@ const FILE_BYTES = 4_000;
 const GROUPS = ["fraud", "tax"];
 const FAILED = GROUPS.map((group) => `sales.${group}.failed`);
 const FAMILY = ["sales", ...FAILED];
-/** A log deletes only whole files, so each log can miss its part of the limit by one file. */
+/** A log deletes only whole files, so each log can be one file larger or smaller than its part of the limit. */
 const TOLERANCE_BYTES = FAMILY.length * FILE_BYTES;
 
 /** Returns the size of the logs of these topics on the keeper's drive. */

@@ -65,14 +65,16 @@ export class FamilyBytes {
     if (this.#logs.size === 0) return bytes;
     const owner = this.sharedOwnerOf(key);
     if (owner === undefined) return bytes - Math.min(this.#bytesBeside(key), COMPANIONS_PART * bytes);
-    // One large companion must not leave the others without any history.
+    // Each companion may keep at least an equal part, so that one large companion cannot push out the history of the
+    // others.
     const fair = (COMPANIONS_PART * bytes) / (this.#logs.get(owner)?.size ?? 1);
     return Math.max(fair, COMPANIONS_PART * bytes - this.#bytesBeside(owner, key));
   }
 
   /**
-   * Whether a companion may grow. Normally it makes room by deleting old events. But a log never deletes its newest
-   * file, so many small companions can fill the limit. Compacted companions have a quota for each writer instead.
+   * Whether a companion topic may grow by `arrivingBytes`. Deleting old events does not always keep the companions
+   * within their limit, because each log keeps its newest file and there can be many logs. Compacted companions are not
+   * counted, because they have a quota for each writer.
    */
   hasRoom(key: string, arrivingBytes: number): boolean {
     const owner = this.sharedOwnerOf(key);

@@ -81,8 +81,9 @@ export function newEvents(
   }
   const lastRun = isLazy ? runs.at(-1) : undefined;
   if (lastRun !== undefined) events.push(...eventsBetween(lastRun, lastRun.last, lastRun.last));
-  // Clear `more` on the last event, because some programs store their results only then. If that event can expire
-  // before it is delivered, clear `more` on the event before it too.
+  // Some programs store their results only at an event whose `more` is false, so clear `more` on the last event. That
+  // event is skipped if it expires before it is delivered. If it has an expiry, clear `more` on the event before it
+  // too.
   for (let at = events.length - 1; at >= 0; at--) {
     events[at]!.more = false;
     if (includeExpired || events[at]!.labels?.expiresAtMs === undefined) break;

@@ -27,7 +27,8 @@ export function ownBytesOn(space: DiskSpace | undefined): number {
 /** Returns the size limit of one log file. `limits` is undefined if this node does not keep the topic. */
 export function fileBytesFor(ownBytes: number, limits: KeepLimits | undefined, lacksInodes = false): number {
   if (limits?.compact) return COMPACT_FILE_BYTES;
-  // Use large files, because the topic has to reach its limit with the few inodes that it already has.
+  // A disk that is short of inodes cannot create more files, so use large files that let the topic still reach its
+  // limit.
   if (lacksInodes && limits?.bytes !== undefined) return Math.min(MAX_FILE_BYTES, limits.bytes / 2);
   const bytes = limits === undefined ? ownBytes : (limits.bytes ?? 4 * ownBytes);
   const most =

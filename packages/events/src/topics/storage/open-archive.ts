@@ -19,7 +19,8 @@ export function openArchive({ passes, fileBytes, everyMs = EVERY_MS, ...options 
   const archive = new Archive({
     ...options,
     everyMs,
-    // The events of a few objects have to stay on the disk, so a small limit needs small objects.
+    // The events of the newest few objects cannot be deleted from the disk yet. A topic with a small size limit has
+    // small files, and needs equally small objects to stay within that limit.
     objectBytes: Math.min(OBJECT_BYTES, fileBytes),
     passes: {
       askForMissing: (ids) =>

@@ -20,7 +20,7 @@ test("a keeper gets damaged events from another keeper, although no node writes 
     const till = mesh.start("till");
     for (const text of ["first", "second", "third"]) await till.append("sales", text, { copies: 2 });
     await till.close();
-    // The keepers compare their events once more after the last event.
+    // Wait until the keepers have finished the comparison that follows the last event, so that they are idle.
     await mesh.sleep(12_000);
     await damage(mesh, "office", "second");
     expect(await textsOf(office, "sales", { from: "disk" })).toEqual(["first", "third"]);
@@ -57,7 +57,8 @@ test("a read is complete, and ends, if a file was replaced with an older copy th
     const office = await restingKeeper(mesh, () => {
       older = Buffer.from(disk().bytesOf(file));
     });
-    // The repair of this damage begins a second file, so a restart does not read the first file.
+    // Repairing this damage makes the log begin a second file. The keeper then does not read the first file when it
+    // restarts.
     await damage(mesh, "office", "second");
     await textsOf(office, "sales");
     await office.close();

@@ -102,8 +102,8 @@ export class Retention {
   }
 
   /**
-   * The bytes that a log at its limit may still write on a full disk, because it only replaces old files with new
-   * files.
+   * How many bytes the log may write on a nearly full disk if it has reached its size limit. Such a log deletes an old
+   * file for each new file, so it needs no additional space. The value is 0 for other logs.
    */
   get bytesAtLimit(): number {
     const { log, fileBytes } = this.#options;

@@ -67,7 +67,8 @@ export class TopicFolders {
   /** Removes a topic's folder, whose log must be closed. */
   remove(key: string): Promise<void> {
     return this.#withPathInError(key, async (folder) => {
-      // Delete the log files last. After a crash, the oldest event is needed to recognise a dead-letter topic.
+      // Delete the log files last. If a crash interrupts the removal, the next run needs the log's oldest event to
+      // recognise a dead-letter topic.
       const names = await folder.list();
       for (const name of names.toSorted((one, other) => +one.endsWith(".log") - +other.endsWith(".log")))
         await folder.remove(name);
