@@ -61,7 +61,7 @@ export const SECTIONS = {
     },
     keeper: {
       title: "A busy keeper",
-      setup: "In the rows about confirmations, a linked mesh appends an event and waits for the keeper. A second linked mesh causes the flood.",
+      setup: "This benchmark shows whether one tenant of a keeper slows down another. One linked mesh appends an event and waits for the keeper's confirmation, while a second linked mesh floods the keeper with events.",
       rows: [
         ["CPU time for each event, at 1,000 events a second", "% µs", "busy.microsecondsPerEvent"],
         ["CPU time for one signature check with `node:crypto`, for comparison", "% µs", "busy.microsecondsPerSignature"],
@@ -127,7 +127,7 @@ export const SECTIONS = {
     },
     wire: {
       title: "Network traffic",
-      setup: "These figures count whole IP packets in both directions, as a metered connection would bill them. From the third row on, the device is behind a NAT and has a round trip of 60 ms. A reading has 200 bytes.",
+      setup: "These figures count whole IP packets in both directions, as a metered connection would bill them. Except in the meshes of 6 and 18 nodes, the measured device is behind a NAT and has a round trip of 60 ms. A reading has 200 bytes.",
       rows: [
         ["an idle member of a closed mesh of 6 nodes", "% B/s in %2 packets/s, or %3 GB a month", "6.bytesPerSecond", "6.packetsPerSecond", "6.GBPerMonth"],
         ["an idle member of a closed mesh of 18 nodes", "% B/s in %2 packets/s, or %3 GB a month", "18.bytesPerSecond", "18.packetsPerSecond", "18.GBPerMonth"],

@@ -96,7 +96,7 @@ function comparisonLines(measured) {
   const versionsOf = (name) => Object.entries(measured[name].peers).map((peer) => peer.join(" "));
   return [
     "## Comparisons",
-    "The programs of a comparison take turns on one machine and share its disk. Each figure is the median of the rounds. Some ratios are medians of each round's ratio, so they can differ from the quotient of two figures. A writer of meshwork stores an event in its own process, while the clients of the other programs send it to a server. With a keeper, the event also travels and is stored twice.",
+    "The programs of a comparison take turns on one machine and share its disk. Each figure is the median of the rounds. Some ratios are medians of each round's ratio, so they can differ from the quotient of two figures. A writer of meshwork stores an event in its own process, while the clients of the other programs send it to a server. In the benchmarks with a keeper, meshwork also sends the event over the network, and so stores it twice.",
     "",
     ...compared.map(([name, method]) => `- **\`${name}\`** ran ${versionsOf(name).join(", ")}. ${method}`),
   ];

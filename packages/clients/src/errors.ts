@@ -69,7 +69,7 @@ export const CLIENT_ERRORS = {
   },
   MESH_E_NOT_HELD: {
     status: 409,
-    what: "the program does not have this event any more",
+    what: "the group no longer assigns this event to this worker",
     hint: "go on with the next event; this event is already done, or the group will run it again",
   },
   MESH_E_RATE_LIMITED: {

@@ -54,7 +54,7 @@ export const SUPERVISOR_ERRORS = {
     hint: "nothing to do: the console stops when `mesh up` has stopped",
   },
   MESH_E_LINK_TIMEOUT: {
-    what: "the other process did not answer in time",
+    what: "a call between the console and the supervisor was not answered in time",
     hint: "retry, or raise the timeout",
   },
   MESH_E_LINK_BUSY: {
@@ -62,7 +62,7 @@ export const SUPERVISOR_ERRORS = {
     hint: "wait, then retry",
   },
   MESH_E_NO_SUCH_CALL: {
-    what: "the other process does not know this call",
+    what: "the console or the supervisor got a call that it does not know",
     hint: "restart `mesh up`: console and supervisor have different versions",
   },
 } as const satisfies Record<string, { what: string; hint: string }>;

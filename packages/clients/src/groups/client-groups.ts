@@ -170,7 +170,9 @@ export class ClientGroups {
       takes: "The event's line as it came, or its `id`.",
       answers: {
         204: ["The group knows it."],
-        409: ["With an error: the program does not have this event any more. It is done, or runs again."],
+        409: [
+          "With an error: the group no longer assigns this event to this worker. The event is done, or runs again.",
+        ],
       },
       run: (exchange) => this.#answer(exchange),
     },

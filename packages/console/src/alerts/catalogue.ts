@@ -84,7 +84,7 @@ export const ALERT_RULES = {
     meaning:
       "One node lists another node as its gossip neighbour, but not the other way round. Gossip messages between the two nodes are lost.",
     advice:
-      "Look at the node that the alert names, because it is part of all listed links. If you restart it, it chooses new neighbours.",
+      "Look at the node that the alert names, because all the one-sided links begin or end there. If you restart it, it chooses new neighbours.",
     unit: "peers",
     raiseAfterMs: 30_000,
     clearAfterMs: 30_000,
@@ -112,7 +112,7 @@ export const ALERT_RULES = {
     title: "Record refresh late",
     severity: "warn",
     meaning:
-      "Each node announces its record to the mesh at regular intervals, and this node has missed two of them. It may be frozen, overloaded or cut off.",
+      "Each node announces its record to the mesh at regular intervals, and two announcements of this node have not arrived. It may be frozen, overloaded or cut off.",
     advice:
       "Check whether the node answers, and look at its event-loop delay. The mesh removes a node that does not refresh its record.",
     unit: "ms",
@@ -193,7 +193,7 @@ export const ALERT_RULES = {
     title: "Disk nearly full",
     severity: "warn",
     meaning:
-      "The disk of the node's data directory has less than 2 GiB free. For a small disk, the limit is a fifth of its size. At half of the limit, the node stops accepting new events.",
+      "The disk of the node's data directory has less than 2 GiB free. For a small disk, the limit is a fifth of its size. When the free space falls to half of that limit, the node stops accepting new events.",
     advice: "Free some space on the disk, or move the data directory to a larger one.",
     unit: "bytes",
     raiseAfterMs: 0,
@@ -274,7 +274,7 @@ export const ALERT_RULES = {
     title: "Group stands still",
     severity: "warn",
     meaning:
-      "Events are waiting for a group, and the group has not finished any event for five minutes. While its programs are running events, the limit is half an hour.",
+      "Events are waiting for a group, and the group has not finished any event for five minutes. If its workers are still busy with events, the alert waits half an hour instead.",
     advice:
       "Start a program of the group, or restart the programs that hang. If nobody needs the group any more, remove it with `mesh topics TOPIC --forget GROUP`.",
     unit: "ms",
@@ -320,7 +320,7 @@ export const ALERT_RULES = {
     meaning:
       "The roster, which is the list of all sites, has reached its limit of sites or of memory. New sites are not listed, so they raise no alert when they fall silent.",
     advice:
-      "Retire the sites that are gone for good. Give containers a volume or a fixed key, so that a restart does not make a new site.",
+      "Retire the sites that are gone for good. Give containers a volume or a fixed secret key, or each restart creates a new identity, which counts as a new site.",
     unit: "sites",
     raiseAfterMs: 0,
     clearAfterMs: 0,
@@ -331,7 +331,7 @@ export const ALERT_RULES = {
     meaning:
       "For over a minute, the topic's bucket has been unreachable or has refused the keeper. The keeper's disk grows beyond its limit, and reads of old events can fail.",
     advice:
-      "Read the error in the Topics tab or with `mesh topics TOPIC`, and check the network, the address and the key. The keeper retries by itself.",
+      "Read the error in the Topics tab or with `mesh topics TOPIC`, and check the network, and the bucket's address and access key. The keeper retries by itself.",
     unit: "ms",
     raiseAfterMs: 0,
     clearAfterMs: 0,

@@ -42,21 +42,35 @@ const MESH_FAMILIES = {
   meshwork_mesh_memory_used_bytes: gauge("Resident memory of the live nodes", "mesh"),
   meshwork_mesh_memory_budget_bytes: gauge("Memory budget of the live nodes", "mesh"),
   meshwork_mesh_frames_total: counter(
-    "Protocol messages (frames) that the reporting nodes have sent and received",
+    "Protocol messages (frames) sent and received by the nodes that report metrics to the console",
     "mesh",
     "kind",
     "direction",
   ),
   meshwork_mesh_bytes_total: counter(
-    "Application bytes that the reporting nodes have sent and received",
+    "Application bytes sent and received by the nodes that report metrics to the console",
     "mesh",
     "kind",
     "direction",
   ),
-  meshwork_mesh_connections_opened_total: counter("Opened connections of reporting nodes", "mesh", "direction"),
-  meshwork_mesh_connections_closed_total: counter("Closed connections of reporting nodes", "mesh", "reason"),
-  meshwork_mesh_probe_failures_total: counter("Liveness probes of the reporting nodes that got no answer", "mesh"),
-  meshwork_mesh_peer_rtt_seconds: histogram("Round-trip times to peers of reporting nodes", "mesh"),
+  meshwork_mesh_connections_opened_total: counter(
+    "Opened connections of the nodes that send metrics to the console",
+    "mesh",
+    "direction",
+  ),
+  meshwork_mesh_connections_closed_total: counter(
+    "Closed connections of the nodes that send metrics to the console",
+    "mesh",
+    "reason",
+  ),
+  meshwork_mesh_probe_failures_total: counter(
+    "Unanswered liveness probes of the nodes that send metrics to the console",
+    "mesh",
+  ),
+  meshwork_mesh_peer_rtt_seconds: histogram(
+    "Round-trip times to peers, measured by the nodes that send metrics to the console",
+    "mesh",
+  ),
   meshwork_mesh_request_duration_seconds: histogram(
     "Time from request to reply, measured by the caller",
     "mesh",
@@ -80,9 +94,12 @@ const NODE_FAMILIES = {
     "Age of the newest statistics, sent only while a client watches the console",
     ...NODE,
   ),
-  meshwork_node_cpu_used_cores: gauge("CPU that the process uses; absent if nodes share it", ...NODE),
+  meshwork_node_cpu_used_cores: gauge("CPU that the process uses; absent if several nodes run in one process", ...NODE),
   meshwork_node_cpu_budget_cores: gauge("CPU use that counts as full load for the node (MESH_CPU_BUDGET)", ...NODE),
-  meshwork_node_memory_used_bytes: gauge("Resident memory of the process; absent if nodes share it", ...NODE),
+  meshwork_node_memory_used_bytes: gauge(
+    "Resident memory of the process; absent if several nodes run in one process",
+    ...NODE,
+  ),
   meshwork_node_memory_budget_bytes: gauge(
     "Memory use that counts as full load for the node (MESH_RAM_BUDGET)",
     ...NODE,
@@ -201,13 +218,17 @@ const NODE_FAMILIES = {
 
 const CONSOLE_FAMILIES = {
   meshwork_console_info: gauge("Always 1. The labels give the console's node and version", "node", "version"),
-  meshwork_console_nodes_exported: gauge("Nodes with their own series"),
-  meshwork_console_nodes_left_out: gauge("Nodes without their own series, because there are too many"),
+  meshwork_console_nodes_exported: gauge("Nodes for which the console exports per-node metrics"),
+  meshwork_console_nodes_left_out: gauge(
+    "Nodes for which the console exports no per-node metrics, because the mesh has too many nodes",
+  ),
   meshwork_console_reports_total: counter(
     "Metric reports from nodes that the console has taken, or has refused because of an invalid identity",
     "result",
   ),
-  meshwork_console_directory_missed_changes_total: counter("Changes of the directory that a slow console missed"),
+  meshwork_console_directory_missed_changes_total: counter(
+    "Membership changes that the console has skipped because it could not keep up",
+  ),
   meshwork_console_event_loop_active_seconds_total: counter("Busy time of the console's event loop"),
   meshwork_console_stream_clients: gauge("Open live streams (server-sent events)"),
   meshwork_console_http_requests_total: counter(
@@ -251,7 +272,7 @@ const CONSOLE_FAMILIES = {
     "Spans refused because their trace or request was too large",
   ),
   meshwork_console_history_bytes: gauge("Estimated size of the console's history of the mesh"),
-  meshwork_console_history_limit_bytes: gauge("Size limit of the history"),
+  meshwork_console_history_limit_bytes: gauge("Size limit of the console's history of the mesh"),
   meshwork_console_history_evicted_entries_total: counter(
     "Entries that were removed from the history early to make room",
   ),

@@ -115,7 +115,7 @@ export const CONSOLE_ERRORS = {
   },
   MESH_E_OTHER_EVENTS: {
     status: 409,
-    what: "the number of events in the request does not match the number that the node has",
+    what: "the request to delete a node's data must confirm how many events the node has, and its number is wrong",
     hint: "get the current number of `events` from GET /api/nodes/{name}/data, and repeat the request with it",
   },
   MESH_E_NO_AUTHORITY: {

@@ -2,11 +2,11 @@
 
 /**
  * - `present`: the site is a member now.
- * - `away`: it has died or is cut off.
- * - `stopped`: it has shut down cleanly.
- * - `invited`: it was admitted, and has not joined since.
+ * - `away`: the site's node has died or is cut off.
+ * - `stopped`: the site's node has shut down cleanly.
+ * - `invited`: the site was admitted to the mesh, but has not joined yet.
  * - `unknown`: the keeper has just started, and does not know the members yet.
- * - `retired`: somebody has retired or revoked it.
+ * - `retired`: an operator has retired the site or revoked its node.
  */
 export type SiteState = "present" | "away" | "stopped" | "invited" | "unknown" | "retired";
 
@@ -45,7 +45,10 @@ export interface Site {
 }
 
 export interface Expectation {
-  /** How long a site may be out of contact. Without it, the type's time or the default applies. */
+  /**
+   * How long a site may be out of contact. If this field is absent, the limit for the site's node type applies, or else
+   * the default limit.
+   */
   readonly withinMs?: number | "never" | undefined;
   /** The topics that the site writes. A check of their completeness waits for the site, even if it has never written. */
   readonly writes?: readonly string[] | undefined;
@@ -93,19 +96,19 @@ export interface CompleteOptions extends CompletenessOptions {
 
 /**
  * - `silent`: the writer is not a member now.
- * - `stopped`: it has delivered all its events and shut down cleanly, before the time in question.
- * - `sending`: it has answered, and some of its events have not reached the keeper yet.
- * - `clock-behind`: the time in question has not come yet on its clock.
- * - `asking`: it is a member, and has not answered for this time yet.
- * - `unknown`: it runs a version that cannot answer this question.
- * - `unlisted`: it has written events, and no keeper of the roster has ever seen it.
+ * - `stopped`: the writer delivered all its events and shut down cleanly, but before the time in the option `until`.
+ * - `sending`: the writer is connected, but some of its events have not reached the keeper yet.
+ * - `clock-behind`: the writer's clock has not reached the time in the option `until` yet.
+ * - `asking`: the writer is a member, but has not yet told the keeper which events it has appended up to `until`.
+ * - `unknown`: the writer runs an old version, which cannot report how many events it has appended.
+ * - `unlisted`: the writer has appended events, but no keeper of the roster has ever seen it.
  */
 export type MissingReason = "silent" | "stopped" | "sending" | "clock-behind" | "asking" | "unknown" | "unlisted";
 
 export interface MissingWriter {
-  /** The id of the writer's node. For an unlisted writer, only the first 16 digits are known. */
+  /** The id of the writer's node. For a writer that is not in the roster, only the first 16 digits are known. */
   readonly id: string;
-  /** The name of the writer's node. For an unlisted writer, it is the first 16 digits of the id. */
+  /** The name of the writer's node. For a writer that is not in the roster, it is the first 16 digits of the id. */
   readonly name: string;
   /** The label of the writer's site. */
   readonly label?: string;
@@ -115,9 +118,9 @@ export interface MissingWriter {
   readonly lastContactMs?: number;
   /** The keeper has all events that the writer has appended before this time. */
   readonly deliveredUntilMs?: number;
-  /** With `sending`: the number of events that the keeper lacks. */
+  /** If `reason` is `sending`, this is the number of events that the keeper lacks. */
   readonly events?: number;
-  /** With `clock-behind`: how far the writer's clock is behind that of the keeper. */
+  /** If `reason` is `clock-behind`, this is how far the writer's clock is behind that of the keeper. */
   readonly behindMs?: number;
 }
 
@@ -141,7 +144,10 @@ export interface Completeness {
   readonly missing: readonly MissingWriter[];
   /** These keepers have not answered, so the result may lack writers that only they know. */
   readonly missingKeepers: readonly MissingKeeper[];
-  /** These keepers are off, and the answer does not wait for them. A writer that only they know is not counted. */
+  /**
+   * These keepers are offline, and the check does not wait for them. A writer whose events have reached only these
+   * keepers may be overlooked.
+   */
   readonly absentKeepers: readonly MissingKeeper[];
   /** The keeper's position when it answered. A read after this position returns all events that arrived later. */
   readonly position: string;
@@ -151,7 +157,9 @@ export interface Completeness {
   readonly atMs: number;
 }
 
-/** Each change of a site resolves with the changed site. */
+/**
+ * The methods of `node.sites` read and change the roster. A method that changes a site resolves with the updated site.
+ */
 export interface Sites {
   /** Resolves with all sites. Rejects with MESH_E_NO_ROSTER if no keeper of the roster answers. */
   list(options?: SitesOptions): Promise<SiteList>;
@@ -162,7 +170,9 @@ export interface Sites {
   add(id: string, type: string, options?: SitesOptions): Promise<Site>;
   /** Gives a site a label, or removes it with "". A `site` is a label, a name, or the beginning of an id. */
   label(site: string, label: string, options?: SitesOptions): Promise<Site>;
-  /** Stops expecting a site until it returns. */
+  /**
+   * Marks a site as gone for good, so that nothing waits for it. If the site connects again, it is no longer retired.
+   */
   retire(site: string, options?: SitesOptions): Promise<Site>;
   /**
    * Sets how long a site may be out of contact, and which topics it writes. A field that you leave out keeps its value.

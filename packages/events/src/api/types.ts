@@ -265,8 +265,8 @@ export interface DeriveOptions<T = unknown> {
   readonly mesh?: string | undefined;
   /**
    * This function returns the key and the headers of a result, for example to remove personal data from them. It also
-   * gets events with `isDeletion`. If it returns no key for such an event, or throws, the deletion is left out.
-   * Default: the key and the headers of the source event.
+   * gets the events that delete a key from a table (`isDeletion`). If it returns no key for such an event, or throws,
+   * the deletion is not copied to the derived topic. Default: the key and the headers of the source event.
    */
   readonly labels?: ((event: TopicEvent<T>) => Pick<AppendOptions, "key" | "headers">) | undefined;
   /** The signal ends the derivation, as `close` does. Default: none. */
@@ -274,8 +274,9 @@ export interface DeriveOptions<T = unknown> {
 }
 
 /**
- * Returns the body of the result, as for `append`, or undefined if the event has no result. `DELETION` deletes the
- * result's key. The function does not get events with `isDeletion`.
+ * Returns the body of the result, as for `append`, or undefined if the event has no result. Return the constant
+ * `DELETION` to delete the result's key from the derived table. The function is not called for source events that
+ * delete a key (`isDeletion`).
  */
 export type DeriveFunction<T = unknown> = (event: TopicEvent<T>) => unknown;
 
@@ -330,7 +331,7 @@ export interface WorkEvent<T = unknown> extends Content<T> {
   readonly id: string;
   /** The Unix time in ms at which the event was appended, by the writer's clock. */
   readonly time: number;
-  /** The first attempt has the number 1. The count may begin again if another keeper takes over. */
+  /** The first attempt has the number 1. The count may begin again if another keeper becomes the group's leader. */
   readonly attempt: number;
   /** The signal aborts when `timeoutMs` is over, or when the node has stopped waiting for the handler. */
   readonly signal: AbortSignal;

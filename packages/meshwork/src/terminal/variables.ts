@@ -131,7 +131,7 @@ export const COMMAND_VARIABLES = {
   MESH_DEMO_SHOP: {
     unit: "0 or 1",
     default: "0",
-    text: "With 1, the node runs its part of the demo's table, group and devices. `mesh up` sets it.",
+    text: "With 1, the node takes part in the demo's shop, which has a table of prices, print jobs and MQTT devices. `mesh up` sets it.",
   },
   MESH_TRAFFIC: {
     unit: "0 or 1",

@@ -7,8 +7,9 @@ export interface IncomingRequest extends Content {
   /**
    * The caller. The connection proves its `id`. The `name` is undefined if this node does not know the caller yet. The
    * `type` is set only if a pass of this mesh proves it, so a handler can rely on it. A caller from a linked mesh has
-   * `guest` instead of `type`, and its `mesh` and `name` begin with the name of the link. `guest.via` names the
-   * backbone that vouches for a mesh without a link. See docs/how-to/connect-meshes.md.
+   * `guest` instead of `type`, and its `mesh` and `name` begin with the name of the link. If the caller's mesh is
+   * connected through a backbone instead of a direct link, `guest.via` names that backbone. See
+   * docs/how-to/connect-meshes.md.
    */
   readonly from: {
     readonly id: string;

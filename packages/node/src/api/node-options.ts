@@ -35,8 +35,8 @@ export interface NodeOptions {
    */
   readonly bind?: string;
   /**
-   * Up to 8 addresses (`host:port`) at which other nodes reach this node. You need them behind port forwarding, for example in a container. The word
-   * `bound` adds the addresses on which the node listens. Default: MESH_ADVERTISE, then the addresses on which it listens.
+   * Up to 8 addresses (`host:port`) at which other nodes reach this node. You need them behind port forwarding, for example in a container. In this
+   * list, the entry `bound` stands for the addresses on which the node listens. Default: MESH_ADVERTISE, then the addresses on which it listens.
    */
   readonly advertise?: readonly string[];
   /**
@@ -60,9 +60,9 @@ export interface NodeOptions {
    */
   readonly backbone?: string;
   /**
-   * A ticket from `mesh invite`, with which the node joins a closed mesh. It contains the mesh, the seeds and usually the type. A later start needs
-   * only the same data directory. Further tickets admit the node to meshes that it observes. See docs/how-to/close-a-mesh.md. Default: MESH_TICKET,
-   * then none.
+   * A ticket from `mesh invite`, with which the node joins a closed mesh. It contains the mesh, the seeds and usually the type. Later starts need no
+   * ticket, because the pass is in the data directory. To observe other closed meshes, add a ticket for each of them. See
+   * docs/how-to/close-a-mesh.md. Default: MESH_TICKET, then none.
    */
   readonly ticket?: string | readonly string[];
   /**

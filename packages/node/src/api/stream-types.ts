@@ -27,8 +27,9 @@ export interface OpenStreamOptions {
 }
 
 /**
- * Serves a byte stream. If the handler returns a promise, the stream ends when the promise and any piped source have finished. Otherwise the program ends the
- * stream. If the handler or a piped source fails, the peer's end fails with MESH_E_HANDLER_FAILED.
+ * Serves a byte stream. If the handler returns a promise, the stream ends when the promise and any piped source have
+ * finished. If the handler returns no promise, your code has to end the stream itself. If the handler or a piped source
+ * fails, the peer's end fails with MESH_E_HANDLER_FAILED.
  */
 export type StreamHandler = (stream: Duplex, incoming: IncomingStream) => unknown;
 

@@ -198,8 +198,8 @@ export interface MeshNode {
    */
   readonly seed: string;
   /**
-   * The time from the start of the process until the node was ready. In a shared process, it counts from the call of
-   * `startNode`.
+   * The time from the start of the process until the node was ready. With the option `sharedProcess`, it counts from
+   * the call of `startNode`.
    */
   readonly bootMs: number;
   /** The id of the trace of the node's start, for `mesh trace`. It has 32 hex digits. */
@@ -213,7 +213,10 @@ export interface MeshNode {
   handle(operation: string, handler: Handler): () => void;
   /** Sends a request and waits for the reply. Rejects with a `MeshError` if there is none, or if the handler fails. */
   request(target: Target, operation: string, body?: unknown, options?: RequestOptions): Promise<Reply>;
-  /** Sends a message without a reply. Resolves when QUIC has taken it. The message arrives at most once, and may be lost. */
+  /**
+   * Sends a message without a reply. Resolves when the message is in the connection's send buffer. The message arrives
+   * at most once, and may be lost.
+   */
   send(target: Target, operation: string, body?: unknown, options?: SendOptions): Promise<void>;
   /**
    * Sends a message to the nodes that subscribe to the topic at this moment, including this node. The message is not
@@ -254,8 +257,8 @@ export interface MeshNode {
   /**
    * Calls `result` for each event of one topic, and stores the return values in another topic. All readers see the
    * results in the same order. Each result is stored once, even after a crash, provided that a keeper with the earlier
-   * results can be reached. If the function throws, it gets the same event again. Resolves when a keeper has said where
-   * to resume.
+   * results can be reached. If the function throws, it gets the same event again. Resolves when the node has learned
+   * from a keeper which source events already have results.
    */
   derive<T = unknown>(options: DeriveOptions<T>, result: DeriveFunction<T>): Promise<DerivedTopic>;
   /** The roster, which lists all sites of the mesh, including offline sites. See docs/how-to/sites.md. */
@@ -308,9 +311,9 @@ export interface MeshNode {
    */
   directoryOf(target: Target, options?: RequestOptions): Promise<readonly RemoteDirectoryEntry[]>;
   /**
-   * Takes a CPU profile of a node's process. `durationMs` is from 100 to 60,000.
-   * The call takes up to twice as long, because the node first reads its counters without the profiler for the same time (20 s at most).
-   * Throws MESH_E_REFUSED if the node does not allow profiles, and MESH_E_OVERLOADED during or shortly after another profile.
+   * Takes a CPU profile of a node's process. `durationMs` is from 100 to 60,000. The call takes up to twice as long,
+   * because the node first measures its load without the profiler for the same time (20 s at most). Throws
+   * MESH_E_REFUSED if the node does not allow profiles, and MESH_E_OVERLOADED during or shortly after another profile.
    */
   profileOf(
     target: string,
@@ -341,13 +344,13 @@ export interface MeshNode {
 /** In all these methods, `mesh` is this node's mesh by default. */
 export interface AdmissionControl {
   /**
-   * Returns how the mesh treats a node without a pass: it admits the node (`open`), admits and marks it (`ask`), or
-   * refuses it (`closed`).
+   * Returns how the mesh treats a node without a pass: it admits the node (`open`), admits it but lists it as having no
+   * pass (`ask`), or refuses it (`closed`).
    */
   modeOf(mesh?: string): "open" | "ask" | "closed";
   /**
-   * Returns the newest charter, the signed document that holds the mesh's mode. Returns undefined if the mesh has no
-   * authority.
+   * Returns the newest charter, the signed document that says whether the mesh is open or closed. Returns undefined if
+   * the mesh has no authority.
    */
   charterOf(mesh?: string): SignedCharter | undefined;
   /**
@@ -369,13 +372,13 @@ export interface AdmissionControl {
   /** Returns a ticket for `startNode`. Throws MESH_E_AUTHORITY if this node may not invite others. */
   invite(options?: InviteOptions): string;
   /**
-   * Applies a signed document (a charter, links, rules or a page of revocations), and passes it on to the other
+   * Applies a signed document (a charter, links, rules or a list of revoked nodes), and passes it on to the other
    * members. Ignores a document that another authority has signed.
    */
   publish(charter: Uint8Array): void;
   /**
-   * Returns the valid pass of a live member or of this node. Returns undefined if the member has no pass, which the
-   * modes `open` and `ask` allow.
+   * Returns the valid pass of a live member or of this node. Returns undefined if the member has no pass, which is
+   * possible as long as the mesh is not closed.
    */
   passOf(id: string): PassInfo | undefined;
   /**
@@ -428,14 +431,20 @@ export interface RemoteDirectoryEntry {
   readonly type: string;
   /** The addresses that the member has announced. */
   readonly addresses: readonly string[];
-  /** The URL of the member's relay. Only replies to filtered queries contain it. */
+  /**
+   * The URL of the member's relay. It is present only when a node searches for certain members, and not when it asks
+   * for the whole directory.
+   */
   readonly relayUrl?: string;
   /**
    * The node that serves the member's relay. Only nodes of linked meshes get this field, because they have to connect
    * to that node first.
    */
   readonly relayNode?: { readonly id: string; readonly addresses: readonly string[] };
-  /** The member's tags. Only replies to filtered queries contain them. */
+  /**
+   * The member's tags. They are present only when a node searches for certain members, and not when it asks for the
+   * whole directory.
+   */
   readonly tags?: Readonly<Record<string, string>>;
   /** The time since the answering node last received the member's record. */
   readonly ageMs: number;

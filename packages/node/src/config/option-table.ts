@@ -73,7 +73,7 @@ export const OPTIONS = {
     variable: "MESH_ADVERTISE",
     unit: "host:port,…",
     default: "the addresses on which it listens",
-    text: "Up to 8 addresses (`host:port`) at which other nodes reach this node. You need them behind port forwarding, for example in a container. The word `bound` adds the addresses on which the node listens.",
+    text: "Up to 8 addresses (`host:port`) at which other nodes reach this node. You need them behind port forwarding, for example in a container. In this list, the entry `bound` stands for the addresses on which the node listens.",
   },
   seeds: {
     kind: "list",
@@ -112,7 +112,7 @@ export const OPTIONS = {
     variable: "MESH_TICKET",
     unit: "ticket,…",
     default: "none",
-    text: "A ticket from `mesh invite`, with which the node joins a closed mesh. It contains the mesh, the seeds and usually the type. A later start needs only the same data directory. Further tickets admit the node to meshes that it observes. See docs/how-to/close-a-mesh.md.",
+    text: "A ticket from `mesh invite`, with which the node joins a closed mesh. It contains the mesh, the seeds and usually the type. Later starts need no ticket, because the pass is in the data directory. To observe other closed meshes, add a ticket for each of them. See docs/how-to/close-a-mesh.md.",
   },
   authority: {
     kind: "paths",

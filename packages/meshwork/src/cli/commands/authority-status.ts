@@ -16,7 +16,7 @@ export function addAuthorityStatus(parent: Command, context: CommandContext): vo
     .addHelpText(
       "after",
       `
-Column PASS shows the type that the pass admits. Observers are not listed, because they publish no record.
+In the output, the column PASS shows the node type that each member's pass names. Observers are not listed, because they publish no record.
 Exit code 3: no member could be reached, and only the file's content is shown.
 ${examples(["mesh authority status", "mesh authority status mesh1 --json"])}`,
     )

@@ -38,7 +38,7 @@ export function addEvents(program: Command, context: CommandContext): void {
     .addHelpText(
       "after",
       `
-A single node reports a suspicion; the event names that node. A death applies to the whole mesh and names the nodes that signed it.
+A suspicion is the view of a single node, which the event names. A death applies to the whole mesh and names the nodes that signed it.
 Times come from the console's clock. With --json, each event is one line of JSON.
 ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --mesh mesh2 --json | jq -r 'select(.kind == \"node.dead\").node'"])}`,
     )

@@ -77,8 +77,9 @@ export function addRules(program: Command, context: CommandContext): void {
       "after",
       `
 The mesh's authority signs the rules, and every node enforces them, even offline. The longest match applies: logs.web, then logs.*, then *.
-A flag changes only its own part of a rule. A new rule begins as a copy of the pattern that covered its topic. Lists of types need a closed mesh.
-Before it signs, the command names the members that lose a right, and on a terminal it asks for confirmation. Afterwards it names the members that lack the rules.
+A flag changes only its own part of a rule. A new rule begins as a copy of the rule that applied to its topic before, such as the rule of *.
+Only a closed mesh can restrict a topic to certain node types.
+Before it signs, the command names the members that lose a right, and on a terminal it asks for confirmation. Afterwards it names the members that have not received the new rules yet.
 Exit code 3: no member could be reached, and a change is only saved beside the authority's file.
 ${examples([
   "mesh rules",

@@ -90,7 +90,7 @@ export function addSites(program: Command, context: CommandContext): void {
       return useNode(context, flags, (node, mesh) => expectOf(context, node, { ...flags, mesh }, whom, change));
     });
 
-  addPart("retire", "stop expecting sites; a site that returns is listed again", ["mesh sites retire Paris"])
+  addPart("retire", "mark sites as gone for good; a site that returns is listed again", ["mesh sites retire Paris"])
     .argument("<site...>", SITE)
     .action((given: string[], flags: NodeFlags) =>
       useNode(context, flags, async (node, mesh) => {
