@@ -298,8 +298,8 @@ export class EpochClock {
 
   /** Converts a recent reading of the monotonic clock into the time since the epoch, in ms. */
   at(monotonicMs: number): number {
-    // The process may pause between the readings of the two clocks. The offset is therefore
-    // corrected only if the wall clock disagrees with both monotonic readings.
+    // The process may pause between two clock readings, which would look like drift. So the monotonic clock is read
+    // before and after the wall clock, and the offset is corrected only if the wall time lies outside that interval.
     const beforeMs = this.#monotonicMs();
     const trueMs = this.#wallMs() - this.#offsetMs;
     const afterMs = this.#monotonicMs();

@@ -64,7 +64,8 @@ export class MetricSink {
     const body = ProtobufMetricsSerializer.serializeRequest(metrics);
     if (body === undefined || performance.now() < this.#notBeforeMs) return done;
     const outcome = await this.route.post(body);
-    // Does not wait for the delivery. If it fails, the next export contains the same counts.
+    // Do not wait for the fallback route. Counters are cumulative, so if this batch is lost, the next export includes
+    // its counts.
     if (outcome === undefined) void this.route.offer(body);
     if (outcome === undefined || outcome.kind === "accepted") return done;
     if (outcome.kind === "unavailable") this.#notBeforeMs = performance.now() + (outcome.retryAfterMs ?? 0);

@@ -24,8 +24,8 @@ import { type EncodedSpans, encodeSpans, joinSpans, requestOf } from "./span-gro
 import type { ExportReport, SinkLimits, TelemetrySink } from "./types.js";
 
 /**
- * Spans are encoded in groups of this size. Encoding a group takes about 0.07 ms, which is less than a node waits for
- * the answer to a request.
+ * Spans are encoded in groups of this size. Encoding a group takes about 0.07 ms, so it fits into the time that a node
+ * spends waiting for a reply.
  */
 const GROUP_SPANS = 8;
 /** The most spans in one export request. A request with 512 spans has about 130 kB. */
@@ -267,9 +267,9 @@ export class SpanOutbox implements SpanProcessor {
   }
 
   /**
-   * The number of spans for which a flush no longer waits. This normally includes spans that await a retry, so that a
-   * flush does not wait for an unavailable collector. Such spans are excluded while the fallback route is in use. They
-   * are also excluded during a shutdown, which waits out a pause that the collector has asked for.
+   * The number of spans for which a flush no longer waits: exported spans, lost spans, and normally also spans that
+   * await a retry. So a flush does not wait for an unavailable collector. It does wait for retries while the fallback
+   * route is in use, and during a shutdown.
    */
   get #settled(): number {
     const waits = this.#isEnding || this.route.isAway;

@@ -259,7 +259,7 @@ export class TopicPeerHandlers {
     if (rights.ownRefusal(key, "writers") !== undefined)
       throw new MeshError("MESH_E_REFUSED", `the rule for ${key} names no keepers, so this one may not append to it`);
     const topic = this.#topics.at(key);
-    // The slot is held until the append ends, because the append opens the log.
+    // If the log is not open yet, the append opens it. So the slot for opening a topic is held until this call ends.
     if (replicas.ready(key) === undefined) await share.queue("topicOpenings", 1);
     share.checkOpen();
     await reserve.check(key);

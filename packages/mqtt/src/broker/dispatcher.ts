@@ -251,8 +251,8 @@ export class Dispatcher {
       const { message, eventId } = delivery;
       if (changedAtMs !== undefined && this.isReplaced(message, eventId!, changedAtMs)) replaced.push(message.topic);
       else session.outbox.queue.add(delivery, session.behind && since);
-      // A message that the last connection left unacknowledged is always resent, because the client may have received
-      // it.
+      // A message that the last connection left unacknowledged is resent even if it is outdated, because the client may
+      // already hold its packet id. If another hub has changed the retained message last, offer that change afterwards.
       const isLeftover = changedAtMs === undefined && message.retain && delivery.qos > 0;
       if (isLeftover && !this.retained.isChangedHere(message.topic)) replaced.push(message.topic);
     }
@@ -271,8 +271,8 @@ export class Dispatcher {
   *#deliveriesOf(session: Session, filter: string, sources: readonly Iterable<Message | undefined>[]) {
     for (const messages of sources) {
       for (const message of messages) {
-        // `filter` can also be a single topic from a stored session. Send it only if a current subscription still
-        // matches.
+        // For a resumed session, `filter` can be the topic of an unacknowledged retained message rather than a
+        // subscription's filter. That message is sent only if one of the session's subscriptions still matches it.
         const own = session.subscriptions.get(filter);
         const subscriptions = message === undefined ? [] : own ? [own] : this.subscriptions.of(session, message.topic);
         if (message === undefined) yield undefined;

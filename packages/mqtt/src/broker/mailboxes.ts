@@ -51,7 +51,10 @@ export interface Missed {
   readonly letters: readonly Letter[];
   /** Whether `letters` includes all pending retained messages that the stored session lists. */
   readonly hasLeftovers: boolean;
-  /** The events that precede all buffered messages in `letters`. */
+  /**
+   * The position at which the mailbox began to collect messages. Missed events up to this position must be sent before
+   * `letters`.
+   */
   readonly since: Position;
 }
 

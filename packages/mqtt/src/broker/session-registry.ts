@@ -232,8 +232,8 @@ export class SessionRegistry {
     if (!this.connected.delete(session)) return;
     const subscriptions = [...session.subscriptions.values()];
     const own = new Set(pinned.values());
-    // Finish the QoS 2 searches for retained messages now. A restarted search would repeat messages that the client
-    // already has.
+    // A search for a subscription's retained messages starts over when the client reconnects, and so repeats messages.
+    // QoS 2 allows no duplicates, so finish those searches now.
     if (isLasting) session.outbox.queue.unroll((filter) => session.subscriptions.get(filter)?.qos === 2);
     for (const each of session.outbox.unconfirmed) if (!own.has(each)) each.share?.onEnd?.(false);
     const settle = (error?: unknown) => {

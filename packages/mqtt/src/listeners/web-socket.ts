@@ -117,8 +117,8 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
         webSocket.pause();
         void turn.then(() => {
           waitingForTime.delete(webSocket);
-          // Charge the next read in advance, because it cannot be interrupted. Otherwise all of a user's sockets would
-          // be read in one turn.
+          // A read cannot be interrupted, so charge its CPU time in advance, estimated from the previous read.
+          // Otherwise all of the user's paused sockets would resume in the same turn.
           spend(FRAME_MS * framesOfRead);
           if (stream.readableLength < stream.readableHighWaterMark) webSocket.resume();
         });

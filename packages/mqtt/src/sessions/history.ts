@@ -55,8 +55,8 @@ export class History {
   start(stored: Position): void {
     const { store, self, directory } = this.#options;
     const note = store.readNote<Note>(BEGUN);
-    // A hub may have run before without storing its first start time, if it had an earlier version or was killed during
-    // its first start.
+    // Stored sessions or own events also show that the hub has run before. The time of its first start is missing if it
+    // ran an earlier version, or was killed during that start.
     const hasServed = note !== undefined || store.count > 0 || stored.endsOf(writerOf(self)).length > 0;
     const isKnown = hasServed && (stored.count > 0 || (note !== undefined && store.isOfThisDisk));
     this.#events = new Position(new Incarnations(stored.incarnations));

@@ -187,7 +187,8 @@ export class Outbox {
   }
 
   /**
-   * Frees the packet ids of earlier events that have expired. Call this when the session has caught up with the log.
+   * Frees the packet ids of an earlier connection whose messages were not queued again, for example because they have
+   * expired. Call this when the session has caught up with the log.
    */
   forgetEarlier(): void {
     const { earlier } = this.#options;

@@ -17,8 +17,8 @@ import type { HubLimits } from "../limits.js";
 import { bytesOf, type Delivery, hasEvent } from "./delivery.js";
 
 /**
- * The most events in the queue; further events wait in the log. Each queued event is a gap in the session's stored
- * position.
+ * The most events in the queue; further events wait in the log. The limit keeps the session's stored position small, in
+ * which each queued event is a gap.
  */
 const MAX_EVENTS = 1_000;
 const MAX_LATEST = 50_000;

@@ -91,7 +91,7 @@ export class SessionStore {
   async start(): Promise<void> {
     await this.#values.start();
     this.isOfThisDisk = this.#values.wasOnDisk;
-    // If events have already been restored, the listener is called at once. It is not needed afterwards.
+    // This is a one-time check: the listener is called at once if other nodes have already restored this node's events.
     const stopListening = this.#options.topic.onOwnEventsRestored(() => {
       this.isOfThisDisk = false;
     });
@@ -108,8 +108,8 @@ export class SessionStore {
   }
 
   /**
-   * The current time, but never earlier than the newest record. A clock without a battery can start in 1970, and
-   * sessions must not expire when it is corrected.
+   * The current time, but never earlier than the newest record. A clock without a battery can start in 1970. A session
+   * that ended with such a timestamp would expire as soon as the clock is corrected.
    */
   get nowMs(): number {
     return Math.max(Date.now(), this.#values.latestMs);

@@ -275,7 +275,7 @@ export class Session {
       retained: [...retained].join().length <= MAX_RETAINED_CHARS ? [...retained] : ["#"],
       ...(shares.length > 0 && { shares: shares.map(([packetId]) => packetId) }),
       released: this.releasedN,
-      // Unacknowledged messages are left out, because the client resends them.
+      // Messages for which the hub may not have sent a PUBREC yet are left out, because the client resends them.
       received: [...this.received].flatMap(([packetId, { n, isRecalled }]) =>
         n === undefined || isRecalled ? [] : [[packetId, n] as const],
       ),

@@ -260,7 +260,7 @@ export class TestClient {
     const topic = body.toString("utf8", 2, at);
     const packetId = qos === 0 ? 0 : body.readUInt16BE(at);
     if (qos > 0) at += 2;
-    // Tests use fewer than 128 bytes of properties.
+    // The tests use fewer than 128 bytes of properties, so the length of the properties fits into one byte.
     if (this.#version === 5) at += 1 + body[at]!;
     this.got.push(`${topic} ${body.toString("utf8", at)}`);
     this.packetIds.push(packetId);

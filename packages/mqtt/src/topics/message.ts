@@ -33,8 +33,9 @@ export interface Message {
   readonly sender: string | undefined;
   readonly properties: Properties;
   /**
-   * The timestamp of a retained will. It duplicates the event's `changedAtMs`, which the jobs of a shared subscription
-   * do not carry.
+   * Set only for a retained will, which is backdated to when its client was last heard (`RetainedMessages.begin`). Hubs
+   * use this time to decide whether another retained message has replaced the will. The event's `changedAtMs` has the
+   * same value, but the jobs of a shared subscription do not carry that field.
    */
   readonly datedMs?: number | undefined;
 }

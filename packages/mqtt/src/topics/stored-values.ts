@@ -223,8 +223,8 @@ export class StoredValues {
   }
 
   /**
-   * Applies a change, and returns the key's newest value, which may be a different one. Returns undefined if there is
-   * no room.
+   * Applies a change, and returns the key's newest value. That is the existing value if the change is older. Returns
+   * undefined if there is no room.
    */
   take(key: string, value: Value): Value | undefined {
     if (value.changedAtMs <= MAX_TIME_MS) this.#latestMs = Math.max(this.#latestMs, value.changedAtMs);
@@ -252,9 +252,9 @@ export class StoredValues {
   }
 
   /**
-   * Frees memory by forgetting deletions and expired values. They only guard against older changes that arrive late,
-   * which is rare. A sweep visits all values, so sweeps are rate-limited. Returns false if it is too early for another
-   * sweep.
+   * Frees memory by forgetting deletions and expired values. These entries are needed only in the rare case that an
+   * older change of their key arrives late. A sweep visits all values, so sweeps are rate-limited. Returns false if it
+   * is too early for another sweep.
    */
   sweep(except?: string): boolean {
     const startMs = performance.now();

@@ -56,7 +56,7 @@ test("a mark names this process, but no earlier or later one with its pid", () =
   expect(isRunning(mark)).toBe(true);
   expect(isRunning(parseMark(JSON.parse(JSON.stringify(mark))) ?? { pid: 1, start: "" })).toBe(true);
   expect(isRunning({ ...mark, start: "1@another boot" })).toBe(false);
-  // On Linux, two boots can start a process at the same tick.
+  // A process with the same pid and start tick, but from an earlier boot, must not count as running.
   const [ticks] = mark.start?.split("@") ?? [];
   if (process.platform === "linux") expect(isRunning({ ...mark, start: `${ticks}@another boot` })).toBe(false);
 });

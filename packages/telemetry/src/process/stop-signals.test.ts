@@ -4,7 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-/** The program reports over IPC, because the test varies its standard streams. */
+/**
+ * The test program. It reports its results over IPC, because each test case redirects its standard streams differently.
+ */
 const PROGRAM = `
 import { stopSignals } from "@meshwork/telemetry/process";
 const signals = stopSignals(process.argv[1] === "child");

@@ -54,11 +54,11 @@ const endUnlessHandled = (signal: NodeJS.Signals): void => {
 
 /**
  * Makes process 1 of a container exit on stop signals, as any other process does. The kernel ignores a SIGTERM that
- * process 1 does not handle. A program that is stopped while it starts would otherwise run until the end of its grace
- * period. bin/mesh.js does the same from its first line on.
+ * process 1 does not handle. Without this function, a container that is stopped before the program has installed its
+ * handlers would run until it is killed. bin/mesh.js installs such handlers too, as its first step.
  *
- * The function has no effect in other processes. It returns a cleanup function, which the caller must call once when it
- * has ended. `pid` is a parameter only for tests.
+ * The function has no effect in other processes. It returns a cleanup function, which the caller must call exactly
+ * once. `pid` is a parameter only for tests.
  */
 export function restoreDefaultSignals(pid: number = process.pid): () => void {
   if (pid !== 1) return () => {};

@@ -55,8 +55,8 @@ interface Running {
   /** Whether the read must be allowed by the `readers` of the topic's rule. */
   readonly isChecked: boolean;
   /**
-   * The read's position, or undefined if the read runs for a client or peer. Such positions are not tracked, because
-   * they can claim events that do not exist yet, and there can be thousands of them.
+   * How far the read has got. A later read with `last` treats these events as old. Undefined for reads of clients and
+   * peers, whose positions can claim events that do not exist yet, and of which there can be thousands.
    */
   readonly position: Position | undefined;
 }
