@@ -142,11 +142,12 @@ async function bundle() {
     mainFields: ["module", "main"],
     external: ["@number0/iroh"],
     minifySyntax: true,
-    // Keeps stacks readable: Node would print a line of 200 kB with each uncaught error.
+    // Keep the line breaks. Node prints the source line of an uncaught error, and a minified line would have 200 kB.
     minifyWhitespace: false,
     legalComments: "none",
     banner: {
-      // Some dependencies are CommonJS and call require() for Node's built-in modules. webpack replaces an imported createRequire() by nothing.
+      // Define require(), which some CommonJS dependencies call for Node's built-in modules. createRequire comes from
+      // getBuiltinModule, because webpack would remove an imported createRequire when a user bundles this package.
       js: 'const require=process.getBuiltinModule("module").createRequire((import.meta.dirname??__dirname)+"/");',
     },
     metafile: true,

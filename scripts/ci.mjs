@@ -12,8 +12,8 @@ import { CI_SUITES, FULL_SUITES, OTHER_NODES } from "./lib/suites.mjs";
 /** The number of suites that run at once. With only three, two cores would be idle for a quarter of the time. */
 const SLOTS = 4;
 /**
- * A machine on which `npm test` takes longer than this has no idle time to fill, so it runs one suite at a time. A
- * second suite would make nodes and pages miss their own deadlines there.
+ * If `npm test` takes more seconds than this, the machine counts as slow, and the other suites run one at a time. With
+ * parallel suites, nodes and browser pages would run into their timeouts on such a machine.
  */
 const SLOW_TEST_S = 300;
 

@@ -1,7 +1,8 @@
 /**
  * The `chaos-blind` suite of `npm run test:full` is a self-test of the chaos tests. It injects every fault (or the
- * given ones) while the nodes' detection is disabled. Each test must then fail, because no node has reported the fault.
- * If a test passes, or if a node still reports the fault, the verdict does not really depend on detection.
+ * given ones) while the nodes are prevented from reporting anything new. Each chaos test must then fail. If a chaos
+ * test passes, its verdict does not depend on what the nodes report. If a node still reports the fault, the blinding
+ * does not work. This suite fails in both cases.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";

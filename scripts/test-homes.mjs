@@ -1,9 +1,9 @@
 /**
- * The `homes` suite of `npm run test:full`. A real Home Assistant, a real Node-RED and 300 simulated devices use two linked hubs.
- * If the two programs cannot be installed, the suite is skipped.
+ * The `homes` suite of `npm run test:full`. A real Home Assistant, a real Node-RED and 300 simulated devices use two
+ * connected hubs. If the two programs cannot be installed, the suite is skipped.
  *
- * `MESH_PYTHON` names the Python for the installation. With `MESH_HOMES_MOSQUITTO=/usr/sbin/mosquitto`, one Mosquitto replaces both
- * hubs: a test that fails there too has a fault of its own.
+ * `MESH_PYTHON` names the Python for the installation. With `MESH_HOMES_MOSQUITTO=/usr/sbin/mosquitto`, one Mosquitto
+ * replaces both hubs. If a test also fails with Mosquitto, the bug is in the test and not in the hubs.
  */
 import { join } from "node:path";
 import { homePrograms } from "./lib/home-programs.mjs";

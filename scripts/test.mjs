@@ -52,7 +52,8 @@ const costs = Object.assign({}, ...measured);
 if (Object.keys(costs).length > 1) report.log(`\n${slowestFiles(costs).join("\n")}\n`);
 if (isRecording) recordCosts(costs);
 const exitCode = report.finish({ costs });
-// A run without tests usually means a mistyped file, but a change may really affect none.
+// A run without tests normally fails, because a file name was probably mistyped. With `changed` it succeeds, because a
+// change may affect no test.
 process.exitCode = isChange && runs.length === 0 ? 0 : exitCode;
 
 /** Removes a word from the arguments, and returns whether it was there. The words that remain go to vitest. */

@@ -1,9 +1,10 @@
 /**
- * Finds the processes between this one and the npm that called it. The set-up takes a while. If npm is killed meanwhile, nobody
- * could stop what we would start, so the job must not start. (Once `mesh up` runs, it watches its own ancestors.)
+ * Finds this process's ancestors, up to the npm process that started it. Installing and building takes a while. If npm
+ * is killed meanwhile, the requested script must not start, because the user could no longer stop it. (Once `mesh up`
+ * runs, it watches its own ancestors.)
  *
- * A process is identified by pid and start time, because pids are reused. On Linux the start time is `<clock ticks since boot>@<boot id>`, as in
- * packages/telemetry/src/process/identity.ts. Zombies count as dead.
+ * A process is identified by pid and start time, because pids are reused. On Linux the start time is `<clock ticks
+ * since boot>@<boot id>`, as in packages/telemetry/src/process/identity.ts. Zombies count as dead.
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";

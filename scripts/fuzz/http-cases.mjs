@@ -20,8 +20,9 @@ const PATHS = [
   "/api/%6eodes /api/nodes/% /api/nodes/%00 /api/nodes/%ff /api/nodes/%2e%2e%2f",
 ].flatMap((paths) => paths.split(" "));
 /**
- * Requests that start, stop or freeze processes, or wait for other nodes. A run would spend most of its time on them. It
- * therefore sends fewer, runs only two at a time (http.mjs), and mostly disconnects early, which is a useful case in itself.
+ * Matches the slow requests, which start, stop or freeze processes, or wait for other nodes. They would take up most of
+ * a run, so the fuzzer sends fewer of them, and only two at a time (http.mjs). It usually disconnects before the
+ * answer, which also tests how the console handles that.
  */
 const SLOW = /^(POST \/api\/nodes|DELETE \/api\/nodes|POST \/api\/send|GET \/api\/(directory|convergence))/;
 const SLOW_SHARE = 0.3;

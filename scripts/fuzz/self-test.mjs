@@ -8,13 +8,16 @@ import { fuzzOtlp } from "./otlp.mjs";
 import { judgeGrowth, MAX_HANDLE_GROWTH, MAX_HEAP_GROWTH_BYTES, MAX_RSS_GROWTH_BYTES } from "./vitals.mjs";
 import { fuzzWire } from "./wire.mjs";
 
-/** The maximum number of cases. With every seed, all planted faults are reached before this limit. */
+/**
+ * The maximum number of cases in a self-test. That is enough for the fuzzer to hit every injected fault, whatever the
+ * seed.
+ */
 const MAX_CASES = 10_000;
 const INTERNAL = JSON.stringify({ code: "MESH_E_INTERNAL", message: "planted", hint: "planted" });
 
 /**
- * The faults that the proxy injects, each by replacing a valid answer. `finds` matches the ids of the cases that must
- * report the fault (default `at`), and `body` receives the real body.
+ * The faults that the proxy injects. Each replaces the valid answer to the requests that match `at`. `body` turns the
+ * real body into the faulty one. The fuzzer must then report a failed case whose id matches `finds` (default `at`).
  */
 const HTTP_PLANTS = [
   { title: "a status 500 from one endpoint", at: /^GET \/api\/messages(\?|$)/, status: 500, body: () => INTERNAL },
@@ -53,7 +56,8 @@ export async function findPlantedAnswers({ url, token }, report, seed) {
     await session.close(found);
     await proxy.close();
     for (const plant of plants) reportCheck(report, `found: ${plant.title}`, isFound(plant, found.ids), found);
-    // Ignore failures of cases that hit a planted answer while they were testing something else.
+    // A case for another endpoint may also receive one of the proxy's faulty answers. Such a failure is not a false
+    // alarm.
     const isPlanted = (at) => found.reasons[at].includes("planted");
     const others = found.ids.filter((id, at) => !plants.some((plant) => names(plant, id)) && !isPlanted(at));
     reportCheck(report, `${fuzz.name} finds nothing else`, others.length === 0, found);

@@ -15,8 +15,8 @@ const MIN_SAMPLES = 10;
 const MB = 1_048_576;
 
 /**
- * The allowed heap growth beyond the growth of the process's bounded stores. Store growth is subtracted twice, because
- * a stored byte needs 1.7 bytes of heap.
+ * How much the heap may grow during a run. The process's bounded stores are allowed to fill up, so twice their growth
+ * is subtracted first. The factor is needed because a stored byte takes 1.7 bytes of heap.
  */
 export const MAX_HEAP_GROWTH_BYTES = 32 * MB;
 /** The allowed growth of resident memory, which includes uncollected garbage. */

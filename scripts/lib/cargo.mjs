@@ -38,8 +38,9 @@ export function buildCrate(cargo, directory, options = []) {
 }
 
 /**
- * Touches the sources if their content has changed, because cargo compares only modification times. It would skip
- * sources that are older than the last build, even if another checkout made that build.
+ * Updates the modification times of the sources if their content differs from the last build. All checkouts share one
+ * build cache, and cargo compares only modification times. It would therefore reuse a newer build that another checkout
+ * made from different sources.
  */
 function touchIfChanged(directory) {
   const sources = relative(process.cwd(), join(directory, "src"));

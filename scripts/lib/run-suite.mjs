@@ -13,7 +13,10 @@ const MOST_FAILURES = 10;
 const LONGEST_FAILURE = 300;
 const SUMMARY = /^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/;
 
-/** The part of `endedChildrenSeconds` that belongs to suites that have ended. */
+/**
+ * The CPU time that has already been attributed to finished suites. The next suite to finish is charged with the rest
+ * of `endedChildrenSeconds`.
+ */
 let accountedSeconds = 0;
 
 /**

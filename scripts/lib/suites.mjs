@@ -136,8 +136,8 @@ const PACKAGE_INPUTS = [...BUILD_INPUTS, "packages", "examples", ":!*.test.ts", 
 /** The unit tests of every package depend on these files. */
 const UNIT_INPUTS = ["packages/protocol", "package-lock.json", "vitest.config.ts", "tests/kit", "scripts/test.mjs"];
 /**
- * Limits the suite `native` to tests/native/ if the native library exists, because `test` has then already run the
- * transport's tests on it.
+ * If the native library exists, the suite `test` already runs the transport's tests on it. The suite `native` then runs
+ * only tests/native/.
  */
 const NATIVE_TESTS = existsSync(NATIVE_LIBRARY) ? ["--", "tests/native/"] : [];
 /** These tests show the page with a fake console, so they need no cluster. */

@@ -37,8 +37,9 @@ export const workspaceSources = {
 const LIST = /^(import|export) \{([^}]*)\} from "([^"]+)";/gm;
 
 /**
- * Rewrites imports so that each value comes from the file that defines it, and not from its package's index. esbuild
- * puts all files behind an index into the same chunks, so every command would otherwise load the code of nodes.
+ * Rewrites imports so that each value comes from the file that defines it, and not from its package's index. When
+ * splitting chunks, esbuild treats an import of an index as an import of the whole package. Every command would then
+ * load all the code for running a node.
  */
 const withDirectImports = (text) =>
   text.replace(LIST, (statement, keyword, list, from) => {

@@ -1,6 +1,11 @@
-/** Finds and describes the run that repeats a failed seed alone. */
+/**
+ * Helps to reproduce a failed simulation: it builds the command line for a single seed, and selects that seed's tasks.
+ */
 const SIZED = ["boot", "membership", "scale"];
-/** Options that select how much runs. The other words of a command select what runs. */
+/**
+ * The options that set the number and the size of the simulations. `replayLine` removes them, and adds the values of
+ * the one simulation to repeat.
+ */
 const AMOUNTS = ["--nodes", "--meshes", "--first", "--seeds", "--seed", "--workers"];
 
 export function replayLine(command, args, { seed, nodes, meshes, observers = 0 }) {

@@ -1,7 +1,7 @@
 /**
  * `npm run sim -- scale` simulates boot, broadcast, a failure of 30 % of the nodes, and recovery, in two sizes. With
- * 2,000 nodes, every node has a directory. With 10,000 nodes, 500 of them have a directory of those 500. A run needs at
- * most 12 GB of memory.
+ * 2,000 nodes, every node keeps a directory. With 10,000 nodes, only 500 keep a directory, in which they list each
+ * other, and the rest only gossip. A run needs at most 12 GB of memory.
  */
 import { LIMITS } from "./cost.mjs";
 
@@ -12,9 +12,9 @@ const SIZES = [
 const TARGETS = {
   connectedMs: 30_000,
   /**
-   * The time limits for recovering from a mass crash. `everywhere` applies if all nodes have a directory, and `among`
-   * if only some do. In the second case, few crashed members have a neighbour that can declare them dead, so only the
-   * slower periodic checks find them.
+   * The time limits for recovering from a mass crash. `everywhere` applies if all nodes keep a directory, and `among`
+   * if most nodes only forward gossip. A node without a directory cannot declare its neighbour dead, so in the second
+   * case most deaths are found only by the slower periodic checks.
    */
   wholeMs: { everywhere: 60_000, among: 120_000 },
   maxRssBytes: LIMITS.scale.peakBytes,

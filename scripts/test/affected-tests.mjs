@@ -21,7 +21,10 @@ import { posix } from "node:path";
 export const MINUTE = { processorSeconds: 80, seconds: 280 };
 /** A change of these files, or of a file that they use, can affect every test. */
 const SETTINGS = /^(package(-lock)?\.json|tsconfig[^/]*\.json|vitest[^/]*\.ts|scripts\/build\.mjs)$/;
-/** Integration tests start programs that are built from these files, which no import shows. */
+/**
+ * Matches the sources of the programs that integration tests start. The tests do not import these files, so the import
+ * graph misses this dependency.
+ */
 const PROGRAM_SOURCE = /^packages\/(?!simulator\/|iroh-native\/src\/|.*\.test\.tsx?$|.*\/testing\/)/;
 
 /**
@@ -58,8 +61,8 @@ export function affectedTests(changed, { tests, users, capabilities, costOf }, b
     return changed.some((file) => sources.some((source) => file.startsWith(source))) ? 4 : 5;
   };
   /**
-   * Returns a test's distance from the change. A unit test uses the distance of its folder. An integration test uses
-   * its own, because all integration tests share one folder.
+   * Returns how many folder boundaries lie on the import path from a test to the change. A unit test gets the smallest
+   * distance of any file in its folder. That rule is not used for integration tests, because they all share one folder.
    * @param {string} test
    */
   const distanceOf = (test) =>

@@ -64,7 +64,8 @@ test("nodes: shows the API's metrics, with budgets and frames by kind", async ()
     await expect.poll(() => row.textContent()).toMatch(/\d\.\d+ \/ [124].*MiB \/ /);
     expect(await textOf(page, `frames-gossip-rx-${name}`)).toMatch(/^[\d,]+$/);
   }
-  // A total on the page lies between two API answers, one before and one after.
+  // The total keeps growing. The page's value must therefore lie between the values that the API returns before and
+  // after the page is read.
   const [one] = nodes;
   const shown = async () => Number((await textOf(page, `tx-total-${one!.name}`)).replaceAll(",", ""));
   await expect.poll(shown).toBeGreaterThanOrEqual(one!.framesSent!);

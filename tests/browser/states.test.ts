@@ -410,7 +410,8 @@ describe("members' states", () => {
     expect(new Set([strokes.alive, strokes.suspected, strokes.dead, strokes.left].map((arcs) => arcs?.[0])).size).toBe(
       4,
     );
-    // If nodes disagree, each state has an arc. The console's own view comes first.
+    // If nodes disagree about a member's state, the ring on its card has one arc for each state. The first arc shows
+    // the state that the console sees.
     expect(strokes.suspected).toEqual([strokes.suspected?.[0], strokes.alive?.[0]]);
     expect(strokes.doubted).toEqual([strokes.alive?.[0], strokes.suspected?.[0]]);
     expect(await textOf(page, `card-${suspected.name}`)).toMatch(new RegExp(`suspected ${AGE}`));

@@ -145,7 +145,7 @@ test("views that the stream feeds send no requests while no member joins or leav
   };
   const traces = await open("traces");
   for (const tab of ["directory", "boot"]) await open(tab, name!);
-  // The stream does not carry the figures of topics, so the views of topics have to ask for them.
+  // The views of topics are left out. They have to poll, because the console's stream carries no statistics of topics.
   for (const tab of ["timeline", "alerts", "runtime", "chaos", "tests"]) await open(tab);
   await traces.getByRole("button", { name: "Show newer traces" }).waitFor();
   const askedInAWhile = async () => {
@@ -197,7 +197,8 @@ test("timeline: the slider moves the map back and forth in time, and events can 
   await page.getByTestId("lane-filter-joins").uncheck();
   await expect.poll(() => page.getByTestId("mark-joins").count()).toBe(0);
   await expect.poll(() => page.url()).toMatch(/\?lanes=suspicions-deaths-/);
-  // Nodes report their links while a page is open, as this one is now.
+  // The console collects the nodes' neighbours only while a page is open. This test has a page open, so the neighbours
+  // at this moment are known.
   const other = await openLive(shared, "timeline", {}, `?at=${Date.now()}`);
   await expect.poll(() => textOf(other, "links-from")).toBe("Links as the nodes reported them.");
   expect(page.faults).toEqual([]);

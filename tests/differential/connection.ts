@@ -26,9 +26,12 @@ export class Connection {
   ignoresMessages = false;
   readonly #options: ConnectionOptions;
   readonly #socket: Socket;
-  /** The broker has yet to complete these requests. CONNECT has the id 0. */
+  /**
+   * The packet ids of the client's requests that the broker has not fully acknowledged yet. CONNECT is tracked under
+   * the id 0.
+   */
   readonly #requests = new Set([0]);
-  /** The client has yet to complete these messages of the broker. */
+  /** The packet ids of received messages that the client has not fully acknowledged yet. */
   readonly #inFlight = new Set<number>();
   #heldAcknowledgements: Packet[] | undefined;
   #lastId = 0;

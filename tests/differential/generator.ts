@@ -38,7 +38,10 @@ class Generator {
   readonly #steps: Script["steps"][number][] = [];
   readonly #witness: Actor;
   readonly #ordinary: Actor[];
-  /** These clients can join the shared subscription. They have equal options, so it does not matter who gets a message. */
+  /**
+   * The clients that can join the shared subscription. Brokers may choose different clients for a message. All these
+   * clients have the same options, so the delivered message looks the same whichever client is chosen.
+   */
   readonly #members: Actor[];
   readonly #shared: Subscription;
 
@@ -178,7 +181,8 @@ class Generator {
 
   #moveMember(member: Actor): void {
     const random = this.#random;
-    // MQTT 3.1.1 has no identifiers that tell shared messages from ordinary ones.
+    // Only an MQTT 5 client may also have ordinary subscriptions. The test tells shared from ordinary messages by their
+    // subscription identifiers, which MQTT 3.1.1 lacks.
     if (member.version === 5 && random.chance(0.15)) this.#subscribe(member);
     else if (member.isInGroup && random.chance(0.4)) this.#publish(member);
     else {
@@ -213,8 +217,9 @@ class Generator {
   }
 
   /**
-   * Ends the script. All clients reconnect, and the client `WITNESS` fetches the retained messages. A final message
-   * then reveals any unexpected messages, because they arrive before it.
+   * Adds the script's last steps. All clients reconnect, and the client `WITNESS` fetches the retained messages. Then a
+   * final message is published. Any stray message would arrive before that final message, so the comparison cannot miss
+   * it.
    */
   #finish(): void {
     for (const actor of this.#ordinary) {

@@ -9,7 +9,10 @@ import { reasonCodesOf } from "./reason-codes.js";
 
 export interface Received {
   readonly topic: string;
-  /** The message's name, length and hash stand for the payload. An empty payload is an empty string. */
+  /**
+   * A summary of the payload, made of the test message's name, its length and its hash. It is an empty string for an
+   * empty payload.
+   */
   readonly payload: string;
   readonly qos: number;
   readonly retain: boolean;

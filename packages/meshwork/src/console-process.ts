@@ -25,7 +25,8 @@ parent?.onConnection((socket) => service.accept(socket));
 try {
   const { node, url, port } = await service.start();
   if (!shutdown.requested) {
-    // Reports `ready` first: the launcher starts the nodes when the console listens, and they need it as their seed.
+    // Report `ready`, which includes this node's seed, before `listening`. The launcher starts the other nodes as soon
+    // as the console listens, and they need that seed.
     await parent?.ready(node);
     await parent?.listening(url, port);
     await service.populate();

@@ -35,7 +35,7 @@ export interface EventQuery {
 export class EventFollower {
   readonly #options: FollowerOptions;
   #run: string | undefined;
-  /** Id of the last event of `#run` that was passed on. */
+  /** The id of the last event that was delivered to `onEvent`. Ids start again from 1 when the console restarts. */
   #lastId = 0;
 
   constructor(options: FollowerOptions) {
@@ -74,8 +74,8 @@ export class EventFollower {
   }
 
   /**
-   * Passes on the past events. The events that the query `past` leaves out are marked as seen, so that they are not
-   * passed on later.
+   * Delivers the stored events that match the query `past` to `onEvent`. All other stored events are marked as seen, so
+   * that they are not delivered later as new events.
    */
   async #passOnPast(client: ConsoleClient, newestId: number): Promise<void> {
     for (const event of await fetchEvents(client, this.#options.past)) this.#passOn(event);

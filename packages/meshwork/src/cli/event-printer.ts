@@ -5,7 +5,7 @@
  *
  * 1. The first line.
  * 2. The last line before the command waits for further events, and the final line.
- * 3. A line at which the output since the previous position has reached ten times that position's length.
+ * 3. Occasional lines in between, so that positions make up about a tenth of the output.
  *
  * Owner: the command, which calls `end` when it finishes. Bound: one buffered event.
  */
@@ -20,7 +20,10 @@ const CHARS_PER_POSITION_CHAR = 10;
 export class EventPrinter {
   readonly #out: (text: string) => void;
   readonly #hasAllPositions: boolean;
-  /** This event is not printed yet, because it needs a position if it turns out to be the last one. */
+  /**
+   * The newest event, which has not been printed yet. It is held back because its line must include the position if no
+   * further event follows.
+   */
   #held: TopicEvent | undefined;
   #positionChars = 0;
   #charsSincePosition = 0;

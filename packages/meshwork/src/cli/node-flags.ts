@@ -14,7 +14,8 @@ export function givenFlags(command: Command): Values {
     const name = option.attributeName();
     const value: unknown = command.getOptionValue(name);
     const variable = variables[long];
-    // `--authority` and `--no-authority` share one value, which is false for the second flag.
+    // Commander stores a flag and its negation, such as `--authority` and `--no-authority`, in one value. That value is
+    // false if the user gave the negation.
     const isGiven = command.getOptionValueSource(name) === "cli" && negate === (value === false);
     return variable !== undefined && isGiven ? [[variable, VALUE_OF_SWITCH[long] ?? String(value)]] : [];
   });

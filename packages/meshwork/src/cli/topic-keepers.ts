@@ -60,8 +60,9 @@ export interface EventFlags {
 }
 
 /**
- * Asks a keeper to append the event, with the keeper as its writer. For keepers of linked meshes and of earlier
- * versions, this node appends the event itself and waits for a copy.
+ * Asks a keeper to append the event, so that the keeper becomes the event's writer. Keepers of linked meshes and of
+ * earlier versions do not accept that request. In that case, this node appends the event itself, and waits until a
+ * keeper has stored it.
  */
 export async function appendAtKeeper(
   node: MeshNode,

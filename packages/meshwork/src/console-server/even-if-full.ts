@@ -1,7 +1,13 @@
-/** An operator needs the console most when a disk is full, so the console starts without its files and writes them later. */
+/**
+ * Lets the console start on a full disk, which is when an operator needs it most. Files that cannot be written at
+ * startup are written once there is space.
+ */
 import { isNoSpace } from "@meshwork/log";
 
-/** The interval between attempts to write. Commands find the console this soon after space has been freed. */
+/**
+ * The interval between attempts to write a file. It is short, because commands cannot find the console until
+ * `console.json` is written.
+ */
 const RETRY_MS = 2_000;
 
 /** Calls `write`. If the disk is full, it warns once, and tries again until the write succeeds or `signal` aborts. */

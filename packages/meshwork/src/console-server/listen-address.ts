@@ -30,8 +30,9 @@ const ORIGIN = /^https?:\/\/[^/?#@\\]+\/?$/i;
 export type ListenAddress = ReturnType<typeof consoleAddress>;
 
 /**
- * Evaluates `--host` and `--allow-remote`. `localHost` is the address for processes on this machine: `host`, or loopback if the console listens on all
- * addresses. `remoteNames` are accepted besides 127.0.0.1, ::1 and localhost: hosts without port, and complete origins of proxies. Throws MESH_E_USAGE or
+ * Evaluates `--host` and `--allow-remote`. In the result, `localHost` is the address at which processes on this machine
+ * reach the console. It equals `host`, or is a loopback address if `host` is a wildcard. `remoteNames` lists the host
+ * names and proxy origins that the console accepts in addition to 127.0.0.1, ::1 and localhost. Throws MESH_E_USAGE or
  * MESH_E_BAD_ADDRESS.
  */
 export function consoleAddress(given = "127.0.0.1", allowRemote?: string) {
@@ -45,7 +46,8 @@ export function consoleAddress(given = "127.0.0.1", allowRemote?: string) {
       throw usage(
         `--allow-remote ${name}: other machines cannot reach the console, because it listens on loopback. Choose another address with --host, or give the origin of a proxy: https://${name}`,
       );
-    // By default the console accepts only 127.0.0.1 and ::1, but no other loopback address.
+    // The console always accepts requests for 127.0.0.1 and ::1. If it listens on another loopback address, add that
+    // address to the accepted names.
     const remoteNames = host === "::1" || host === "127.0.0.1" ? allowed : [host, ...allowed];
     return { host, localHost: host, remoteNames: remoteNames.length === 0 ? undefined : remoteNames };
   }

@@ -1,14 +1,17 @@
 /**
- * Tickets for the nodes that the launcher of `mesh up --closed` starts. Nodes of the same type share a ticket, because
- * an issuer keeps a file for each invitation.
+ * Caches the tickets for the nodes that the launcher of `mesh up --closed` starts. Nodes of the same type share a
+ * ticket, because each ticket costs the issuer a file.
  *
  * Owner: the console's process. There is one ticket for each mesh, type and role. A ticket is replaced after half of
- * its lifetime. It is also replaced when the mesh's charter changes, because the ticket of a removed node no longer
- * admits anybody.
+ * its lifetime. It is also replaced when the mesh's charter changes, because revoking a node invalidates the ticket
+ * with which that node joined.
  */
 import { type AdmissionControl, MAX_USES } from "@meshwork/node";
 
-/** The lifetime of a ticket. It is short, because every node process has its ticket in its environment. */
+/**
+ * The lifetime of a ticket. It is short, because a ticket is a secret, and stays readable in the environment of each
+ * node process.
+ */
 const TICKET_FOR_MS = 3_600_000;
 
 export interface TicketOrder {

@@ -9,8 +9,9 @@ import { readConsoleFile, removeConsoleFile } from "../console-client/console-fi
 import { attempt } from "../terminal/optional.js";
 
 /**
- * Returns the port if it is free, or any free one instead of 0: the nodes need the console's address before the console listens. Throws MESH_E_BIND, or
- * MESH_E_PORT_TAKEN with the pid and command of the process that uses the port, if the system reveals them.
+ * Checks that the port is free, and returns it. For port 0, it picks a free port, because the nodes need the console's
+ * address before the console listens. Throws MESH_E_BIND or MESH_E_PORT_TAKEN. The second error names the process that
+ * uses the port, if the system reveals it.
  */
 export async function freePort(host: string, port: number): Promise<number> {
   const server = createServer();

@@ -21,7 +21,7 @@ export interface Order extends Pick<Io, "pid" | "cwd" | "env" | "interactive" | 
   readonly args: readonly string[];
   /** Whether somebody can answer a yes/no question. */
   readonly answers: boolean;
-  /** Whether the terminal answers `input-part`. Earlier versions do not. */
+  /** Whether the terminal's process can stream standard input in `input-part` messages. Earlier versions cannot. */
   readonly sendsInputParts?: boolean;
 }
 
@@ -32,7 +32,9 @@ export type FromNode =
   | { readonly kind: "input" }
   /** The command reads the next part of standard input. */
   | { readonly kind: "input-part" }
-  /** From now on the command ends by itself when it is interrupted. */
+  /**
+   * The command has begun to handle interruptions. The terminal's process must now forward Ctrl+C instead of exiting.
+   */
   | { readonly kind: "interruptible" }
   /** The command still runs, but has nothing to print. */
   | { readonly kind: "alive" }
@@ -41,7 +43,10 @@ export type FromNode =
 export type FromCommand =
   | { readonly kind: "confirmed"; readonly yes: boolean }
   | { readonly kind: "input"; readonly base64: string }
-  /** An empty part ends the input. After an interruption, the terminal sends what it has read, and then ends the input. */
+  /**
+   * A chunk of standard input. An empty chunk marks the end of the input. After Ctrl+C, the terminal's process sends
+   * the bytes that it has already read, and then an empty chunk.
+   */
   | { readonly kind: "input-part"; readonly base64: string; readonly error?: string }
   | { readonly kind: "interrupt" };
 

@@ -38,7 +38,10 @@ export function remoteIo(socket: Socket, order: Order, messages: AsyncGenerator<
       });
       write(socket, question);
     });
-  /** The terminal stops reading by itself when the command is interrupted or ends. */
+  /**
+   * Yields standard input chunk by chunk. It needs no stop signal, because the terminal's process ends the input when
+   * the command is interrupted or ends.
+   */
   async function* readInputParts(): AsyncGenerator<Uint8Array> {
     for (;;) {
       const { base64, error } = await ask("input-part", { kind: "input-part" }, gone.signal);

@@ -33,8 +33,9 @@ const CHANGING_FLAGS = ["set", "delete", "retry", "discard", "rewind", "forget"]
 const OF_TOPICS = ["read", "append", "table", "sink"];
 
 /**
- * Returns what a command changes. `mesh cp` and `mesh send` count as changing nothing, because they name their
- * receiver, so any node that knows the receiver can run them.
+ * Returns whether a command changes a single node, the whole mesh, or nothing. A command that changes something must
+ * not run on a guessed node. `mesh cp` and `mesh send` count as changing nothing: they name their receiver, so it does
+ * not matter which node runs them.
  */
 function changesOf(command: Command): NodeChoice["changes"] {
   if (command.parent?.name() === "client") return command.name() === "list" ? undefined : "node";
@@ -71,13 +72,15 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
   const node = chosenNode(command) ?? directoryOfNode(io, flags.dataDir);
   if (node === undefined) {
     const console = answerer === "console" ? findConsoleIfAny(io, flags) : undefined;
-    // A console that the user has not named may be restarting, so use it only if it listens. If no node answers either,
-    // the command reports the console's error.
+    // Always use a console that the user has named. A console that was found automatically may be restarting, so use
+    // that one only if it accepts connections, and otherwise try a node. If no node answers either, the command reports
+    // the console's error.
     const isNamed = [flags.url, flags.dataDir, readCommandVariable(io.env, "MESH_CONSOLE_URL")].some(
       (name) => name !== undefined,
     );
     if (console !== undefined && (isNamed || (await isListening(console.url)))) return;
-    // If the named directory has no console, an answer from some other node would hide that the console is down.
+    // The user has named a console's directory, but no console runs there. Do not fall back to a node, so that the
+    // command reports that the console is down.
     if (answerer === "console" && (flags.dataDir ?? DEFAULT_DATA_DIR) !== DEFAULT_DATA_DIR) return;
     // With these flags, the command joins the mesh by itself. So does `mesh console` if it is given a mesh.
     if (flags.seed !== undefined || flags.ticket !== undefined || flags.authority !== undefined) return;
@@ -127,8 +130,9 @@ async function isListening(url: string): Promise<boolean> {
 }
 
 /**
- * Returns `dataDir` if it is a node's directory, and not that of `mesh up`. Some commands give `--data-dir` a default,
- * which is not trusted if another user controls it.
+ * Returns `dataDir` if it contains a node's command socket, which the directory of `mesh up` does not. Some commands
+ * default `--data-dir` to `.mesh`. The user has not chosen that directory, so it is ignored if another user controls
+ * it.
  */
 function directoryOfNode({ cwd }: Io, dataDir: string | undefined): string | undefined {
   if (dataDir === undefined) return undefined;

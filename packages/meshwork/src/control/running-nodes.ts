@@ -116,16 +116,17 @@ export async function findNode(
     return chosen;
   }
   if (silent.length === 0) return undefined;
-  // Fail only if no mesh was named. The silent nodes may belong to other meshes, and the command can still join a named
-  // mesh by itself.
+  // Only unresponsive nodes were found. That is an error if the user has named no mesh. Otherwise only warn: these
+  // nodes may belong to other meshes, and the command can still join the named mesh with a temporary node.
   if (wanted === undefined) throw new MeshError("MESH_E_UNREACHABLE", describeSilent(silent));
   io.err(`${describeSilent(silent)}\n`);
   return undefined;
 }
 
 /**
- * Returns a reason why the user may not mean the first node in `found`, or undefined if there is none. `passed` is the
- * directory of a node that was found earlier in the search but does not answer.
+ * Checks whether a command that changes data may run on the first node in `found`. Returns an error message if the user
+ * might mean a different node, and otherwise undefined. `passed` is the directory of a node that came earlier in the
+ * search order but does not answer.
  */
 function doubtAbout(
   found: readonly Conversation[],

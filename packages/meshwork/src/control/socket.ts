@@ -26,8 +26,9 @@ export function socketOf(dataDir: string): string {
 export const isTooLong = (path: string) => process.platform !== "win32" && Buffer.byteLength(path) > MAX_SOCKET_BYTES;
 
 /**
- * Returns the prefix of the private directory. It contains a hash of the data directory's path, so that the link in a
- * copied data directory is ignored.
+ * Returns the name prefix of the temporary directory that holds the socket if `path` is too long. The prefix contains a
+ * hash of the data directory's path. A copied data directory has another hash, so commands do not follow its symbolic
+ * link to the original node's socket.
  */
 const prefixOf = (path: string) => `meshwork-${hashOf(realpathSync(dirname(path))).slice(0, 8)}-`;
 

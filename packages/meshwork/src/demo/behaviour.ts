@@ -9,14 +9,14 @@ export interface Behaviour {
 }
 
 /**
- * The timeout of a request that a handler makes. It is well below the caller's 5 s, so that the reply can still report
- * the inner request's error.
+ * The timeout of a request that a handler makes while it serves another request. It is well below the outer request's 5
+ * s, so that the handler still has time to reply with the error.
  */
 export const INNER_TIMEOUT_MS = 2_000;
 
 /**
- * Sends a request to any live node of this mesh and type. Returns undefined if this node's directory lists none. It checks this before it
- * sends, so that a mesh without registries, which is not an error, causes no failed span.
+ * Sends a request to any live node of this mesh and type. If the directory lists no such node, it sends nothing and
+ * returns undefined. A demo mesh may lack a type, and an attempt would show up in the traces as a failed request.
  */
 export async function requestAny(
   node: MeshNode,

@@ -47,8 +47,8 @@ export async function initOffice(site: Site, { bind, consolePort, values }: Offi
   ];
   removeTemporaryFiles(new RulesFile(authority).path);
   const id = admittedId(dataDir, mesh) ?? (await admitNode({ mesh, type, dataDir, authority: path }));
-  // A service runs without the authority's file. It cannot read this directory, and an issuer does not need the
-  // authority's key.
+  // A systemd service runs without the authority's file. The service cannot read the current directory, and its node is
+  // already an issuer, which can invite nodes without the authority's key.
   const MESH_AUTHORITY = serviceRoot === undefined ? undefined : "off";
   files.push(...writeSettings(site, { ...values, MESH_BIND_ADDR: bind, MESH_KEEP: "*", MESH_AUTHORITY }));
   if (serviceRoot === undefined) return { files, isReplacement };
@@ -83,9 +83,9 @@ function earlierAuthority(path: string, site: Site): Authority | undefined {
 }
 
 /**
- * Returns whether an earlier `mesh init` has created this authority. A run creates a closed authority, then signs the
- * rules, and then makes the office an issuer. If the office's data directory is lost, its settings or the rules still
- * show that an earlier run has set up the mesh.
+ * Returns whether an earlier `mesh init` has created this authority. `mesh init` creates a closed authority, signs the
+ * rules, and then makes the mesh's first node (the office) an issuer. It may have been interrupted after any of these
+ * steps. If the office's data directory is lost, the settings file or the signed rules serve as evidence instead.
  */
 function isOfEarlierRun(authority: Authority, site: Site): boolean {
   const { issuers, admission } = authority.charter;
@@ -132,6 +132,7 @@ function localAddressOf(bind: string): string {
 }
 
 /**
- * Replaces each port with 0. The console's node listens on the office's addresses, so that it reaches the same sites.
+ * Replaces each port with 0, which means any free port. The console's node uses the result to listen on the same
+ * interfaces as the mesh's first node, and so reaches the same sites.
  */
 export const withFreePorts = (bind: string): string => bind.replace(/:\d+(?=,|$)/g, ":0");

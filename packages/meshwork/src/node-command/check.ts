@@ -81,7 +81,10 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
   }
 }
 
-/** Throws if systemd reads the file and would misread a line. If the file's reader is unknown, it warns and returns false. */
+/**
+ * Checks the settings file for lines that systemd would misread, and returns true if there are none. If the file is
+ * known to be for systemd, such a line is an error. If the file only might be for systemd, the line causes a warning.
+ */
 function checkForSystemd({ file, io }: Plan): boolean {
   if (file === undefined || readerOf(file) === "mesh node") return true;
   // Check only regular files, because a pipe cannot be read a second time.

@@ -45,8 +45,8 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
   const { dataDir } = first.choice;
   const last = dataDir === undefined ? undefined : lastStartIn(dataDir, warn);
   const taken = hasFlags(flags) ? undefined : last;
-  // A former leaf stays a leaf unless a setting turns that off, because a full member causes gigabytes of traffic a
-  // month.
+  // A node that last ran as a leaf stays a leaf unless a setting says otherwise. If a forgotten `--leaf` made it a full
+  // member, it would send gigabytes a month over its metered uplink.
   const leaf = dataDir !== undefined && wasLeaf(dataDir) && { MESH_LEAF: "1" };
   const remembered = { ...(taken?.flags ?? namesOfOpenNode(first.choice, last)), ...leaf };
   const plan = dataDir === undefined ? first : await again(first, dataDir, remembered);
@@ -77,8 +77,8 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
 type Chosen = Omit<Plan, "file" | "start">;
 
 /**
- * Returns the remembered mesh and type of a node of an open mesh. New flags replace all other remembered flags, but
- * these two are kept, because no other file has them.
+ * Returns the mesh and type from the last start of a node in an open mesh. A start with new flags normally discards all
+ * remembered flags. These two must be kept, because such a node stores its mesh and type nowhere else.
  */
 function namesOfOpenNode({ mesh, type, dataDir }: Choice, last: LastStart | undefined): Values {
   if (dataDir === undefined || (mesh ?? type) !== undefined || readLocalNode(dataDir) !== undefined) return {};

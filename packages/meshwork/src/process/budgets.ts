@@ -1,6 +1,7 @@
 /**
- * Decides the budgets of all nodes that the launcher starts, whether `mesh up`, the console's page or a chaos run asks for them.
- * A test keeps those of the demo's types equal to `examples/<type>/.env.dev`. Any other type may use the whole machine or container.
+ * Sets the CPU and memory budgets of all nodes that the launcher starts, whether for `mesh up`, the console's page or a
+ * chaos run. A test checks that the budgets of the demo's types match `examples/<type>/.env.dev`. Any other type may
+ * use the whole machine or container.
  */
 import { availableResources, type GroupLimits, readGroupLimits } from "@meshwork/node/parts";
 

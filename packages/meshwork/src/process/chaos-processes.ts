@@ -20,7 +20,10 @@ import type { Telemetry } from "@meshwork/telemetry";
 export interface LauncherChaos
   extends Omit<Processes, "list">,
     Pick<ChaosEnvironment, "setCollector" | "spawn" | "dismiss" | "destroy" | "settle" | "release"> {
-  /** Names of the nodes whose faults the launcher has undone since the last call, because the console had ended. */
+  /**
+   * If the console exits during a fault, the launcher undoes the fault. Returns the names of the nodes for which that
+   * has happened since the last call.
+   */
   undone(): Promise<readonly string[]>;
   /**
    * Returns which faults can be injected. `abilities` describes what the network lab supports, and is null if there is

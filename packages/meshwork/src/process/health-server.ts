@@ -4,9 +4,9 @@
  * - `GET /livez` is 200 as long as the event loop answers.
  * - `GET /readyz` is 200 when the node is ready, otherwise 503 with the reason.
  *
- * Answers contain no secrets, so there is no token. The server accepts 16 connections at once, and each ends with its answer or after 5 s.
- * A further one replaces the oldest, so that silent clients keep no probe out.
- * Owner: the process. It does not keep the process alive.
+ * Answers contain no secrets, so there is no token. The server accepts 16 connections at once, and closes each after
+ * its answer or after 5 s. At that limit, a new connection replaces the oldest one, so that idle connections cannot
+ * block the probes. Owner: the process. The server does not keep the process alive.
  */
 import { once } from "node:events";
 import { createServer } from "node:http";

@@ -23,7 +23,10 @@ export interface LastStart {
   readonly served: Values;
 }
 
-/** These flags choose the node or concern the output of one run. A start that has only these counts as a start without flags. */
+/**
+ * Flags that only select the node or configure its logging. They are not remembered. If a command line has no other
+ * flags, the node reuses the flags of its last start.
+ */
 const OF_ONE_RUN: readonly string[] = ["MESH_CONFIG", "MESH_DATA_DIR", "MESH_LOG_LEVEL", "MESH_LOG_FORMAT"];
 /** These flags are not remembered, because a node needs its ticket only once. */
 const USED_ONCE: readonly string[] = ["MESH_TICKET", "MESH_TICKET_FILE"];
@@ -61,13 +64,17 @@ function valuesField(json: Record<string, unknown>, name: string): Values {
   return Object.fromEntries(entries.filter(([variable]) => flagsOf(variable).length > 0));
 }
 
-/** Returns what to remember of a start with these settings. `taken` is the last start, if this start has no flags. */
+/**
+ * Returns the content of `last-start.json` for a start with these settings. `taken` is the file's previous content if
+ * this start reuses the remembered flags, and otherwise undefined.
+ */
 export function startOf(settings: readonly Setting[], taken: LastStart | undefined): LastStart {
   const served = valuesOf(
     settings.filter(({ variable, value }) => SERVED.includes(variable) && value !== "" && !isSecret(variable, value)),
   );
   if (taken !== undefined) {
-    // Forget a flag that the file now sets. The flag would otherwise come back when its line is deleted from the file.
+    // Forget a remembered flag if the settings file now sets the same variable. Otherwise the old flag would take
+    // effect again as soon as the user deleted that line from the file.
     const inFile = valuesOf(settings.filter(({ source }) => source === "file"));
     const flags = Object.fromEntries(Object.entries(taken.flags).filter(([variable]) => !(variable in inFile)));
     return { flags, withheld: taken.withheld, served };

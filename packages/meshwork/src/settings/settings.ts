@@ -26,7 +26,10 @@ export interface Sources extends Place {
   readonly remembered?: Values;
 }
 
-/** A ticket and the file of a ticket are two forms of one setting. */
+/**
+ * Pairs of variables that count as one setting, so that either can override the other. One names a file with a ticket,
+ * and the other holds the ticket itself.
+ */
 const SAME_SETTING: Values = { MESH_TICKET_FILE: "MESH_TICKET", MESH_BACKBONE_FILE: "MESH_BACKBONE" };
 const settingOf = ({ variable }: Setting): string => SAME_SETTING[variable] ?? variable;
 
@@ -51,7 +54,8 @@ export function mergeSettings({ flags, env, cwd, file, remembered = {} }: Source
 /** Returns the environment with these settings in place of its own. */
 export function withSettings(env: Place["env"], settings: readonly Setting[]): Place["env"] {
   const others = Object.entries(env).filter(([name]) => !VARIABLES.includes(name));
-  // An empty MESH_OBSERVE means no meshes, and a missing one means the meshes of the last start.
+  // Drop empty values, except for MESH_OBSERVE. An empty MESH_OBSERVE makes the node observe no mesh, while an unset
+  // one keeps the meshes of the last start.
   const set = settings.filter(({ variable, value }) => value !== "" || variable === "MESH_OBSERVE");
   return Object.fromEntries([...others, ...set.map(({ variable, value }) => [variable, value])]);
 }

@@ -40,8 +40,8 @@ export function parseDatabase(text: string, source: string, cwd: string, passwor
   const wanted = parameters.get("sslmode") ?? (root === null ? "prefer" : "verify-full");
   const sslMode = SSL_MODES.find((mode) => mode === wanted);
   if (sslMode === undefined) throw badSetting(`sslmode in ${source} must be one of ${SSL_MODES.join(", ")}`);
-  // `verify-ca` does not check the host name. With the system's authorities it would prove nothing, because anybody can
-  // get a certificate from a public authority.
+  // `verify-ca` checks who signed the server's certificate, but not the host name. Anybody can get a certificate from a
+  // public certificate authority, so this mode is allowed only with the user's own root certificate.
   if (sslMode === "verify-ca" && (root ?? "system") === "system")
     throw badSetting(`sslmode=verify-ca in ${source} needs the file of an authority in sslrootcert`);
   const pem = (name: string) => (parameters.has(name) ? readPem(name, cwd, parameters.get(name)!) : undefined);

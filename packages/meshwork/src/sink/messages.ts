@@ -4,7 +4,10 @@ import { describeFailure } from "../terminal/failure.js";
 
 /** A lasting failure, or a series of gaps, is mentioned again after this time. */
 const REPEAT_MS = 60_000;
-/** The errors whose messages are replaced, because they recommend an option of `read` that a sink does not have. */
+/**
+ * The errors that mean that no keeper answers. The sink prints its own message for them, because the original messages
+ * recommend an option of `read` that a sink does not have.
+ */
 const NO_ANSWER = ["MESH_E_NO_CANDIDATE", "MESH_E_UNREACHABLE", "MESH_E_TIMEOUT"];
 
 export interface SinkMessage {

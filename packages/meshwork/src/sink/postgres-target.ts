@@ -54,7 +54,7 @@ class Connection implements SinkConnection {
       return await storeWith(insertAll);
     } catch (error) {
       if (isRowFault(error)) return storeWith(insertEach);
-      // The next `checkpoint` creates a table that was dropped.
+      // A table has been dropped. Returning false makes the sink call `checkpoint` again, which recreates the table.
       if (codeOf(error) === UNDEFINED_TABLE && !hasMoved) return false;
       throw error;
     }

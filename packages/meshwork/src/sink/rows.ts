@@ -22,8 +22,9 @@ export const COLUMNS = {
 } as const;
 
 /**
- * A SQLSTATE with one of these prefixes can be the fault of one row: bad data, a constraint, a limit, a missing
- * conversion, or a syntax error, with which types such as `ltree` and `tsquery` report bad data.
+ * The prefixes of SQLSTATE codes that a single bad row can cause: invalid data, a violated constraint, an exceeded
+ * limit or a missing conversion. The code for a syntax error is included, because types such as `ltree` and `tsquery`
+ * use it for invalid data.
  */
 const ROW_FAULTS = ["22", "23", "54", "0A", "42601"];
 
@@ -77,9 +78,9 @@ function columnsOf(events: readonly ReadEvent[]): (string | Buffer)[] {
 }
 
 /**
- * Inserts the events that the table lacks, one at a time. If PostgreSQL refuses a row, its body, its key and its
- * headers are tried as bytes. The loop runs in the server, so a batch of refused events takes no more round trips than
- * a single one. A DO block takes no parameters, and gets the events through a setting of the transaction.
+ * Inserts the events that the table lacks, one at a time. If PostgreSQL refuses a row, the insert is retried with the
+ * body, the key or the headers stored as raw bytes. The loop runs on the server as a DO block, so retries cost no round
+ * trips. A DO block cannot take parameters, so the events are passed in a setting that is local to the transaction.
  */
 export async function insertEach(query: Query, table: string, events: readonly ReadEvent[]): Promise<void> {
   const base64 = (value: string | Uint8Array | undefined) =>

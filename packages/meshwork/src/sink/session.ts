@@ -47,8 +47,8 @@ export async function openSession(database: Database, signal: AbortSignal): Prom
   const query: Query = (text, values) => (lost === undefined ? client.query(text, values) : Promise.reject(lost));
   return {
     async transaction(timeoutMs, work) {
-      // Set timeouts on the server too. Without them, each attempt at a locked table would leave a waiting server
-      // process, and the locks of a vanished sink would block its standby.
+      // Set timeouts on the server too. Otherwise each retry against a locked table would leave another server process
+      // waiting. A sink that has lost its connection would also keep its locks, and block a standby sink.
       await query(`BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${timeoutMs};
         SET LOCAL idle_in_transaction_session_timeout = ${timeoutMs}`);
       try {

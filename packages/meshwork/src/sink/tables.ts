@@ -1,9 +1,10 @@
 /**
- * Creates a sink's tables, and finds out whether the stored position still describes the rows.
+ * Creates a sink's tables, and detects whether the target table was emptied after the sink stored its position.
  *
- * The position's row names the table's files (`storage`) and its last event. DROP and TRUNCATE change the files, and
- * DELETE does not. VACUUM FULL and a restored dump also change the files, but they keep the last event. So the sink
- * begins again only if the files have changed and the last event is gone.
+ * With its position, the sink stores the id of its last event, and an identifier of the table's files on disk
+ * (`storage`). DROP and TRUNCATE replace these files, while DELETE does not. VACUUM FULL and restoring a dump also
+ * replace the files, but keep all rows. The sink therefore copies the topic from the beginning only if the files have
+ * changed and the last event's row is gone.
  */
 import type { Checkpoint, SinkBatch } from "@meshwork/events/sink";
 import { positionFromText } from "@meshwork/log";
@@ -157,8 +158,8 @@ export class Tables {
    * events the table already has.
    */
   async #checkRefill(query: Query): Promise<void> {
-    // The index may contain only these four columns. Any other column could be null, or have a new value when the event
-    // is inserted again.
+    // The unique index must detect an event that is inserted twice, so it may cover only `id`, `writer`, `n` and
+    // `time`. Any other column could be null, or differ between the two inserts.
     const uniqueIds = `pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
       WHERE indrelid = to_regclass($1) AND indisunique AND indisvalid AND indpred IS NULL AND attname = 'id'
       AND indkey[0:indnkeyatts - 1] <@ ARRAY(SELECT attnum FROM pg_attribute

@@ -109,8 +109,8 @@ async function attach(launcher: ChildProcess, { consolePid, url, token }: Starte
 }
 
 /**
- * Creates each host's delay device in advance. If the first slow link created them, their file descriptors would look
- * like a leak.
+ * The lab creates a host's tunnel device when it first delays a link to that host. This function triggers that before
+ * the soak measures anything, so that the new file descriptors do not look like a leak.
  */
 async function createDelayDevices(nodes: Cluster, { lab }: ChaosEnvironment): Promise<void> {
   const [first] = nodes.nodes;

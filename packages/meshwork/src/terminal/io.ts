@@ -38,7 +38,10 @@ export interface Io extends Place {
    * the bytes that were already read, and ends. Undefined if the node or the terminal is of an earlier version.
    */
   readInputParts?(stop: AbortSignal): AsyncIterable<Uint8Array>;
-  /** The process that the user sees. If it ends, so does the command. */
+  /**
+   * The id of the process that the user has started. If that process ends, the command ends too, even if it runs inside
+   * a node.
+   */
   readonly pid: number;
   /** True if standard error is a terminal, where progress may overwrite its own line. */
   readonly interactive: boolean;
@@ -115,8 +118,8 @@ export function processIo(args: readonly string[] = []): Io {
 }
 
 /**
- * Returns whether `fd` is systemd's journal. It compares the stream with JOURNAL_STREAM, because processes with a
- * different output inherit that variable too.
+ * Returns whether `fd` is connected to systemd's journal. It is not enough that JOURNAL_STREAM is set, because a child
+ * process inherits the variable even if its output is redirected. The variable must match the device and inode of `fd`.
  */
 function isJournal(fd: number): boolean {
   const stream = attempt(() => fstatSync(fd));

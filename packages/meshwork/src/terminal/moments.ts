@@ -24,8 +24,8 @@ export class Moments {
   }
 
   /**
-   * Parses a time and returns its last millisecond, or undefined if the string is not a time. A time without a date
-   * means today. A date without a time means the end of that day, and `2h` means two hours ago.
+   * Parses a time into milliseconds since 1970, or returns undefined if the string is not a time. A time without a date
+   * means today. A date without a time means the last millisecond of that day, and `2h` means two hours ago.
    */
   read(given: string): number | undefined {
     const text = given.trim().toLowerCase();

@@ -1,9 +1,10 @@
 /**
- * Makes text safe for a terminal. Every control character is replaced, including line breaks and colour codes, unless the
- * product has marked it as its own. So a command that forgets about foreign text still prints it safely, on one line.
+ * Makes text safe for a terminal. Every control character is replaced, including line breaks and colour codes, unless
+ * `ownLines` or `ownCodes` has marked it as trusted. Text from other nodes is thus printed safely, on one line, even if
+ * a command forgets to sanitise it.
  *
- * A mark contains a random number that is never printed, so no foreign text can imitate it. It has the form of a colour
- * code, and therefore takes no width in a table.
+ * The marker for trusted characters contains a random number that is never printed, so untrusted text cannot imitate
+ * the marker. The marker has the form of a colour code, and therefore takes no width in a table.
  */
 import { randomInt } from "node:crypto";
 

@@ -35,7 +35,8 @@ test("the variables of the command are not reported as misspelt", () => {
 test("no Kubernetes service changes a setting or causes a warning, whatever its name", () => {
   const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   const names = [...Object.keys(NODE_VARIABLES), ...Object.keys(COMMAND_VARIABLES)];
-  // A service called `mesh-console` has the prefix MESH_CONSOLE.
+  // Kubernetes sets variables that begin with each service's name, such as MESH_CONSOLE_PORT for `mesh-console`. Try
+  // every service name that could collide with a setting.
   const prefixes = names.flatMap((name) => name.split("_").map((_, end, words) => words.slice(0, end + 1).join("_")));
   const links = Object.fromEntries(
     prefixes.flatMap((prefix) => [

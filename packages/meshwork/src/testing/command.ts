@@ -5,7 +5,10 @@ import type { MeshNode } from "@meshwork/node";
 import { runCommand } from "../cli/program.js";
 import type { Io } from "../terminal/io.js";
 
-/** This directory is as deep as that of the real bundle, so commands find the manual, but no programs to start. */
+/**
+ * Stands in for the URL of the built bundle. It points to `src`, a sibling of `dist`, so the relative path to the
+ * manual still works. The bundled programs are not there, so commands cannot start them.
+ */
 const BUNDLE_URL = new URL("../index.ts", import.meta.url).href;
 
 export interface CommandRun {

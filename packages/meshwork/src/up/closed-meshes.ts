@@ -1,9 +1,10 @@
 /**
- * `mesh up --closed`: each mesh has an authority, whose file is in the data directory and stays there. The console's node opens these files
- * and thereby becomes an issuer. All other nodes get tickets from it. The meshes are linked, so that gateways can call the brokers of the others.
+ * Sets up the closed meshes of `mesh up --closed`. Each mesh has an authority, whose file stays in the data directory.
+ * The console's node opens these files, becomes an issuer, and issues the tickets for all other nodes. The meshes are
+ * linked, so that gateways can call the brokers of the other meshes.
  *
- * The console's node keeps its key too. Nodes that outlive the cluster, such as those of `mesh node`, therefore hold valid passes in the next
- * one, and the authority does not collect issuers that no longer exist.
+ * The console's key is stored too, so the next `mesh up` has the same issuer. Nodes that outlive the cluster, such as
+ * those of `mesh node`, therefore keep valid passes, and old issuers do not pile up in the charter.
  *
  * Owner: the launcher.
  */

@@ -122,8 +122,8 @@ function supervise(
   const consoleHost = stand?.consoleHost();
   const bind = consoleHost === undefined ? options.bind : "0.0.0.0:0";
   const { port } = new URL(intake.url);
-  // The shop runs only in the plain demo. Its failed jobs would disturb a chaos run, and its hub has no passwords, so
-  // any local program could write to the mesh.
+  // The demo shop runs only in the plain demo. Its jobs sometimes fail on purpose, which would disturb a chaos run. Its
+  // MQTT hub has no passwords, which would let any local program write to a closed or read-only mesh.
   const hasShop = options.traffic && !options.chaos && !options.closed && !options.readOnly;
   return new Supervisor({
     nodeEntry: programPath(bundleUrl, options.chaos ? "chaos-node" : "node-process"),
@@ -135,8 +135,8 @@ function supervise(
     telemetry,
     env: { ...env, MESH_DEMO_SHOP: hasShop ? "1" : undefined },
     log: (line) => reporter.log(line),
-    // Closed meshes use separate directories. Their events must stay in the closed mesh, and an open mesh would not
-    // accept their passes.
+    // Nodes use different directories with and without `--closed`. Events of a closed mesh must not end up in an open
+    // mesh, and a node with a stored pass could not join an open mesh.
     directoryName: ({ mesh, type }) => `${mesh}.${type}${options.closed ? ".closed" : ""}`,
     // The console's directory is kept too, because it holds the last day's history for the page.
     directoryLasts: ({ type }) => storesEvents(type) || type === CONSOLE_TYPE,
@@ -214,8 +214,9 @@ function jobsOf({ meshes, types }: UpOptions) {
 }
 
 /**
- * Returns commands to suggest that work with these types and options. The example node is preferably from the last
- * mesh, because the console belongs to the first mesh.
+ * Returns the commands that `mesh up` suggests to the user, limited to those that work in this cluster. The console
+ * belongs to the first mesh, so the example node is taken from the last mesh if possible, to show a call between
+ * meshes.
  */
 export function commandsToTry(
   nodes: readonly Pick<ReadyNode, "name" | "mesh" | "type">[],

@@ -19,12 +19,14 @@ export function watchForStop() {
     endWatch();
   };
   const endWatch = watchAncestors(({ pid, name }) => {
-    // Defer the decision, so that Node.js first delivers any pending SIGHUP.
+    // The ancestor may have ended because of a hangup, which `onHangup` handles. Defer the decision, so that Node.js
+    // first delivers any pending SIGHUP.
     setImmediate(() => {
       if (!hungUp) ask(`parent process ${pid} (${name}) has ended`);
     });
   });
-  // Under `nohup` the cluster survives a hangup, but npm and other processes above it do not.
+  // Stop watching the ancestor processes after a hangup. Under `nohup`, a hangup ends npm and the other ancestors, but
+  // the cluster must keep running.
   process.once("SIGHUP", onHangup);
   return {
     /** Resolves with the reason. */

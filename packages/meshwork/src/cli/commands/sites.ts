@@ -108,8 +108,8 @@ export function addSites(program: Command, context: CommandContext): void {
 const titleOf = ({ name, label }: Site): string => (label === undefined ? name : `${label} (${name})`);
 
 /**
- * Returns the message for a retired site. The roster can also retire an id that it does not list, because a writer can
- * be older than the roster. Such an id has no type.
+ * Returns the message that confirms a site's retirement. A writer may have gone before the roster was created, so the
+ * user can also retire an id that the roster does not list. Such a site has an empty `type`.
  */
 const retirementOf = (site: Site): string =>
   site.type === ""
@@ -120,7 +120,8 @@ function withinIn(time: string | undefined): ExpectationChange["withinMs"] {
   const word = time?.trim().toLowerCase();
   if (word === undefined || word === "never") return word;
   if (word === "default") return null;
-  // Refuse a number without a unit. It would mean seconds, which a user who writes 14 does not intend.
+  // Refuse a number without a unit. `readQuantity` would read 14 as 14 seconds, but the user probably means hours or
+  // days.
   const ms = /^[\d.,]+$/.test(word) ? undefined : readQuantity("time", word, 1_000, MAX_EXPECT_MS);
   if (typeof ms === "number") return Math.round(ms);
   throw usage(`${JSON.stringify(time)} must be a time such as 90m, 14h or 3d, never, or default`);

@@ -46,8 +46,8 @@ function healthText(health: ClusterSummary["health"] | undefined): string {
 }
 
 /**
- * Returns a note on the number of consoles. It explains why the line `health`, which leaves consoles out, counts fewer
- * nodes.
+ * Returns a remark that says how many of the nodes are consoles. The `health` row of the output does not count
+ * consoles, so without the remark the two node counts would seem to disagree.
  */
 function consolesNote({ meshes }: ClusterSummary): string {
   const count = meshes.reduce((sum, { byType }) => sum + (byType.console ?? 0), 0);

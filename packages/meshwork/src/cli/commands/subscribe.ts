@@ -33,8 +33,8 @@ export function addSubscribe(program: Command, context: CommandContext): void {
             io.err("this command only observes the mesh, so it hears nothing until a member subscribes, too\n");
         });
       };
-      // Join as a member if possible, because publishers find only members. An observer receives only what subscribed
-      // members pass on.
+      // Join as a member if possible, because publishers send only to subscribers that are members. An observer would
+      // receive a message only if a subscribed member forwarded it.
       await useNode(context, flags, listen, "subscriber");
     });
 }

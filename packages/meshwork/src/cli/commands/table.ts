@@ -52,8 +52,8 @@ async function openTable(node: MeshNode, mesh: string, topic: string): Promise<V
   if (await hasKeeper(node, mesh, topic)) return node.table(topic, { mesh });
   const stored = await node.table(topic, { mesh, from: "disk" });
   try {
-    // The table is already open, so this call does not fail without a keeper. It only waits briefly if the node is
-    // still joining its mesh.
+    // Open the table a second time, so that a node that is still joining its mesh waits briefly for a keeper. This call
+    // succeeds even without a keeper, because `stored` holds the table open.
     if (stored.size > 0) return await node.table(topic, { mesh });
   } finally {
     await stored.close();

@@ -27,12 +27,13 @@ export async function showTopic(
   const members = await membersToAsk(node, mesh, topic);
   const { answers, silent } = await askForStatus(node, members, topic);
   const kept = answers.filter(({ status }) => status.keeps);
-  // Fail only if no node has events. Even without a keeper, writers still have their own events.
+  // A topic without a keeper is an error only if no node has any of its events. Otherwise, show the events that wait at
+  // the writers.
   if (!isKept && answers.every(({ position }) => position.writerCount === 0)) {
     await untilHome(node);
     throw notKept(node, mesh, topic);
   }
-  // If no keeper answers, the topic's state is unknown, because only keepers know what they have.
+  // If the topic has keepers but none of them answers, it is unknown which events they store.
   const isUnknown = isKept && kept.length === 0 && silent.length > 0;
   const all = new Position();
   for (const { position } of kept.length > 0 ? kept : answers) all.merge(position);

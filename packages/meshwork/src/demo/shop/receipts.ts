@@ -19,11 +19,14 @@ export const PRINTERS_GROUP = "printers";
 const FIRST_JAM_MS = 10 * 60_000;
 const JAM_EVERY_MS = 30 * 60_000;
 /**
- * The delay before the gateway retries a failed job. The console polls the keepers once a minute, so it sees each
- * failed job first.
+ * The delay before the gateway retries a failed job. It is longer than the console's polling interval of one minute, so
+ * the console always shows the failed job before the retry.
  */
 const RETRY_AFTER_MS = 2 * 60_000;
-/** The duration of a jam. It outlasts both attempts of the job, and any later retry succeeds. */
+/**
+ * How long a simulated printer jam lasts. The job's first attempt and its automatic retry both fail within this time,
+ * and a later retry succeeds.
+ */
 const JAM_MS = 10_000;
 
 export function askForReceipts(node: MeshNode, nowMs = () => performance.now()): Operation {
