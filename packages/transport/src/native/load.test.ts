@@ -1,10 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { afterAll, afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { isWholeElf } from "./elf.js";
 import { INTERFACE_VERSION } from "./interface.js";
-import { firstUsable, libcOf, loadLibrary } from "./load.js";
+import { libcOf } from "./libc.js";
+import { firstUsable, loadLibrary } from "./load.js";
 
 const folder = mkdtempSync(join(tmpdir(), "native-"));
 const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
@@ -87,4 +88,15 @@ test("a 32-bit file names its C library, and is whole only with its last byte", 
     expect(isWholeElf(path), `${length} bytes`).toBe(length === elf.length);
   }
   expect(libcOf(path)).toBe("musl");
+});
+
+test.each([
+  ["/lib/ld-musl-x86_64.so.1", "musl"],
+  ["/lib64/ld-linux-x86-64.so.2", "gnu"],
+])("if the executable names no C library, a process that has loaded %s needs %s", (loaded, libc) => {
+  const report = vi.spyOn(process.report, "getReport").mockReturnValue({ sharedObjects: ["/opt/musl/node", loaded] });
+  onTestFinished(() => report.mockRestore());
+  const withoutInterpreter = join(folder, "ld.so");
+  writeFileSync(withoutInterpreter, Buffer.alloc(64));
+  expect([libcOf(join(folder, "unreadable")), libcOf(withoutInterpreter)]).toEqual([libc, libc]);
 });

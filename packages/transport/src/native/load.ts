@@ -5,8 +5,9 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { interpreterOf, isWholeElf } from "./elf.js";
+import { isWholeElf } from "./elf.js";
 import { INTERFACE_VERSION, type NativeModule } from "./interface.js";
+import { libcOf } from "./libc.js";
 
 const LIBRARIES = join("packages", "iroh-native", "dist");
 /** The directory of this file, or of the program's bundle if the code is bundled. */
@@ -45,16 +46,6 @@ function candidates(): string[] {
   }
   // Fall back to package names, because a program's bundle lies outside the meshwork package.
   return [`meshwork/native/${platform}`, `meshwork-iroh-${platform}`];
-}
-
-/** Returns the C library that a Linux executable uses, judging by the name of its ELF interpreter. */
-export function libcOf(executable: string): "gnu" | "musl" {
-  try {
-    return interpreterOf(executable).includes("/ld-musl-") ? "musl" : "gnu";
-  } catch {
-    // Node's permission model can forbid reading the executable.
-    return "gnu";
-  }
 }
 
 /** Like `existsSync`, but returns false instead of throwing if Node's permission model forbids access to the path. */

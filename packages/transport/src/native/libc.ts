@@ -1,0 +1,37 @@
+/** Finds out whether a Linux process uses glibc or musl. Each of them needs its own build of the native library. */
+import { interpreterOf } from "./elf.js";
+
+/**
+ * Returns the C library of this process. The ELF interpreter of its executable normally tells. Node's diagnostic
+ * report is only the second choice, because it is slow, and it crashes some programs that embed Node.
+ */
+export function libcOf(executable: string): "gnu" | "musl" {
+  const interpreter = readInterpreter(executable);
+  const files = interpreter === "" ? loadedLibraries() : [interpreter];
+  return files.some((file) => file.includes("/ld-musl-")) ? "musl" : "gnu";
+}
+
+function readInterpreter(executable: string): string {
+  try {
+    return interpreterOf(executable);
+  } catch {
+    // Node's permission model can forbid reading the executable, and an upgrade can delete it.
+    return "";
+  }
+}
+
+function loadedLibraries(): readonly string[] {
+  const report: { excludeNetwork?: boolean; getReport(): object } | undefined = process.report;
+  if (report === undefined) return [];
+  const { excludeNetwork = false } = report;
+  try {
+    // Without this setting, the report waits for a reverse DNS lookup of each open socket.
+    report.excludeNetwork = true;
+    return (report.getReport() as { sharedObjects?: string[] }).sharedObjects ?? [];
+  } catch {
+    // Other runtimes may lack the report, or ask for a permission to create it.
+    return [];
+  } finally {
+    report.excludeNetwork = excludeNetwork;
+  }
+}
