@@ -69,8 +69,14 @@ function chooseBackend(name: string | undefined = bindingSetting()?.name): Backe
   const found = findNativeModule();
   if ("module" in found) return nativeBackend(found.module);
   if (name === "native") {
-    const why = found.failure ?? "it is not built (`npm run native`)";
+    const why = found.failure ?? describeMissingLibrary();
     throw new MeshError("MESH_E_PLATFORM", `${process.platform} ${process.arch}: ${why}`);
   }
   return npmBackend;
+}
+
+function describeMissingLibrary(): string {
+  const file = bindingSetting()?.file;
+  if (file === undefined) return "it is not built (`npm run native`)";
+  return `MESH_IROH_BINDING names ${file}, which does not exist`;
 }
