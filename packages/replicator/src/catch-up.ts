@@ -6,7 +6,7 @@
  * - `adopt-deleted`: While a keeper catches up, it marks as deleted the events that the other keepers have deleted,
  *   unless its own retention limits are higher. Otherwise writers would bring these events back.
  * - `complete-when-stalled`: A keeper also considers itself caught up if its pulls have delivered nothing for
- *   `STALLED_MS`. The writers may have the only copies that it can reach.
+ *   `STALLED_MS`. The other keepers may be unreachable, and writers must then stop holding their events back.
  *
  * Owner: a replicator, which ends it with `stop`. Bound: one answer of each keeper until this keeper has caught up, and
  * one listener for each push stream.

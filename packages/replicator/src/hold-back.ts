@@ -1,6 +1,6 @@
 /**
  * Decides whether a writer holds its events back from a keeper that is still pulling from other keepers. A writer's
- * uplink may be metered, and the connections between keepers rarely are.
+ * uplink may be metered, so it is cheaper for that keeper to get the events from the other keepers.
  *
  * The writer needs no memory of earlier confirmations, because it compares the answers of the keepers. It holds back
  * its new events together with the confirmed ones, so that the keeper stores them in order. The other keepers get the

@@ -51,7 +51,10 @@ export interface Keeper {
   readonly boot?: string | undefined;
   /** The keeper's name, for use in messages to people. */
   readonly name?: string | undefined;
-  /** False for earlier versions, which do not pull before they answer a leaf's read. */
+  /**
+   * Whether the keeper pulls from the other keepers before it answers a leaf's read. Keepers of earlier versions do
+   * not.
+   */
   readonly takesLeaves?: boolean | undefined;
 }
 
@@ -189,8 +192,9 @@ interface View {
   /** This node has pulled from the keeper or is pulling now, and nothing has changed since that pull began. */
   isInSync: boolean;
   /**
-   * The keeper has sent a digest that differs, so the next pull skips the comparison. If each keeper answered a
-   * comparison with another comparison, two keepers whose logs never become equal would compare for ever.
+   * True if the keeper has sent a digest that differs from this log's digest. The next pull then sends no digest of its
+   * own. Each differing digest makes its receiver pull, so two keepers whose logs never become equal would otherwise
+   * trigger each other for ever.
    */
   isMismatchKnown: boolean;
   /** Whether the keeper has been asked to confirm since the last event was sent to it. */
@@ -222,8 +226,8 @@ const MAX_PAUSE_MS = 30_000;
 /** A leaf backs off for longer than other nodes, because each failed attempt can waste the upload of a batch. */
 const MAX_LEAF_PAUSE_MS = 300_000;
 /**
- * When a program begins to wait, a leaf shortens its back-off. It retries a failed push this long after it last asked
- * for a confirmation.
+ * A leaf shortens its back-off when a program begins to wait for a confirmation. A failed push is then retried at the
+ * latest this long after the leaf's last confirmation request.
  */
 const AWAITED_PAUSE_MS = 3_000;
 /** The delay between a change and the next comparison with other keepers. */
@@ -284,7 +288,8 @@ export class TopicCore {
     for (const wait of this.#waits.keys())
       if (mayEnd(event, wait) || nowMs >= wait.untilMs) this.#answer(wait, nowMs);
       else this.#isDue(wait.untilMs, nowMs);
-    // This comes after the waits are answered, because only a wait that is still open may release held-back events.
+    // Decide about held-back events only after the finished waits have been removed above. A waiting program can force
+    // a push, and a wait that has just ended must not do so.
     for (const view of this.#views.values()) if (view.holdBack.isActive) this.#holdBack(view, nowMs);
     if (this.#isDue(this.#searchAtMs, nowMs)) this.#search(nowMs);
     const decisions = this.#decisions;
@@ -426,7 +431,8 @@ export class TopicCore {
 
   #trimmed(isEnough: boolean, nowMs: number): void {
     const isAwaited = [...this.#waits.keys()].some(({ kind }) => kind === "space");
-    // The keepers may soon have more events, and then this node can delete more.
+    // If a program still waits for space, try again shortly. By then, the keepers may have stored more events, which
+    // this node can then delete.
     this.#fullAtMs = isAwaited && !isEnough ? nowMs + SPACE_MS : NEVER;
     this.#noSpaceUntilMs = isEnough ? nowMs : nowMs + NO_SPACE_MS;
   }
@@ -447,7 +453,8 @@ export class TopicCore {
     view.lastReported = view.has.seen;
     view.knowsAll ||= lane !== "push";
     if (view.lanes.push.failures > 0 && !this.#mayLackEvents(view)) view.lanes.push.failures = 0;
-    // The answer permits a trim only if the query was sent after the log had become full.
+    // Delete events only if this answers a query that was sent after the log became full. An older answer could list
+    // events that the keeper has lost since.
     if (lane === "query" && this.#fullAtMs <= view.queriedAtMs) this.#trim(view, has);
   }
 
@@ -460,7 +467,8 @@ export class TopicCore {
     const lane = view.lanes[kind];
     lane.isOpen = false;
     if (kind === "push") view.holdBack.ended();
-    // The keeper's last answers covered only this node's events, so what it has of other writers is unknown again.
+    // This push also sent events of other writers, but the keeper confirms only this node's own events on a push
+    // stream. A new query has to find out which of the other events it has stored.
     if (kind === "push" && view.pushesAll) view.knowsAll = false;
     // A keeper leaves out events that it does not accept. Pushing them again at once would not help, so such a push
     // counts as failed.

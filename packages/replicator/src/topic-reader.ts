@@ -47,9 +47,10 @@ const MAX_LEAF_PAUSE_MS = 300_000;
  */
 const NO_KEEPER_MS = 5_000;
 /**
- * The time that a read request is assumed to take to the keeper. Events that reach the keeper in that time count as
- * newer than the call. If the answer takes longer, a live read with `last` repeats its request and allows twice the
- * measured time. It stops repeating once the allowance has reached `MAX_TRAVEL_MS`.
+ * The time that a read request is assumed to need to reach the keeper. A live read with `last` must also get every
+ * event that arrives after the program's call, so its request says how long ago that call was, including this travel
+ * time. If the answer takes longer than assumed, the read repeats its request and assumes twice the measured time. It
+ * stops repeating once the assumed time has reached `MAX_TRAVEL_MS`.
  */
 const TRAVEL_MS = 10;
 const MAX_TRAVEL_MS = 5_000;
@@ -118,8 +119,8 @@ export class TopicReader<T> {
   /** Holds the open streams, each with the id of its keeper. */
   readonly #streams = new Map<Channel, string>();
   /**
-   * True once a keeper has sent a batch with a wrong hash. Until then, reads let keepers skip their hash checks, which
-   * make up two fifths of a keeper's work for a read.
+   * True once a keeper has sent a batch with a wrong hash. Until then, only the reader checks hashes, because the same
+   * check would make up two fifths of the keeper's work for a read.
    */
   #hasSeenDamage = false;
   /** Each function ends the pause of one read, and removes itself. */
@@ -220,7 +221,8 @@ export class TopicReader<T> {
       if (last !== undefined && reading.key !== undefined)
         return yield* this.#readLastOfKey(reading, last, (each) => this.readDisk(each));
       yield* atMost(reading, this.readDisk(reading));
-      // A second pass would return more than the last events that the program asked for.
+      // A read with `last` is not repeated after damage, because a second pass could return more events than the
+      // program asked for.
       if (last !== undefined) return;
       const read = reading.position.rebasedOn(new Incarnations(log.seen.incarnations));
       const hasAll = read.contains(wanted);
@@ -293,8 +295,9 @@ export class TopicReader<T> {
       const { keeper } = await this.#replicator.wait(wait, signal);
       if (keeper === undefined) {
         not.clear();
-        // No keeper has confirmed this node's events, perhaps because the keepers' disks are full. Such keepers still
-        // have the events of other nodes. So read this node's events from the local log, and then accept any keeper.
+        // A live read normally waits for a keeper that has this node's own events. If no keeper has confirmed them in
+        // time, perhaps because of full disks, read them from the local log instead. Then read the events of other
+        // nodes from any keeper.
         if (!reading.beginning?.last && clock.nowMs() - startedAtMs > NO_KEEPER_MS && having.writerCount > 0) {
           having = new Position();
           yield* this.readDisk({ ...rest, live: false });
@@ -313,7 +316,8 @@ export class TopicReader<T> {
         }
       } catch (error) {
         if (signal.aborted) return;
-        // Once one keeper has refused the read, a connection that another keeper refuses also counts as a refused read.
+        // A connection that fails with MESH_E_NOT_ADMITTED counts as a refusal of the read only if some keeper has
+        // already refused the read itself.
         const isClosed = refusing.size > 0 && (error as MeshError).code === "MESH_E_NOT_ADMITTED";
         const refusal = isClosed ? (error as MeshError) : readerRefusalIn(error);
         if (refusal !== undefined) refusing.add(keeper);
@@ -460,7 +464,8 @@ export class TopicReader<T> {
         if (refusal !== undefined) throw refusal;
         failed.set(keeper, error);
         const ofArchive = archiveErrorIn(error, this.#replicator.nameOf(keeper));
-        // Do not retry. A second attempt would not know that events have expired, and would end without an error.
+        // Archived events have expired before this read reached them. Do not retry, because a new attempt would skip
+        // those events and end without an error.
         if (ofArchive?.code === "MESH_E_OVERTAKEN") throw ofArchive;
         if (ofArchive !== undefined) archiveErrors.set(keeper, ofArchive);
         if (!limit.signal.aborted) this.#avoidOnLeaf(keeper, error);
@@ -506,7 +511,8 @@ export class TopicReader<T> {
       client,
       frames: offerOf(network),
     };
-    // A read with `last` lets the keeper check hashes, because a retry could select different last events.
+    // A keeper may normally skip its hash checks, because the reader retries if it finds damage. That is not allowed
+    // for a read with `last`, whose retry could select different events.
     const unchecked = !this.#hasSeenDamage && reading.beginning?.last === undefined;
     const body = encodeTopicRead({
       ...request,
@@ -540,7 +546,8 @@ export class TopicReader<T> {
       let delivered = 0;
       const eventsOf = (batches: readonly Batch[]) => {
         const events = this.#options.eventsOf(batches, reading);
-        // The keeper counts every event that it sends, including those in a batch that do not match the key filter.
+        // Count all events of the batches, even those that the key filter drops. This number is reported to the keeper,
+        // which compares it with the number of events that it has sent.
         delivered += key === undefined ? events.length : countEvents(batches);
         return events;
       };
@@ -679,7 +686,7 @@ class IdleTimeout {
     const { after } = this.#replicator.options.clock;
     const end = new AbortController();
     const abort = () => {
-      // The caller may still wait for a connection, so it cannot be relied on to stop the timer.
+      // Cancel the timer here instead of leaving that to the caller, which may be stuck waiting for a connection.
       cancel();
       end.abort();
     };

@@ -59,7 +59,8 @@ const BULK_BYTES = 16 * 1024;
 const SLICE_BATCHES = 200;
 /**
  * The keeper tells a reader with a key filter which events it has left out, once they amount to this many bytes per
- * writer. With more frequent messages, the names of many writers would be most of what the reader receives.
+ * writer. Each such message lists the ids of the writers, so more frequent messages could be larger than the events
+ * that the reader wants.
  */
 const LEFT_OUT_BYTES_OF_WRITER = 16 * 1024;
 /** The keeper reports left-out events after this many bytes at the latest, so that the reader sees progress. */
@@ -318,8 +319,9 @@ export class TopicServer {
     signal.addEventListener("abort", stop);
     const takenReader = new TakenReader();
     let hasReported = false;
-    // A reader that reports its progress ends its half of the stream when it leaves. Readers of earlier versions end
-    // their half at once and report nothing; their stream fails when they leave.
+    // Read the reader's progress reports. If the reader ends its half of the stream after a report, it has left, and
+    // the read stops. An end without any report does not stop the read, because readers of earlier versions end their
+    // half at once.
     const readingReports = channel.read((chunk) => {
       const events = takenReader.push(chunk);
       if (events !== undefined) hooks.onTaken?.(events);

@@ -108,8 +108,8 @@ export class Inbound {
       return;
     }
     const stream = this.#options.channels.accepted(connection, recv, send, tag, rest);
-    // Charge each stream's memory. QUIC's stream limit is not enough, because a stream that the peer has reset can
-    // still be waiting here for a time slice.
+    // Charge each stream's memory to the peer. QUIC's stream limit does not bound that memory: a stream that the peer
+    // has reset no longer counts towards the limit, but can still be waiting here for CPU time.
     if (stream.share.tryHold("overhead", STREAM_BYTES) === undefined) {
       stream.recv.stop(CloseCode.overCapacity);
       stream.send?.reset(CloseCode.overCapacity);

@@ -8,8 +8,8 @@
  * `shape` is 4 × the number of listed incarnations, plus 2 if the branch may have earlier incarnations than those,
  * plus 1 if there are gaps.
  *
- * A string names the last three incarnations of each branch. Two are not always enough to relate a reader's position to
- * a keeper that has lost its disk.
+ * A string names the last three incarnations of each branch. A keeper must know one of them to tell which events the
+ * reader has read. With only two, that fails more often at a keeper that has lost its disk.
  */
 import { DecodeError } from "@meshwork/protocol";
 import { Gaps } from "./gaps.js";

@@ -199,7 +199,7 @@ describe("leaving", () => {
     up(1, 2);
     from(1, { kind: "disconnect", alive: true });
     expect(feed({ kind: "peer-lost", peer: peer(1) })).toEqual([]);
-    expect(swarm.passive.has(peer(1))).toBe(true); // the peer is kept only this once
+    expect(swarm.passive.has(peer(1))).toBe(true); // a second lost connection would remove the peer
     feed({ kind: "peer-lost", peer: peer(1) });
     expect(swarm.passive.has(peer(1))).toBe(false);
     expect(feed({ kind: "peer-lost", peer: peer(2) }).slice(0, 2)).toEqual(["neighbor-down 2", "disconnect-peer 2"]);

@@ -9,8 +9,8 @@
  * 4. If a slice runs too long, the next slice is shorter, because both slices can fall into the same turn.
  * 5. Node accepts only one connection in each turn. So after each slice, new connections get up to `HURRIED_TURNS`
  *    turns without a slice.
- * 6. The work of a closed connection goes first in each slice. It only has to notice the end, and until then it holds
- *    memory that no pool counts.
+ * 6. The work of a closed connection goes first in each slice. Such work ends as soon as it runs, which frees
+ *    memory that no pool counts any more.
  *
  * Owner: Shares. Bound: once `SWEEP_FROM` users are tracked, each user with a full bucket and no waiting work is
  * forgotten.

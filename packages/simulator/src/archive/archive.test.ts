@@ -10,8 +10,8 @@ const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 500 : 30;
 /** Each test runs few schedules, so that it stays far below its time limit on a busy machine. */
 const GROUP = 10;
 /**
- * For each planted bug, the seed at which the search for a failing schedule begins. A change of the code can move the
- * failure to a later seed.
+ * For each deliberately planted bug, the first seed that the test tries when it looks for a schedule that exposes the
+ * bug. The test also tries the following seeds, because a change of the code can make this seed pass.
  */
 const FIRST_SEEDS: Record<ArchiveFault, number> = {
   "follow-named-twin": 43,

@@ -65,7 +65,8 @@ export class Faults {
     const { random, bucket } = mesh;
     this.#repair(0.4);
     if (random.chance(0.5)) await this.#inject(random.pick(plan.faults));
-    // The last object is never removed, because nothing in the bucket would reveal its loss.
+    // Choose objects that may be damaged or removed. The first and the last object are spared. A lost object is
+    // detected by a gap in the objects' numbers, and losing the last object would leave no gap.
     const names = plan.loss === "damage" && random.chance(0.1) ? this.#world.objects.slice(1, -1) : [];
     if (names.length === 0) return;
     const path = `${BUCKET_FOLDER}/${random.pick(names)}`;
@@ -150,8 +151,8 @@ export class Faults {
   }
 
   /**
-   * Replaces the topic's files on a machine. If the machine is a keeper and held the last copy of an event among the
-   * keepers, that event is recorded as an allowed loss.
+   * Replaces the topic's files on a machine. If that destroys the last copy of an event that any keeper has, the event
+   * is added to `destroyed`, so that the checks do not report it as lost.
    */
   async #setDisk(machine: VirtualMachine, files: Files): Promise<void> {
     const { mesh, keepers, destroyed } = this.#world;

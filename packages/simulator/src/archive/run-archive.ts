@@ -154,8 +154,9 @@ async function judgeRecovery(world: World, live: Reader): Promise<void> {
     const files = async () =>
       [...(await backUp(mesh, name, TOPIC)).keys()].filter((file) => file.endsWith(".log")).length;
     const isSmall = async () => (await files()) <= MAX_FILES;
-    // After a network partition, the bucket's last object can hold events of this keeper's oldest file. That file
-    // cannot be deleted until later objects exist, so append more events.
+    // A keeper deletes a file only when later archive objects follow those with the file's events. After a network
+    // partition, events of the oldest file can be in the bucket's last object, so append more events to create later
+    // objects.
     for (let round = 0; round < 3 && !(await isSmall()); round++) {
       world.append(node!, 0);
       await mesh.sleep(30_000);

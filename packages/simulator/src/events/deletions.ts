@@ -42,8 +42,9 @@ export class Deletions implements Workload {
   }
 
   /**
-   * Deletes the topic, or clears its deletion rule. The rule is cleared only after all machines have it, because the
-   * manual allows a node that missed a deletion to bring events back.
+   * Deletes the topic by signing a rule, or removes that rule again. The rule is removed only after all machines have
+   * received it. A machine that never saw the rule would keep the old events and bring them back, which the manual
+   * allows but the check would report.
    */
   #toggle(): void {
     const authority = this.#authority;

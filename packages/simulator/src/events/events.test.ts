@@ -72,7 +72,7 @@ const leaves = { programs: [], leaves: 2 } as const;
 const workers = { programs: ["workers"] } as const;
 
 type Rule = [PlantedFault, Verdict, seed: number, Partial<Plan>];
-/** This test case is kept separate because it takes as long as all other cases together. */
+/** This case runs only with MESH_TEST_FULL=1, because it takes as long as all other cases together. */
 const WITH_FLOOD: Rule = [
   "search-gaps",
   "bounded/long-step",

@@ -41,8 +41,9 @@ export class Expiries implements Workload {
   }
 
   /**
-   * Records which events a keeper had seen when it starts. This cannot wait until the end: a keeper that starts while
-   * the topic has no retention forgets which events it has deleted, in order to fetch them again.
+   * When a keeper starts, adds the events that its log has seen to `#confirmed`. Asking the keepers only at the end of
+   * the run would miss some events. A keeper that starts while the topic has no retention removes its deleted events
+   * from `seen`, in order to fetch them again.
    */
   onStart({ name }: VirtualNode): void {
     if (!isKeeper(name)) return;
@@ -95,7 +96,8 @@ export class Expiries implements Workload {
     world.start(archive);
     await mesh.sleep(40_000);
     await this.#judgeLosses();
-    // A keeper with a wrong clock cannot tell the age of events.
+    // Check that old events have expired only if all keepers have correct clocks, because a keeper with a wrong clock
+    // misjudges the age of events.
     if (!world.keepers.every(hasRightClock)) return;
     for (const machine of mesh.machines.filter(hasRightClock)) {
       const { name } = machine;
@@ -132,8 +134,8 @@ export class Expiries implements Workload {
       let lost = -1;
       await world.settle(async () => {
         const found = new Set(await this.#indexesOn(keeper));
-        // Retention measures an event's age from the topic's newest event. If a clock is wrong, the newest event's
-        // timestamp can be as late as the keeper's current time.
+        // Compute the time from which the keeper measures the age of events. Normally that is the time of the newest
+        // event. A writer with a wrong clock can move it forward, but never beyond the keeper's current time.
         const newestMs = world.mesh.machines.every(hasRightClock) ? (this.#written.at(-1)?.atMs ?? 0) : world.nowMs;
         lost = this.#written.findIndex(
           ({ machine, name, atMs }, at) =>

@@ -106,7 +106,8 @@ export class Faults {
     await this.#world.stop(node);
     const path = `topics/shop/${TOPICS.events}`;
     const disk = drive.diskAt(path);
-    // A program can append while its node closes. Such events reach the other keepers only after the next start.
+    // Compare the disks only now that the keeper has stopped. A program may have appended events while the node closed,
+    // and no other keeper has those events yet.
     const [own, ...others] = await Promise.all(keepers.map((keeper) => heldOn(keeper.drive.diskAt(path))));
     if (!others.some((other) => other.contains(own!))) return;
     const files = (await disk.list()).filter((file) => file.endsWith(".log"));

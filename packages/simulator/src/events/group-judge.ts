@@ -124,12 +124,14 @@ export class GroupJudge {
   }
 
   /**
-   * Whether the leader may have lost track of this job, in which case the job may run again. A repeat is not excused by
-   * a single keeper that stops or starts, by a broken connection, or by a worker's graceful stop.
+   * Whether a fault since the start of this job allows the group to run the job again. That is the case if the fault
+   * may have kept the leader from learning the job's result. The group must normally survive one of these events
+   * without a repeat: a keeper stops or starts, a connection breaks, or a worker stops gracefully.
    */
   #mayBeRepeated({ member, fromMs, outcome }: Run): boolean {
     const { node, sinceMs, isClosing } = member;
-    // A node that closes waits for its jobs only for a limited time.
+    // A job may run again if its node ended before the job did. That can happen even in a graceful stop, which waits
+    // for jobs only for a limited time.
     if (outcome === "running" && (node.hasLeft || !node.life.isAlive)) return true;
     const relevant = this.#world.history.since(fromMs).filter(({ machine, kind }) => {
       return (
@@ -153,10 +155,11 @@ export class GroupJudge {
     const sinceMs = nowMs - FREE_KEY_MS;
     const hasRoom = (member: Member) =>
       !member.isClosing && member.node.life.isAlive && Math.max(member.sinceMs, member.fullAtMs) < sinceMs;
-    // Allow for `graceMs`, during which a new leader waits for the previous leader's workers.
+    // Check only if a worker has spare capacity and there was no recent fault. After a fault, a new leader may wait
+    // `graceMs` for the previous leader's workers, so the fault must be that much older.
     if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.members].some(hasRoom)) return;
-    // A worker with high latency seems idle while its jobs are in transit. The group is therefore treated as busy while
-    // it works through a backlog of events without a key.
+    // Skip the check while the group is making progress through a backlog of events without a key. The leader may then
+    // have filled all slots of a worker that still looks idle here, because its jobs are in transit.
     const keyless = this.#stateOf(undefined);
     if (keyless.waiting.size > 0 && keyless.doneAtMs >= sinceMs) return;
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {

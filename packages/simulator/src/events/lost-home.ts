@@ -56,7 +56,8 @@ async function revoke(world: World, mesh: VirtualMesh, keepers: readonly Virtual
   mesh.split("truck");
   await truck.append(TOPIC, "offline");
   mesh.revoke("truck", random.pick(keepers).name);
-  // After the shorter outage, the leaf has not yet noticed that its connection is broken.
+  // Test a short and a long outage. After the short one, the leaf has not noticed the outage, and still uses its old
+  // connection.
   await mesh.sleep(random.pick([2_000, SETTLE_MS]));
   mesh.heal();
   await truck.append(TOPIC, "revoked", { copies: 1, timeoutMs: 2 * SETTLE_MS }).catch(() => {});

@@ -34,7 +34,8 @@ export class Readers implements Workload {
     this.#running = running;
     world.log(`${node.name} reads up to ${most} events`);
     const reading = this.#read(node, most, running.stop.signal).catch((error: MeshError) => {
-      // A `done` that waits for a keeper rejects after the program has aborted its loop.
+      // Ignore the error of the program's own abort. A call of `done` that is still waiting for a keeper rejects with
+      // that error.
       if (error === running.stop.signal.reason) return;
       // The loop may fail if a disk is full or its own node is ending. Any other failure violates a guarantee.
       if (isUsable(node) && !world.history.since(world.nowMs).some(({ kind }) => kind === "full"))

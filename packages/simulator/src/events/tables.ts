@@ -57,12 +57,14 @@ export class Tables implements Workload {
   async #open(node: VirtualNode, verdict: Verdict): Promise<Handle> {
     const world = this.#world;
     const calledAtMs = world.nowMs;
-    // A table that is already open on this node follows the topic, so it may be behind by the latency of the network.
+    // If the table is already open on this node, `table` returns that copy without catching up. The copy may then lack
+    // the latest changes, so the check allows it to be `behindMs` behind.
     const isShared = this.#handles.some((handle) => handle.node === node) || node.events.sizes().topicTables! > 0;
     world.log(`${node.name} opens the table`);
     const handle = { node, table: await world.call(node, "table", node.table<Price>(TOPICS.table)) };
     if (!world.history.isCalmSince(calledAtMs)) return handle;
-    // A leaf pushes its change to one keeper, and the other keepers pull it ten seconds later.
+    // Allow more time if there are leaves. A leaf pushes its change to only one keeper, and the other keepers pull the
+    // change ten seconds later.
     const behindMs = world.plan.leaves > 0 ? 15_000 : 2_000;
     const stale = this.#staleIn(handle, calledAtMs - (isShared ? behindMs : 0));
     if (stale) world.find(verdict, stale);
@@ -123,8 +125,8 @@ export class Tables implements Workload {
   }
 
   /**
-   * Whether the table may lack values because it reports missed events. Such a report is a false alarm unless the
-   * keepers have a size limit.
+   * Returns the table's `hasMissedEvents`, which excuses missing values. Only a size limit can make a table miss
+   * events, so this method reports a violation if the flag is set although the keepers have no such limit.
    */
   #mayLackValues({ node, table }: Handle): boolean {
     const world = this.#world;

@@ -81,7 +81,8 @@ export class Workers implements Workload {
         member,
         await world.call(node, "work", node.work(this.#topic, { ...this.#options, parallel }, handler)),
       );
-      // With `from: "now"`, the group's starting point is set when its first worker reaches a keeper.
+      // With `from: "now"`, the group begins when its first worker reaches a keeper. That has happened by now, so the
+      // checks require the group to run all events that are appended from here on.
       if (this.#options.from === "now" && !node.isClosing && !(judge.hasRun && judge.firstSerial < Number.MAX_VALUE))
         judge.firstSerial = this.#writers.offered.length;
     });
@@ -175,8 +176,8 @@ export class Workers implements Workload {
       this.#judge.judgeWaiting();
       const failed = new Set((await world.readAll(failedTopicOf(this.#topic, group))).map(failedIdOf));
       open = undone().filter(({ id }) => !failed.has(id));
-      // After `forget`, the group may first rerun events that the check does not require. Treat these jobs as progress
-      // too, so that the wait does not time out.
+      // `settle` gives up if this number stops falling. After `forget`, the group may spend a long time on old events
+      // that are not in `open`, so the number also includes all events that are not done yet.
       return open.length === 0 ? 0 : open.length + all.length - this.#judge.done.size;
     }, 150_000);
     // Simulate that the handler's bug is fixed, and that an operator then retries the failed events.

@@ -102,8 +102,8 @@ export class Writers implements Workload {
       // When its node closes, a program either ends its stream, or leaves it open and silent.
       if (node.isClosing) return void (random.chance(0.5) && (await new Promise(() => {})));
       if (pauseMs < STREAM_MS || !history.isCalmSince(this.#world.nowMs - STREAM_MS)) continue;
-      // Only mark the event here, and judge it when the call ends. It may be missing because an earlier event of the
-      // call has failed.
+      // If the event is not on disk yet, only mark it as late. Whether that is a violation is decided when `appendAll`
+      // ends, because the call may have failed at an earlier event.
       if (!(await isOnDisk(node, sale))) this.offered[sale.serial]!.wasLate = true;
     }
   }
@@ -129,7 +129,8 @@ export class Writers implements Workload {
       (count) => told(count, "refused"),
       ({ code, message }: MeshError) => {
         const count = Number(/the first (\d+) events are stored/.exec(message)?.[1] ?? 0);
-        // The manual allows an event to reach a keeper although its writer's disk has failed.
+        // After a disk error, the remaining events may or may not exist, because a keeper can receive an event before
+        // the writer's own write fails. After any other error, they must not exist.
         told(count, code === "MESH_E_DATA_DIR" ? "unknown" : "refused");
       },
     );

@@ -15,8 +15,8 @@ import { Histogram } from "./histogram.js";
 
 const FALSE_DEATH_MS = 4_000;
 /**
- * An expiry is false if the member was reachable for this long. In this time, a member of a small mesh refreshes its
- * record twice, and every node synchronizes its directory once.
+ * It is a mistake to expire a member that has been running and reachable for this long. Such an expiry is counted in
+ * `falseExpiries`.
  */
 const FALSE_EXPIRY_MS = 70_000;
 const STUCK_MS = 1_000;
@@ -152,8 +152,8 @@ export class MembershipWatch {
       this.#mistakes.add(`${keyOf(accused, record.generation)}.${record.sequence}`);
       this.#absentSinceMs.set(`${node}/${accused}`, nowMs);
     }
-    // An observer accuses nobody itself, and may reach two parts of a mesh that cannot reach each other. For an
-    // observer, reachability is therefore judged from the obituary's issuer.
+    // Decide from which node the accused must have been reachable. An observer only applies the obituaries of members,
+    // and may itself reach both sides of a split. For an observer, use the member that issued the obituary.
     const from = this.#cluster.observes(node) ? (by[0] ?? node) : node;
     if (this.#reachable(from, accused, record, FALSE_DEATH_MS)) {
       this.falseDeaths.push({ observer: node, accused, by, atMs: nowMs });

@@ -72,7 +72,8 @@ export class SimNode implements Program, NodeContext {
     this.gate = stored && new AdmissionDriver(this, membership?.mesh ?? "sim", stored);
     const isOne = membership !== undefined && cluster.isMember(host.index);
     this.membership = isOne ? new SimulatedPort(this, membership).peer : undefined;
-    // If some hosts are not members, members also need a `LinkDetector`, to notice when such a neighbour dies.
+    // A member's own failure detection covers only other members. If some hosts are not members, members therefore need
+    // a `LinkDetector` too, to notice when such a neighbour dies.
     const othersAreNone = !isOne || isMember !== undefined;
     this.links = othersAreNone && options.probeLinks === true ? new LinkDetector(this) : undefined;
     this.#listens = this.membership !== undefined || this.links !== undefined;

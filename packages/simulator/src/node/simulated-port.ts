@@ -90,7 +90,10 @@ export class SimulatedPort implements PeerPort {
     this.#node.ping(this.#indexOf(peer), dial, asNeighbor);
   }
 
-  /** Always returns false, because the simulated network already reports everything that arrives. */
+  /**
+   * Always returns false, because a simulated node already calls `MeshPeer.heard` for every frame and datagram that
+   * arrives.
+   */
   wasHeardSince(): boolean {
     return false;
   }

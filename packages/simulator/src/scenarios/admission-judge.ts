@@ -120,8 +120,9 @@ export class AdmissionJudge {
   }
 
   /**
-   * Checks that revoked ids leave the directories in time. Only nodes with an outdated charter need this check. A node
-   * with the newest charter may not list a revoked id at all (invariant 1).
+   * Checks that a node stops listing a revoked id soon after it is connected to a node that knows of the revocation.
+   * This concerns only nodes with an outdated charter, because invariant 1 already forbids a node to list an id that
+   * its own charter revokes.
    */
   #checkRevoked(): void {
     const before = this.#listedSinceMs;

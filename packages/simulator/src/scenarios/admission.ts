@@ -252,8 +252,8 @@ class Scenario {
     const { world, network } = this.#cluster;
     network.paths.healAll();
     for (const index of this.#members) this.#return(index);
-    // Restart the hosts that have no pass for this mesh with new seeds, because all nodes that they know may have been
-    // revoked.
+    // Restart the hosts that have no pass for this mesh, and give them current members as seeds. All of their old seeds
+    // may have been revoked by now.
     for (const index of this.#strangers) this.#cluster.restart(index, this.#contacts(index));
     let wrong: string[] = [];
     const isRight = () => {

@@ -66,8 +66,8 @@ export function injectFault(kind: FaultKind, options: FaultOptions): void {
       host.processor = new Processor(world, { timer: workMs, input: workMs, connection: workMs, datagram: workMs });
       world.after(durationMs, () => {
         host.processor = undefined;
-        // Count the host as running only from now on. It has answered late until now, so declaring it dead is excused
-        // for a while.
+        // The host has answered late until now, so other nodes may still rightly declare it dead. Reset
+        // `runningSinceMs`, so that such a death is not reported as false.
         host.runningSinceMs = world.nowMs;
       });
       break;

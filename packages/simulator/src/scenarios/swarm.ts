@@ -171,8 +171,8 @@ class Swarm {
     const isSpare = cluster.observes(one) || cluster.members().length > Math.max(2, this.#nodes / 2);
     const durationMs = random.between(100, 20_000);
     this.#faults++;
-    // Limit a delay to the rest of the fault phase. Frames that are already delayed stay delayed, even if the path
-    // heals earlier.
+    // A delay on a path must end with the fault phase. Healing the path would not be enough, because frames in transit
+    // already have their late arrival time.
     const clogMs = Math.min(durationMs, Math.max(0, this.#faultyUntilMs - world.nowMs));
     injectFault(kind, { cluster, random, one, other, isSpare, durationMs, clogMs });
     if (kind === "partition" || kind === "one-way-partition")

@@ -126,7 +126,8 @@ export class EventLedger {
       if (own.has(value)) continue;
       if (!deletion.isKept) this.#expired.add(value);
       if (all.has(value) || this.#excused.has(value)) continue;
-      // A keeper may be deleting the event at the same time because of its own limit.
+      // The last copy of the event is gone. That is no failure if a keeper's retention limit has deleted the keeper's
+      // copy, even concurrently, or if a disk fault has destroyed a copy that the deleting machine still relied on.
       const isExpiring = [...this.#deletions].some((other) => !other.isKept && other.before.has(value));
       const harmedMsAgo = this.#world.clock.nowMs() - (this.#harmedAtMs.get(value) ?? Number.NEGATIVE_INFINITY);
       if (isExpiring || this.#expired.has(value) || this.#damaged.has(value) || harmedMsAgo < ANSWER_MS)

@@ -66,8 +66,8 @@ async function checkRefusalByAll({ world, processes }: Simulation, topic: string
     processes.crash(keeper);
     processes.restart(keeper, 0);
   }
-  // The limit allows for a stream that the writer opens while the keeper is down. Such a stream fails only after up to
-  // 8 s.
+  // The time limit is 12 s, because the writer may have opened a stream while the keeper was down, and such a stream
+  // takes up to 8 s to fail.
   await world.during(appended, 12_000, "a keeper that has refused events starts again and gets them");
   await world.pass(30_000);
 }

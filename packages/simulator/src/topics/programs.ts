@@ -63,8 +63,9 @@ export class Programs {
 
   /**
    * Fails the run because an event was read twice, unless the design allows the duplicate. A position records only the
-   * last three incarnations of a writer. If no keeper knows any of these incarnations, readers receive events twice.
-   * That happens if a keeper has lost its disk while the other keepers are unreachable, or while its own disk is full.
+   * last three incarnations of a writer. If no reachable keeper knows any of them, the reader's keeper cannot tell
+   * which events were read, and sends some again. That can happen if this keeper has lost its disk and has not caught
+   * up, because the other keepers are unreachable or its new disk is full.
    */
   #readTwice(machine: TopicMachine, topic: string, writer: string, value: string): void {
     const { keepers, clock, healedAtMs } = this.#world;

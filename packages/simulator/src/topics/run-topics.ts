@@ -120,11 +120,13 @@ async function findLosses(simulation: Simulation): Promise<void> {
   // A node notices damage when it reads the file.
   for (const { running } of world.machines)
     for (const { log } of running?.values() ?? []) await world.during(log.check());
-  // The mesh's writers must notice that a keeper has lost its disk, even if they have no new events.
+  // Wipe a keeper's disk. The writers of its mesh must notice the loss and push their events again, even if they append
+  // nothing new.
   await replaceDisks(simulation, world.keepers[0]!, undefined);
   await world.pass(30_000);
-  // Writers of a linked mesh search for keepers only when they have new events, so make them append. Clones must append
-  // too before they learn of losses, because the directory lists only one machine of each writer.
+  // Make two kinds of writer append, because they notice a keeper's loss only on their next push. A writer of a linked
+  // mesh searches for keepers only when it has new events. A clone is not notified of losses, because the directory
+  // lists only one machine for each node id.
   for (const machine of world.writers)
     if (machine.options.isRemote || machine.options.address !== machine.options.id)
       for (const topic of world.topics) void programs.append(machine, 0, topic);

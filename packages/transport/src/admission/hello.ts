@@ -80,7 +80,10 @@ async function answer(exchange: HelloExchange): Promise<Greeting> {
   return greeting;
 }
 
-/** Sends the hello and the charters in one write, because earlier versions stop reading after the hello. */
+/**
+ * Sends the hello and the charters in one write. Earlier versions stop the stream once they have read the hello, so a
+ * second write could fail.
+ */
 async function send(stream: LinkBiStream, { own, gate, counters }: HelloExchange): Promise<void> {
   const bytes = Buffer.concat([encodeHello(own()), ...gate.charters()].map(encodeFrame));
   await stream.send.write(bytes);

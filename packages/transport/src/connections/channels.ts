@@ -133,8 +133,8 @@ export class Channels {
   ): StreamWriter {
     const kind = kindOfTag(tag);
     return new StreamWriter(stream, {
-      // A stream that this node has opened, which is recognized by its prefix, may queue a burst of 1,024 requests of
-      // 16 KiB.
+      // Only streams that this node has opened have a prefix. Their queue may briefly grow to 16 times its limit, which
+      // is enough for 1,024 requests of 16 KiB.
       maxQueuedBytes: this.#limits.streamQueueBytes,
       maxBurstBytes: (prefix === undefined ? 1 : 16) * this.#limits.streamQueueBytes,
       prefix,
@@ -163,7 +163,8 @@ export class Channels {
       budget: connection.budget,
       turns: tag === StreamTag.request ? connection.turns : undefined,
       initial,
-      // The answer to a probe decides whether this node counts as alive, so it must not wait behind the peer's work.
+      // Probe streams are charged to no share, so they never wait for CPU time behind the peer's other work. A late
+      // answer could make the peer consider this node dead.
       share: tag === StreamTag.probe ? undefined : share,
       onBytes: () => connection.heard(),
       onReceived: (frames, bytes) => {

@@ -127,7 +127,8 @@ test("a channel on the connection that gives way reports that it is retired", as
     told += 1;
   });
   expect(channel.retired).toBe(false);
-  // A connection from an unrelated peer changes nothing. A second one from the smaller id then looks like a simultaneous dial.
+  // A connection from an unrelated peer must not retire the channel. Then the peer with the smaller id opens a second
+  // connection, which looks like a simultaneous dial.
   const endpoint = network.bind({ id: idOf(1), alpns: [ALPN_MESHWORK] });
   const third = dialRaw(endpoint, b, helloOf(3));
   await clock.advance(20);
@@ -194,7 +195,8 @@ test("closing the old connection removing the new registry entry: the new connec
 test("a killed peer refused after its restart, in favour of its dead connection: a new boot nonce replaces the connection immediately", async () => {
   const { a, b, clock, network } = pairOnClock();
   const events = record(b);
-  // The smaller id dialled the old connection, so the rule for simultaneous dials alone could keep either one.
+  // The node with the smaller id dials both the old and the new connection. The rule for simultaneous dials, which
+  // prefers that node's dial, therefore cannot choose between them.
   await settled(a.connect(b.id));
   network.kill(SMALL);
   await clock.advance(100);

@@ -159,8 +159,9 @@ export class Registry {
         this.#retire(drop, keep, entry, CloseCode.duplicate, this.#isSmaller(other.peerId));
         continue;
       }
-      // Near the 2 s limit, the two ends may disagree on whether the dials were simultaneous. In that case, only the
-      // end with the smaller id closes a connection.
+      // Decide whether this end may close the older connection. If the dials came from opposite ends about
+      // `simultaneousMs` apart, the two ends may disagree on which connection wins, and each could close a different
+      // one. In that case, only the end with the smaller id closes a connection.
       const decided =
         other.direction === added.direction ||
         added.setUpAtMs - other.setUpAtMs > 2 * this.#limits.simultaneousMs ||

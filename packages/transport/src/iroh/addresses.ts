@@ -61,9 +61,9 @@ function loopback(families: Families): BindPlan {
 }
 
 /**
- * Adds a loopback address for each family that the plan lacks. This is for a binding that always opens one socket of
- * each family, and would otherwise listen on every interface. The added address is neither published nor dialled. A
- * family in which the machine has no address needs no such address, because nothing can reach its socket.
+ * Adds a loopback address for each IP family that `sockets` lacks. The npm package always opens one socket of each
+ * family, and would otherwise bind that socket to every interface. The added address is neither published nor dialled.
+ * Nothing is added for a family in which the machine has no address, because nothing can reach that socket.
  */
 export function completed(sockets: readonly string[], families: Families): string[] {
   const { v4, v6 } = loopback(families);
@@ -113,8 +113,9 @@ function canonicalV6(ip: string): string {
 }
 
 /**
- * The socket addresses that lead back to this endpoint. Another host may use the same private address, for example on a bridge for
- * containers, and publish it. A dial to it would reach this endpoint and fail with `wrong-id`.
+ * Returns the socket addresses at which this endpoint itself listens. They must not be dialled even if a peer publishes
+ * one of them, as can happen with the private address of a container bridge. Such a dial would reach this endpoint and
+ * fail with `wrong-id`.
  */
 export function ownSockets(bound: readonly string[], interfaces = networkInterfaces): ReadonlySet<string> {
   const own = new Set(bound);

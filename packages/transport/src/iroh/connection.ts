@@ -118,7 +118,10 @@ export class IrohConnection implements LinkConnection {
     }
   }
 
-  /** One more byte of window makes QUIC send a MAX_DATA frame (RFC 9000 §19.9). The peer's QUIC stack acknowledges it without waking JavaScript. */
+  /**
+   * Makes the peer send an acknowledgement, by enlarging the receive window by one byte. QUIC announces that in a
+   * MAX_DATA frame (RFC 9000 §19.9), which the peer's QUIC stack acknowledges without waking JavaScript.
+   */
   requestAck(): void {
     if (this.#isClosed) return;
     this.#windowBytes += 1n;

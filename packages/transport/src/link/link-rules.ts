@@ -2,7 +2,10 @@
 import { type Clock, Deferred, withTimeout } from "../clock.js";
 import { type DialOptions, type LinkConnection, LinkError } from "./link.js";
 
-/** With QUIC's default of 100 concurrent streams, the 101st open would wait forever. A busy pair of nodes needs more. */
+/**
+ * The maximum number of open streams of each kind on a connection. QUIC's default of 100 is too low for a busy pair of
+ * nodes, because opening a further stream blocks until another stream ends.
+ */
 export const MAX_CONCURRENT_STREAMS = 1024;
 
 const REASON_TOKEN = /^[\x20-\x7e]{0,64}$/;

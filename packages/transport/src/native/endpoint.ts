@@ -32,8 +32,8 @@ const LATE_LIMIT_MS = 60_000;
 const IDLE_TIMEOUT_MS = 30_000;
 const KEEP_ALIVE_MS = 5_000;
 /**
- * The keep-alive interval towards a leaf. It is so long that in practice only the leaf sends keep-alives. QUIC uses the
- * shorter of the two idle timeouts, which is the leaf's.
+ * The interval at which a home sends keep-alives to a leaf. It is so long that in practice only the leaf sends them.
+ * The home still notices a dead leaf in time, because QUIC applies the leaf's shorter idle timeout at both ends.
  */
 const HOME_KEEP_ALIVE_MS = 3_600_000;
 /**

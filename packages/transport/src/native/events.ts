@@ -145,8 +145,9 @@ export function numberOf(payload: Uint8Array): number {
 }
 
 /**
- * The minimum traffic between two collections. It is well below V8's own threshold of 8 MB, because each received byte
- * is copied up to twice.
+ * The minimum number of transferred bytes between two forced minor garbage collections. They must run before V8 starts
+ * a full collection, which it does after 8 MB of new buffers. Each received byte is copied up to twice, so the value is
+ * far below 8 MB.
  */
 const LEAST_STEP_BYTES = 2 * 2 ** 20;
 const HEAP_PER_STEP = 32;

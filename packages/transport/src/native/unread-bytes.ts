@@ -12,7 +12,10 @@ import type { Hold, Share } from "@meshwork/protocol";
 const STEP_BYTES = 256 * 1024;
 /** The limit of unread bytes for a peer that has not completed its hello. */
 const STRANGER_BYTES = 8 * 2 ** 20;
-/** QUIC holds up to this much of a stream for which the connection's window was widened. */
+/**
+ * The memory to reserve for a stream that nobody reads. The connection's receive window is widened so that such a
+ * stream does not block the others, and QUIC then buffers up to this much of its data.
+ */
 const WINDOW_BYTES = 2 ** 20;
 
 export interface UnreadStream {

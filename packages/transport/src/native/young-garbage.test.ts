@@ -11,7 +11,8 @@ function pass(garbage: YoungGarbage): void {
 }
 
 test("buffers of a fast transfer are freed after each step, and only small traffic leaves them to V8", async () => {
-  // Other tests may have left a large heap in this process. The steps would then be larger.
+  // Report an empty heap. The number of bytes between collections grows with the heap, which other tests in this
+  // process may have filled.
   const garbage = new YoungGarbage(() => 0);
   const beforeBytes = heldBytes();
   pass(garbage);

@@ -283,8 +283,8 @@ describe.each(implementations(clock))("probe streams and time on $name", (implem
     expect(a.lastHeardMs(b.id)).toBe(clock.now());
     await clock.advance(2_000);
     expect(b.lastHeardMs(a.id)).toBe(clock.now() - 2_000);
-    // `PeerInfo.lastHeardMs` counts only data from the peer's code. The call above also requests a QUIC
-    // acknowledgement.
+    // Unlike the method `lastHeardMs` above, the field `PeerInfo.lastHeardMs` counts only data from the peer's code,
+    // and ignores QUIC acknowledgements.
     expect(b.peer(a.id)?.lastHeardMs).toBe(clock.now() - 2_000);
     // Half a frame is a sign of life, too.
     a.sendGossip(b.id, new Uint8Array(32), Uint8Array.of(1), false);

@@ -121,8 +121,8 @@ export class StreamReader implements FramedReader {
       let chunk: Uint8Array | null = null;
       while (!this.#stopped) {
         for (let frame = this.#take(); frame !== undefined; frame = this.#take()) {
-          // The first frame of a new chunk does not wait for a time slice. Its chunk has already waited, and the
-          // frame's memory would not be accounted for during the wait.
+          // Wait for CPU time before each frame, except the first frame of a new chunk. The chunk itself has just
+          // waited, and that frame's memory would be charged to nobody during a second wait.
           const turn = chunk === null ? this.#options.share?.step() : undefined;
           chunk = null;
           if (turn !== undefined) await turn;
@@ -187,8 +187,8 @@ export class StreamReader implements FramedReader {
 
   /** If the chunk begins a long frame without completing it, returns the length of that frame. Otherwise returns 0. */
   #startOfLongFrame(chunk: Uint8Array): number {
-    // Only a stream's first frame waits for buffer space. Later frames belong to small requests that share the stream,
-    // although their replies may be long.
+    // Only a stream's first frame waits for buffer space. A stream with several frames is shared by small requests or
+    // by their replies, and pausing it for one long reply would delay all others.
     if (this.#decoder.completed > 0 || this.#bufferedBytes > 0 || chunk.length < 4) return 0;
     const frameBytes = new DataView(chunk.buffer, chunk.byteOffset).getUint32(0);
     return frameBytes > LONG_FRAME_BYTES && chunk.length < 4 + frameBytes ? frameBytes : 0;

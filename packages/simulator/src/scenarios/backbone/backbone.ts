@@ -163,8 +163,8 @@ class Scenario {
   }
 
   /**
-   * Counts the false deaths in the backbone. Removed speakers are left out, because they and the remaining speakers
-   * rightly declare each other dead.
+   * Counts how often a reachable speaker was declared dead in the backbone. Revoked speakers are left out: they can no
+   * longer connect to the other speakers, so each side rightly considers the other dead.
    */
   #falseDeaths(): number {
     const belongs = (speaker: number) => !this.#removedMeshes.has(meshOf(speaker));

@@ -33,8 +33,8 @@ export class BackboneJudge {
   admittedBefore = 0;
   readonly #now: () => number;
   /**
-   * The arrivals of charters at each node, with the newest last. The key consists of the receiving mesh and the
-   * charter's mesh.
+   * The serial and the arrival time of the newest charter that each node has received. The outer key consists of the
+   * node's mesh and the charter's mesh, and the inner key is the node's host index.
    */
   readonly #arrivals = new Map<string, Map<number, Arrival>>();
   /** The serial of the charter that removed a node or mesh, by the mesh of the charter and the removed id. */
@@ -69,8 +69,9 @@ export class BackboneJudge {
   }
 
   /**
-   * Checks whether a node was right to admit or refuse a guest. Each entry of `removals` names a mesh whose charter may
-   * have revoked the guest, and the id that this charter would list.
+   * Checks whether the node at `place` was right to admit or refuse a guest. A guest can be revoked in two ways: its
+   * own mesh revokes its node id, or the backbone revokes the key of its mesh. `removals` has one entry for each way,
+   * with the revoking mesh and that id or key.
    */
   dialled(place: Place, guest: string, removals: readonly { mesh: string; id: string }[], isAdmitted: boolean): void {
     const removedBy = removals.filter(({ mesh, id }) => this.#removals.has(`${mesh} ${id}`));
