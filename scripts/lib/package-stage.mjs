@@ -11,7 +11,9 @@ const LIBC = { gnu: "glibc", musl: "musl" };
 const [NPM, ...NPM_ARGS] = npmCommand(process.env, process.execPath);
 
 export const npm = (...args) =>
-  JSON.parse(execFileSync(NPM, [...NPM_ARGS, ...args, "--json", "--ignore-scripts", "--loglevel=error"], { encoding: "utf8" }));
+  JSON.parse(
+    execFileSync(NPM, [...NPM_ARGS, ...args, "--json", "--ignore-scripts", "--loglevel=error"], { encoding: "utf8" }),
+  );
 
 /** @param {string} platform such as `linux-x64-gnu` */
 export const libraryPackageName = (platform) => `meshwork-iroh-${platform}`;
