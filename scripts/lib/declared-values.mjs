@@ -27,7 +27,7 @@ function valuesOf(path) {
       (node) => ts.isExportSpecifier(node) && ts.isTypeOnlyExportDeclaration(node),
     );
     const target = symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
-    // A constant enum has no object at run time.
+    // A value that is exported with `export type` is not promised to exist at run time.
     const isValue = (target.flags & ts.SymbolFlags.Value) !== 0 && !isTypeOnly;
     return isValue ? [symbol.name] : [];
   });

@@ -1,6 +1,7 @@
 /**
- * All differences between a hub and Mosquitto that the test accepts, with the sentences of MQTT 5.0 that decide them.
- * The generator and the comparison follow this file. A fault of the hub never belongs here.
+ * Lists all differences between a hub and Mosquitto that the test accepts. Each entry cites the statement of MQTT 5.0
+ * that permits the hub's behaviour. The script generator and the comparison use these definitions. If a difference is a
+ * bug in the hub, fix the hub instead of adding an entry.
  */
 import type { QoS } from "mqtt-packet";
 import type { Received } from "./inbox.js";
@@ -13,7 +14,8 @@ import type { Message, Step } from "./script.js";
  * [MQTT-3.3.4-2]: the server delivers with the highest QoS of all matching subscriptions, and may send further copies.
  * [MQTT-3.3.4-4]: a single copy carries the identifiers of all matching subscriptions.
  *
- * The retain flag of a single copy is open, so all subscriptions of a client agree on Retain As Published.
+ * The standard does not define the retain flag of a single copy if the subscriptions differ in Retain As Published. The
+ * scripts therefore use the same value for all subscriptions of a client.
  */
 export function mergeCopies(messages: readonly Received[]): Received[] {
   const merged = new Map<string, Received>();
@@ -26,8 +28,9 @@ export function mergeCopies(messages: readonly Received[]): Received[] {
 }
 
 /**
- * Returns whether a subscription may have an identifier. Mosquitto keeps no copy with QoS 0 for an absent client, so
- * the merged message would lack that copy's identifier.
+ * Returns whether a script may give a subscription an identifier. It may not if the subscription has QoS 0 and the
+ * session can be persistent. Mosquitto drops QoS 0 copies while a client is offline, so their identifiers would be
+ * missing, while the hub's single copy lists all identifiers.
  */
 export const mayHaveIdentifier = (levels: readonly QoS[], mayLast: boolean): boolean => !mayLast || !levels.includes(0);
 
@@ -35,7 +38,8 @@ export const mayHaveIdentifier = (levels: readonly QoS[], mayLast: boolean): boo
  * 2. The hub keeps one order for each client, across QoS levels and retained messages. Mosquitto lets QoS 0 overtake
  * messages that wait for a slow client. [MQTT-4.6.0-6]: order is required only for the same topic and QoS.
  *
- * Clients are therefore slow only at the hub. They must get there what prompt clients get from Mosquitto.
+ * The steps that slow a client down are therefore skipped when a script runs against Mosquitto. A slow client of the
+ * hub must receive the same sequence as a fast client of Mosquitto.
  */
 export function stepForMosquitto(step: Step): Step | undefined {
   if (step.do === "hold acknowledgements" || step.do === "stop reading" || step.do === "resume") return undefined;
@@ -43,19 +47,22 @@ export function stepForMosquitto(step: Step): Step | undefined {
 }
 
 /**
- * 3. The hub passes a message with QoS 2 on at PUBLISH, and Mosquitto at PUBREL.
- * [MQTT-4.3.3-8]: the receiver owns the message when it sends PUBREC. No sentence says when it passes the message on.
+ * 3. The hub forwards a message with QoS 2 when PUBLISH arrives, and Mosquitto when PUBREL arrives. [MQTT-4.3.3-8]: the
+ * receiver owns the message when it sends PUBREC. The standard does not say when it forwards the message.
  *
- * A client of Mosquitto therefore completes such a message before it writes the next one.
+ * At Mosquitto, a later message could thus overtake a message with QoS 2. To prevent that, a client of Mosquitto
+ * finishes the QoS 2 handshake before it publishes again.
  */
 export const mosquittoMustComplete = ({ qos }: Message): boolean => qos === 2;
 export const QOS_BEFORE_CLOSING: readonly QoS[] = [0, 1];
 
 /**
- * 4. The hub prefers the connected members of a shared subscription, and keeps messages of every QoS while all lasting
- * members are away. Section 4.8.2: the server is free to choose the session for each message.
+ * 4. In a shared subscription, the hub prefers connected clients. If all clients are offline but have persistent
+ * sessions, the hub keeps messages of every QoS, while Mosquitto drops QoS 0. Section 4.8.2: the server is free to
+ * choose the session for each message.
  *
- * The test compares the union over the group, while all members are connected. Mosquitto drops QoS 0 for absent members.
+ * The test therefore compares the messages of all these clients together, once all are connected. While they are
+ * offline, it publishes only with these QoS levels.
  */
 export const QOS_FOR_ABSENT_MEMBERS: readonly QoS[] = [1, 2];
 
@@ -80,8 +87,9 @@ export function mosquittoLosesWill(will: Message, isLasting: boolean, cleanStart
 }
 
 /**
- * 8. [MQTT-3.8.4-3]: a subscription replaces an earlier one with the same filter. Mosquitto keeps the earlier No Local.
- * A client therefore sets No Local for a fixed choice of filters.
+ * 8. [MQTT-3.8.4-3]: a subscription replaces an earlier one with the same filter. Mosquitto wrongly keeps the earlier
+ * subscription's No Local option. A client that uses No Local therefore sets it for exactly these filters, so that
+ * subscribing again never changes the option.
  */
 export const NO_LOCAL_FILTERS: readonly string[] = ["a/#", "+/x", "b"];
 

@@ -47,7 +47,10 @@ export class LinkedHubs {
     this.#firewall(["flush chain inet cut input", ...rules].join("; "));
   }
 
-  /** Waits until each side has dropped the other side from its directory. A shorter cut would only delay packets. */
+  /**
+   * Waits until the isolated hub and the other two hubs have dropped each other from their directories. If the
+   * partition ended before that, the hubs would only see delayed packets, and their recovery would not be tested.
+   */
   async untilCutIsNoticed(hub: number): Promise<void> {
     await listEachOther([this.#nodes[hub]!]);
     await listEachOther(this.#nodes.filter((_, other) => other !== hub));

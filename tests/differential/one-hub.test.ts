@@ -8,7 +8,10 @@ import { generateScript } from "./generator.js";
 import type { Broker } from "./player.js";
 import { inBatches, seedsOf } from "./seeds.js";
 
-/** Scripts leave lasting sessions and shared subscriptions behind. This many scripts stay below the limits of a hub. */
+/**
+ * The number of scripts that run before the brokers are replaced. Each script leaves persistent sessions and shared
+ * subscriptions behind, and too many of them would exceed a hub's limits.
+ */
 const SCRIPTS_PER_BROKER = 200;
 const isSelfTest = process.env.MESH_DIFFERENTIAL_SELF_TEST === "1";
 
@@ -19,7 +22,8 @@ for (const seeds of inBatches(seedsOf({ quick: 50, full: 2_000 }), SCRIPTS_PER_B
     let candidate: Broker;
 
     async function mosquitto(): Promise<Broker> {
-      // The settings remove the limits on waiting messages, and give MQTT 3.1.1 a copy for each subscription, too.
+      // Raise Mosquitto's limits on queued messages. The last setting makes it send MQTT 3.1.1 clients one copy per
+      // matching subscription, as it does for MQTT 5.
       const settings = ["max_inflight_messages 1000", "max_queued_messages 10000", "allow_duplicate_messages true"];
       const { port, child } = (await startMosquitto(settings))!;
       stops.push(() => child.kill("SIGKILL"));

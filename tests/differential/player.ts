@@ -73,8 +73,9 @@ export class Player {
   }
 
   /**
-   * Pings all clients that are not slow, until a round of pings brings no new packets. Mosquitto has only one thread,
-   * so it has then sent everything.
+   * Waits until the broker has nothing more to send. It pings all clients that are not slow, and repeats that until no
+   * other packet arrives during a round. That is conclusive for Mosquitto, whose single thread handles all packets in
+   * order.
    */
   async settle(): Promise<void> {
     const connections = [...this.#connections.values()].filter(({ isSlow }) => !isSlow);
@@ -91,7 +92,8 @@ export class Player {
 
   async #connect({ client, version, cleanStart, isLasting, receiveMaximum, will }: Step & { do: "connect" }) {
     const earlier = this.#connections.get(client);
-    // The broker may or may not send the earlier connection its own will before it closes that connection.
+    // This connection takes over the client's session, which can trigger the old connection's will. Whether the old
+    // connection still receives that will depends on timing, so its messages are ignored from now on.
     if (earlier !== undefined) Object.assign(earlier, { mayClose: true, ignoresMessages: true });
     const { answers } = this.inboxOf(client);
     const connection = new Connection({

@@ -6,15 +6,18 @@ import type { Message } from "./script.js";
 export const ALL_QOS: readonly QoS[] = [0, 1, 2];
 const TOPICS = ["a", "b", "a/x", "a/y", "b/x", "a/x/ü", "a/", "/x"];
 export const FILTERS = [...TOPICS, "#", "#", "+", "a/#", "a/#", "a/+", "+/x", "+/+", "+/x/#", "b/#"];
-/** Expiry intervals are multiples of this unit, so that rounding removes the time that a message has waited. */
+/**
+ * A broker subtracts a message's waiting time from its expiry interval. The test sends multiples of this unit, so it
+ * can round the received interval back to the value that was sent.
+ */
 export const EXPIRY_UNIT_SECONDS = 10_000;
 const LARGEST_BYTES = 3 * 1024 * 1024;
 
 export class RandomMessages {
   readonly #random: Random;
   /**
-   * The topics that have received an empty payload. An empty payload has no name, so its copies can be recognised only
-   * if each topic gets at most one.
+   * The topics to which the script has published an empty payload. The test identifies a message by the name in its
+   * payload. An empty message can be identified only by its topic, so each topic gets at most one.
    */
   readonly #emptied = new Set<string>();
   #count = 0;

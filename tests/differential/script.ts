@@ -1,7 +1,10 @@
 /** A script is a list of steps that several MQTT clients take. It is plain data, so a failure can print it. */
 import type { IPublishPacket, QoS } from "mqtt-packet";
 
-/** This client subscribes to all topics of its script. A step is complete only when the witness has its messages. */
+/**
+ * The name of the client that subscribes to all topics of a script. A step is complete only when this client has
+ * received the step's messages.
+ */
 export const WITNESS = "witness";
 /** With MQTT 5, this subscription identifier marks the messages of the shared subscription. */
 export const GROUP_IDENTIFIER = 99;
@@ -47,7 +50,10 @@ export type Action =
   | { do: "hold acknowledgements" | "stop reading" | "resume" }
   /** The client neither records nor acknowledges messages until its connection ends, as if the network had failed. */
   | { do: "ignore messages" }
-  /** What the members of the shared subscription have received is compared only at this step. */
+  /**
+   * Compares the messages that the clients of the shared subscription have received so far. Other steps do not compare
+   * these messages.
+   */
   | { do: "compare group" };
 
 export type Step = Action & { readonly client: string };

@@ -1,8 +1,9 @@
 /**
- * Runs a script with its clients spread over three hubs, and judges the retained state when all is quiet.
+ * Runs a script with its clients spread over three hubs, and then checks that all hubs have the same retained messages.
  *
- * The script's own clients may have missed changes, for example through No Local or Retain Handling. Watchers therefore
- * join at each hub before each part of the script. They stay connected, and subscribe with Retain As Published.
+ * Subscribers must also have seen the final value of each retained message. The script's own clients cannot show that,
+ * because options such as No Local hide messages from them. Extra subscribers ("watchers") therefore connect to each
+ * hub before each part of the script. They stay connected, and subscribe with Retain As Published.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { expect } from "vitest";
@@ -13,7 +14,8 @@ import { ALL_QOS } from "./random-messages.js";
 import { type Message, prefixOf, printScript, type Script } from "./script.js";
 
 /**
- * How long the hubs may take to agree. They may still be exchanging retained messages after the markers have arrived.
+ * How long the hubs may take to agree on the retained messages. They may still be exchanging them when live messages
+ * already flow between all hubs.
  */
 const AGREEMENT_LIMIT_MS = 60_000;
 
@@ -88,7 +90,10 @@ export class SpreadScript {
     return changes.filter(({ topic }) => !isDeleted(topic)).map(({ topic }) => `${prefixOf(this.#script)}/${topic}`);
   }
 
-  /** Returns a hub's retained messages. A new subscriber has received all of them when its own marker arrives. */
+  /**
+   * Returns a hub's retained messages. A new client subscribes, and then publishes a marker message. The hub sends
+   * retained messages first, so the list is complete when the marker comes back.
+   */
   async #retainedAt(hub: number): Promise<Map<string, string>> {
     const client = await this.#subscriber("reader", hub);
     const marker = await this.#mark(client);

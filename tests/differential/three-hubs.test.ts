@@ -5,7 +5,7 @@ import { cuttingProblem, LinkedHubs } from "./linked-hubs.js";
 import { inBatches, seedsOf } from "./seeds.js";
 import { SpreadScript } from "./spread-script.js";
 
-/** The scripts of a batch share their hubs and their cuts. */
+/** The number of scripts that run together on the same three hubs, and go through the same network partitions. */
 const SCRIPTS_PER_BATCH = 25;
 /**
  * The hub that is cut off during each of a script's four parts. No hub is cut off during the first and the last part.

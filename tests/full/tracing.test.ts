@@ -97,7 +97,8 @@ describe.each(["directly", "through the Collector"])("%s", (way) => {
       .filter(({ from, to }) => nodes.has(from.service) && nodes.has(to.service))
       .map(({ from, to }) => `${from.service} > ${to.service}`);
     expect(ours.length).toBeGreaterThan(0);
-    // Jaeger shows no edge from a service to itself.
+    // Each edge of the console's service graph must also be in Jaeger's graph. Jaeger shows no edge from a service to
+    // itself, so this check relies on the demo making no such calls.
     for (const edge of new Set(ours)) expect(edges).toContain(edge);
   });
 });

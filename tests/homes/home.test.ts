@@ -66,7 +66,10 @@ function shows(expected: readonly (readonly [id: string, state: string])[]): Pro
   });
 }
 
-/** An entity that is shown as unavailable does not have its current value, so this also checks availability. */
+/**
+ * Waits until Home Assistant shows the current values of all devices. This also checks availability, because Home
+ * Assistant shows "unavailable" in place of an offline device's value.
+ */
 async function showsCurrentValues(): Promise<void> {
   await allAreConnected();
   const totalWatts = devices().reduce((sum, device) => sum + device.watts, 0);
@@ -127,7 +130,8 @@ test("all values are current after the link between the hubs was cut", async ({ 
   await cut;
   changeAll();
   changeAll();
-  // Site one works on its own. The old values of site two prove that the hubs have found no other path.
+  // Home Assistant must still get the updates from site one. It must show site two's values from before the cut, which
+  // proves that the hubs are really separated.
   await shows([...statesOf(atOne), ...beforeCut]);
   sites.restoreLink?.();
   await showsCurrentValues();

@@ -63,7 +63,10 @@ async function startHub(label: string, options: readonly string[]) {
   return { child, name, seed, log, logsNext };
 }
 
-/** This Mosquitto stores nothing on disk. All devices lose their connection when it stops, so they announce themselves again. */
+/**
+ * Starts one Mosquitto for both sites. It needs no persistence: a restart disconnects all devices, and they publish
+ * their announcements again when they reconnect.
+ */
 export async function startMosquitto(command: string): Promise<Sites> {
   const port = await freePort();
   let child: ChildProcess;

@@ -21,14 +21,17 @@ import { CLIENTS, type Client } from "./clients.js";
 import { MISSING_NGINX, startNginx } from "./nginx.js";
 
 const LOGS = join(import.meta.dirname, "..", "..", "out", "http-clients");
-/** Some libraries end a line at U+2028, U+2029 or U+0085. "Å" has the byte 0x85 in UTF-8, and "…" is that byte in Windows-1252. */
+/**
+ * A string that tests how clients split lines. Some libraries treat U+2028, U+2029 or U+0085 as a line break. "Å"
+ * contains the byte 0x85 in UTF-8, and "…" is that byte in Windows-1252.
+ */
 const TEXT = "a\u2028b\u2029c\u0085d Å… 🍵";
 /** The programs pause in the job with this number. */
 const PAUSED_JOB = 10;
 const DRAIN_MS = 4_000;
 /**
- * The paused export resumes this long after the node's drain time, while the node may still be sending the end of its
- * answer.
+ * After a SIGTERM, the node gives open requests `DRAIN_MS` to finish. The client resumes its paused export this long
+ * after that deadline, when the node may still be sending the last buffered bytes.
  */
 const AFTER_DRAIN_MS = 300;
 /** The job goes on for this long after the SIGTERM. */
@@ -79,7 +82,8 @@ async function runScenario(client: Client, isBehindNginx: boolean): Promise<void
   await eventually("a job is in progress", () => hasSeen("job", PAUSED_JOB));
   await eventually("an export is in progress", () => said("exported").length > 0);
   await eventually("the table has a value", () => said("tag").length > 0);
-  // A line that the library has split would block the reader or the group, and the test would only time out.
+  // Check early that the client's library does not split lines at the special characters in `TEXT`. That bug would
+  // otherwise stall the reader or the group, and the test would time out without a useful message.
   expect(textOf(said("exported")[0]!) === ARCHIVE[0], "the first line of the export is a whole event").toBe(true);
   await sleep(EXPORT_PAUSE_MS);
   const stopped = node.kill("SIGTERM");
@@ -125,7 +129,8 @@ async function runScenario(client: Client, isBehindNginx: boolean): Promise<void
   expect
     .soft(said("changed"), "a new key, and a weak, a current and an outdated tag")
     .toEqual(["204", "412", "204", "412"]);
-  // nginx weakens the tag when it compresses, so this also shows that gzip was in use.
+  // nginx turns an ETag into a weak one (`W/`) when it compresses a response, so this also checks whether gzip was
+  // used.
   expect.soft(said("tag")[0]!.startsWith("W/"), "the tag is weak").toBe(isBehindNginx && client.asksForGzip);
 }
 

@@ -38,7 +38,10 @@ const startKeeper = (): Promise<MeshNode> =>
 
 const archive = (...args: string[]): Promise<CommandRun> => mesh(["archive", ...args, ...FLAGS], { cwd });
 
-/** Reads with a new node, which has to verify the passes of the writers. */
+/**
+ * Reads the topic `sales` through a newly started node. That node has never met the writers, so it can verify their
+ * events only if the keeper supplies their passes.
+ */
 async function salesAt({ seed }: { readonly seed: string }, after = ""): Promise<string[]> {
   const desk = await start({ type: "desk", seeds: [seed] });
   const texts: string[] = [];

@@ -79,7 +79,7 @@ export class BridgeFaults {
     const js = jetstream(this.connection, { timeout: 2_000 });
     for (; this.#isWriting; this.#written.in++) {
       const text = `${this.#written.in}`;
-      // The stream recognizes a message that it already has by its id.
+      // Retrying is safe, because JetStream drops a message whose `msgID` it has already stored.
       await eventually("the stream takes an order", () => js.publish("orders.tea", text, { msgID: text }));
       // Write more slowly than the bridge copies, because it has to catch up after each fault.
       await sleep(50);

@@ -87,7 +87,8 @@ test("a topic of 3,000 writers goes on in the stream of an earlier bridge, each 
   const published: Promise<unknown>[] = [];
   for await (const event of office.read("readings", { live: false })) {
     if (original.push(event.text()) > WRITERS / 2) continue;
-    // Earlier bridges wrote the position into the last message of each group.
+    // Fill the stream as an earlier version of the bridge did, which stored its position in a header of each batch's
+    // last message.
     const options = { headers: headers() };
     if (original.length === WRITERS / 2) options.headers.set("Position", event.position);
     published.push(js.publish("readings", event.body, options));

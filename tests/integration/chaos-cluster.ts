@@ -40,6 +40,9 @@ export const isHeld = ({ current }: ChaosRun) => current?.phase === "holding";
 /** Duration of a fault that the test itself ends. */
 export const LONG_MS = 600_000;
 
-/** Leaves out missed deadlines, because a busy machine can miss them. */
+/**
+ * Returns the reasons for which a fault's checks have failed, without missed time limits. A busy test machine can miss
+ * those limits even if the mesh works.
+ */
 export const failuresExceptTiming = ({ reasons }: Pick<ChaosVerdict, "reasons">) =>
   reasons.filter((reason) => !/^(not detected|did not recover) within/.test(reason));

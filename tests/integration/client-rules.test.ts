@@ -122,7 +122,8 @@ test("a running hub forgets the retained messages of a deleted topic, and keeps 
   const device = await connectDevice(office, password);
   await device.publishAsync("home/old", "on", { qos: 1, retain: true });
   await untilStored(office, "devices.retained", "home/old");
-  // The hub writes the value of a message with QoS 0 only later.
+  // The hub writes a retained message with QoS 0 to `devices.retained` only after a delay, so wait for its event in
+  // `devices` instead.
   await device.publishAsync("home/quick", "on", { qos: 0, retain: true });
   await untilStored(office, "devices", "home/quick");
   expect(await retainedAt(device)).toEqual(["home/old on", "home/quick on"]);
@@ -131,7 +132,8 @@ test("a running hub forgets the retained messages of a deleted topic, and keeps 
   const received: string[] = [];
   device.on("message", (topic) => received.push(topic));
   await device.subscribeAsync("home/#", { qos: 1 });
-  // The hub refuses the message after it has sent the retained messages of the subscription.
+  // The hub handles a client's packets in order. Once this publish is refused, any retained messages for the
+  // subscription above would have arrived.
   await expect(device.publishAsync("home/refused", "on", { qos: 1, retain: true })).rejects.toMatchObject(
     NOT_AUTHORIZED,
   );
@@ -169,7 +171,8 @@ test("after its topic was deleted and cleared, a running hub delivers each messa
     }),
   );
   await device.subscribeAsync("home/#", { qos: 1 });
-  // The message `c` gets the same event number as the deleted message with QoS 0.
+  // Event numbers start again after the deletion, so `c` gets the number that the deleted QoS 0 message had. The hub
+  // must not mistake `c` for that message.
   const messages = [
     ["a", 1],
     ["b", 0],

@@ -48,7 +48,7 @@ test("an operator creates, fills, cleans and closes a mesh", async () => {
   const gateway = await node(home, "--mesh", "mesh1", "--type", "gateway");
   const ticket = (await run("invite", "--type", "broker")).trim();
   const first = await node(guest, "--ticket", ticket);
-  // Other users of the machine can read the arguments of a process.
+  // The node must hide the ticket from its command line, which other users of the machine can read.
   if (process.platform === "linux") {
     const shown = readFileSync(`/proc/${first.pid}/cmdline`, "utf8");
     expect([shown.includes(ticket), shown]).toEqual([false, expect.stringContaining("mesh.js node --json --no-demo")]);
@@ -61,7 +61,7 @@ test("an operator creates, fills, cleans and closes a mesh", async () => {
   await eventually("all three nodes are listed", async () => Object.keys(await passes()).length === 3);
   expect(await passes()).toEqual({ [gateway.name]: "authority", [first.name]: gateway.id, [old.name]: null });
 
-  // The ticket is used up, but its own node can repeat the command, or start without it.
+  // The ticket is used up now. The node that redeemed it must still restart, both with and without `--ticket`.
   await first.stop();
   const repeated = await node(guest, "--ticket", ticket);
   expect(repeated.id).toBe(first.id);
@@ -91,7 +91,7 @@ test("an operator creates, fills, cleans and closes a mesh", async () => {
     again.warnings.some((line) => line.includes("MESH_E_PASS_REVOKED")),
   );
 
-  // The owner of a removed node may have started others with the same ticket.
+  // `mesh revoke` must list the other nodes that joined with the same ticket, because they may have the same owner.
   const shared = (await run("invite", "--type", "twin", "--uses", "2")).trim();
   const ticketFile = join(home, "twins.ticket");
   writeFileSync(ticketFile, shared);

@@ -46,7 +46,7 @@ test.each(["shop", "office"])(
     await expect(call(desk, { mesh: "market", type: "nobody" })).rejects.toMatchObject({ code: "MESH_E_NO_CANDIDATE" });
     await expect(call(desk, { mesh: "markt", type: "broker" })).rejects.toMatchObject({ code: "MESH_E_UNKNOWN_MESH" });
 
-    // The contact dies. The desk knows other members by now.
+    // Kill the contact. Calls must still work, because the caller has learned of other members of that mesh by now.
     await shop[0]!.host.kill();
     expect(await call(desk, { mesh: "market" })).toBe("tea");
     await broker.host.kill();

@@ -175,7 +175,7 @@ test("the read token is refused by every operation of the running console that i
   );
   expect(changing).toContain("DELETE /api/retained");
   for (const request of changing) {
-    // The console limits the rate of refused requests.
+    // Poll, because after many refused requests the console answers with a rate-limit error for a while.
     const refusal = async () => [request, (await call(request.replace(/\{\w+\}/g, "1"), {}, readToken)).code];
     await poll(refusal).toEqual([request, "MESH_E_FORBIDDEN"]);
   }

@@ -173,7 +173,7 @@ describe.runIf(canMount())("a full disk", () => {
       expect((await start("box", { dataDir })).seed).toBe(seed);
     });
 
-    // The larger disk has larger files, so that a single file holds all events.
+    // A log's file size grows with the size of its disk. On the disk of 160 MiB, all events fit into a single file.
     test.each([
       { files: "several files", mib: 48, keep: { sales: LIMIT } },
       { files: "a single file", mib: 160, keep: { sales: LIMIT } },
@@ -214,7 +214,7 @@ describe.runIf(canMount())("a full disk", () => {
     await repeat(80, () => office.append("sales", EVENT));
     await sleep(1_500);
     while (await succeeds(office.append("sales", EVENT)));
-    // The second refusal leaves a newest file without events.
+    // After a second refused append, the log's newest file is empty. Retention must work in that state too.
     await expect(office.append("sales", EVENT)).rejects.toMatchObject({ code: "MESH_E_DATA_DIR" });
     await office.close();
     disk.takeBytes();

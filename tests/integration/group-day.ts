@@ -11,8 +11,8 @@ import { temporaryDirectory } from "../kit/leftovers.mjs";
 
 const LIBRARY = pathToFileURL(join(import.meta.dirname, "../../packages/meshwork/dist/index.js")).href;
 /**
- * How long a job's result may be in transit on a busy machine. If the worker is killed within this time, the job may
- * run again.
+ * The longest time that a worker's confirmation may need to reach the keeper on a busy machine. If a worker is killed
+ * within this time after finishing a job, the test allows the job to run again.
  */
 const ON_THE_WAY_MS = 2_000;
 

@@ -30,7 +30,8 @@ function machineIn(namespace: string) {
     const own = unit.match(/(?<=^Environment=).*/gm) ?? [];
     const lines = [...own, readFileSync(join(root, setting("EnvironmentFile")), "utf8")].join("\n");
     const place = emptyMachine();
-    // systemd starts a service in / by default, and the operator may have run `mesh init` there.
+    // A service must ignore a `mesh.env` or an authority's file in its working directory. systemd starts a service in /
+    // by default, and the operator may have run `mesh init` there.
     const directory = setting("WorkingDirectory") || place.cwd;
     for (const name of ["mesh.env", "shop.authority"]) writeFileSync(join(place.cwd, name), "not for the service");
     writeFileSync(join(directory, "mesh.env"), "not for the service");

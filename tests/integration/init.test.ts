@@ -56,7 +56,8 @@ test("a run that has died after any step can be repeated, and keeps what it has 
     expect(contents()).toEqual(before);
   }
 
-  // The first step of `mesh init` leaves the same file as `mesh authority create`.
+  // Simulate a `mesh init` that was interrupted after its first step. That step writes the same file as `mesh authority
+  // create`.
   const early = emptyMachine();
   const { publicKey } = JSON.parse(await early.run("authority", "create", MESH, "--closed", "--json"));
   await early.run(...args);

@@ -72,8 +72,8 @@ test("every job runs in the order of its key, although workers and keepers die o
   await eventually("all others are done", () => day.ended === day.added);
   const { open, doubled, disordered } = day.judge();
   expect({ open, doubled, disordered }).toEqual({ open: [], doubled: [], disordered: [] });
-  // Freeze a keeper. The keeper that takes over relies on the workers' own answers, without which it could hand out
-  // finished jobs again.
+  // Freeze a keeper instead of killing it. The keeper that takes over learns from the workers which jobs are finished.
+  // Without their answers it could hand these jobs out again, so from here on only missing jobs are checked.
   second.child.kill("SIGSTOP");
   await day.add(client, 100);
   await eventually("the other keeper goes on", () => day.ended === day.added);

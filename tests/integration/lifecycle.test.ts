@@ -109,7 +109,8 @@ test("under nohup, a hangup of the whole job ends nothing", async () => {
 test.runIf(hasScript)("closing the terminal ends every process", async () => {
   const dataDir = temporaryDirectory();
   const command = [process.execPath, ...upArgs(dataDir, SMALL)].join(" ");
-  // `script` runs the command in a terminal of its own, and killing it closes that terminal. The launcher does not watch the shell in between.
+  // `script` runs the command in a new terminal, and killing `script` closes that terminal. The launcher does not watch
+  // its parent shell, so it has to stop because of the hangup.
   const terminal = spawn("script", ["-qec", `${command}; true`, "/dev/null"], { stdio: ["ignore", "pipe", "ignore"] });
   killOnExit(terminal);
   await converged(terminal);

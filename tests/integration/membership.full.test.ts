@@ -23,7 +23,8 @@ test("if all seeds die, the mesh stays connected and takes back a member; a new 
   await listEachOther(others);
   await untilConnected(others);
 
-  // All seeds that this node knows are dead. It must use its old address, where the other nodes still look for it.
+  // Restart a node whose seeds are all dead. It can rejoin only if the other nodes dial it, so it must listen on its
+  // old address.
   const victim = others.pop()!;
   await expectDead(others, victim, await victim.host.kill());
   const again = await hosts.node({ ...start, dataDir: victim.dataDir, bind: victim.seed.split("@")[1] });
@@ -55,7 +56,10 @@ test("50 nodes join through one seed at once, and every directory lists them all
   }
 });
 
-/** Starts a collector that can wait for texts in the received spans. Protobuf does not encode strings, so a text search is enough. */
+/**
+ * Starts a telemetry collector with which a test can wait for strings in the received spans. Protobuf stores strings as
+ * plain UTF-8, so the collector searches the raw bodies without decoding them.
+ */
 async function startCollector() {
   const bodies: string[] = [];
   const server = createServer(async (request, response) => {

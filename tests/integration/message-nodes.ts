@@ -33,8 +33,9 @@ export async function reaches(from: HostedNode, nodes: readonly HostedNode[], bo
 }
 
 /**
- * Lets the client send requests to any worker. When the victim has answered one, `fault` strikes it. The requests end
- * when the client has dropped the victim and has got further answers. Resolves with the codes of all failures.
+ * Makes the node `client` send requests to any worker, and calls `fault` once the worker `victim` has answered. The
+ * requests continue until `client` has dropped `victim` from its directory, and has received more answers from the
+ * other worker. Resolves with the error codes of all failed requests.
  */
 export async function failuresUnderLoad(client: HostedNode, victim: HostedNode, fault: () => unknown, retry?: string) {
   const loaded = client.call("load", { retry });

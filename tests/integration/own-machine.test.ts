@@ -50,7 +50,7 @@ test.skipIf(process.platform !== "linux")(
     expect(await guest.request(issuer.id, "hello")).toBe("hello");
     const nodes = [open, issuer, guest];
     for (const node of nodes) await untilLocal(node);
-    // A relay or a discovery would have opened its socket by now.
+    // Check again. If a relay or mDNS discovery were on by default, it would have opened its socket by now.
     expect(nodes.map((node) => openSockets(node.host.pid))).toEqual([[], [], []]);
     for (const { addresses } of nodes)
       expect(addresses.every((address) => /^(?:127\.|\[::1\])/.test(address))).toBe(true);

@@ -12,7 +12,10 @@ import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { eventually } from "../kit/wait.mjs";
 
 export const SECRET = "the-secret-4711";
-/** The name of the group. A group's records contain no events, so the test treats this name as their secret. */
+/**
+ * The name of the group. The test detects read access by finding a secret string in the result. A group's progress
+ * records contain no event bodies, so for them the test looks for this name instead.
+ */
 export const GROUP = "fraud";
 export const FAILED = `sales.${GROUP}.failed`;
 export const RECORDS = "mesh.groups.sales";

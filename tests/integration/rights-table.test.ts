@@ -23,8 +23,9 @@ import {
 import { Refusal, TARGETS, type Ways, waysOfNode, waysOverHttp, waysOverMqtt } from "./rights-ways.js";
 
 /**
- * `named` is a named reader, `records` is `mesh.groups.sales`, and `source` derives another topic from `sales`. `console`
- * asks a console that runs on the user's node. With `keep`, the user's node claims to be a keeper.
+ * The expected outcome of each way to read. The column `named` uses a named reader, `records` reads
+ * `mesh.groups.sales`, and `source` derives another topic from `sales`. `console` asks a console that runs on the
+ * user's node. With `keep`, the user's node claims to be a keeper, so that writers might push events to it.
  */
 const READING = `
   user             read  live  table  group  named  failed  records  devices  retained  sessions  source  console  keep
@@ -51,9 +52,10 @@ const READING = `
 `;
 
 /**
- * `set` changes the table, `target` derives `sales` from another topic, and `via` calls `mesh.topic.append` at the
- * keeper. `publish` writes to `devices`. The other columns aim at companions. A guest can derive only topics of its
- * own mesh, and a keeper does not call itself.
+ * The expected outcome of each way to write. The column `set` changes the table, `target` derives `sales` from another
+ * topic, and `via` calls `mesh.topic.append` at the keeper. `publish` writes to `devices`. The other columns write to
+ * companion topics. Some cells are `-`, because a guest can derive only topics of its own mesh, and a keeper does not
+ * call itself.
  */
 const WRITING = `
   user             append  set  target  via  publish  toFailed  targetFailed  viaFailed  toRecords  toRetained  toSessions
@@ -162,7 +164,8 @@ test("each kind of user reaches a topic only in the ways that the table allows",
     const outcome = await Promise.race([outcomeOf(shop, users[cell.user]!, cell), hangsAfter(HANG_MS)]);
     if (outcome !== cell.expected) wrong.push(`${cell.user}, ${cell.way}: expected ${cell.expected}, got ${outcome}`);
   };
-  // Reading comes first, so that the secret is the only event that a new group can get.
+  // Test all reads before any write. A read attempt checks for the secret event, and a new group might otherwise get a
+  // write attempt's event first.
   for (const waiting of [READING, WRITING].map(cellsOf)) {
     const work = async () => {
       while (waiting.length > 0) await check(waiting.shift()!);

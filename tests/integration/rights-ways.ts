@@ -75,8 +75,8 @@ const refusedIf = (text: string) => (error: Error) => {
 };
 
 /**
- * Returns append options. The timeout is short if a refusal is expected, because a writer reports only at its timeout
- * that no keeper has accepted the event.
+ * Returns the options for an append that waits for a keeper. If keepers refuse the event, the append fails only when
+ * its timeout expires. The timeout is therefore short if the test expects a refusal.
  */
 const confirmed = (shouldWork: boolean) => ({ copies: 1, timeoutMs: shouldWork ? 60_000 : 1_500 });
 const onlyForMembers = refusedIf("are for topics of the node's own mesh");
@@ -163,7 +163,8 @@ export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: 
     },
     set: async ({ mark, shouldWork }) => {
       const table = await node.table("sales", { mesh });
-      // Once a guest has appended to `sales`, the name stands for a topic of the guest's own mesh, which nobody keeps.
+      // A guest's write to `sales` goes to its own mesh's realm at the shop, for which there is no keeper. The refusal
+      // therefore shows as a missing confirmation.
       if (isGuest) return table.set(mark, { mark }, confirmed(shouldWork)).catch(unconfirmed);
       return table.set(mark, { mark }, { copies, timeoutMs: 60_000 });
     },
@@ -186,8 +187,8 @@ export function waysOverHttp(url: string, token: string): Ways {
     table: () => get("/tables/sales"),
     group: ({ mark }) => get(`/topics/sales?group=${mark}`),
     named: ({ mark }) => get(`/topics/sales?reader=${mark}&live=0`),
-    // A live stream sends its HTTP status before the node starts reading. If the node itself lacks the right, the
-    // stream therefore breaks off.
+    // A live read sends its HTTP status before the node starts reading. If the node itself may not read the topic, the
+    // refusal therefore shows as a terminated response instead of an error status.
     live: () => get("/topics/sales").catch(refusedIf("terminated")),
     set: ({ mark }) => send("PUT", `/tables/sales/${mark}`, mark),
   };

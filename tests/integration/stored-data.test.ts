@@ -19,7 +19,8 @@ describe.for(readdirSync(STORED).filter((name) => name.endsWith(".tgz")))("the d
     const directory = temporaryDirectory();
     execFileSync("tar", ["xzf", "-"], { cwd: directory, input: readFileSync(join(STORED, archive)) });
     facts = JSON.parse(readFileSync(join(directory, "facts.json"), "utf8"));
-    // Sessions and their messages expire, so the nodes always start an hour after the recording.
+    // Set the clock to one hour after the data was recorded. With the real date, the stored MQTT sessions and their
+    // messages would have expired.
     const { now } = Date;
     const shiftMs = facts.recordedAtMs + HOUR_MS - now();
     vi.spyOn(Date, "now").mockImplementation(() => now() + shiftMs);

@@ -108,7 +108,8 @@ test("we refuse to send an oversized broadcast, and one from a Rust peer harms o
   const rust = await startPeer("rust", { topic });
   const other = await startPeer("rust", { topic, bootstrap: [rust] });
   await untilNeighbor(other, rust);
-  // Each peer joins through all earlier ones, so that all are neighbours. With ForwardJoin alone that would depend on chance.
+  // Each peer joins through all earlier peers, so that all become neighbours. With a single seed, gossip would choose
+  // the further neighbours at random.
   const ours = await startPeer("ts", { topic, bootstrap: [rust, other] });
   const more = await startPeer("ts", { topic, bootstrap: [rust, other, ours] });
   await untilAllNeighbors(rust, other, ours, more);

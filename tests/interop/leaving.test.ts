@@ -15,8 +15,8 @@ import {
 } from "./peer-process.js";
 
 /**
- * A time limit below QUIC's idle timeout of 30 s. A peer that notices a departure within it must have received a
- * message.
+ * The time within which a peer must notice that another peer has left. It is below QUIC's idle timeout of 30 s, so the
+ * test passes only if the departure was announced.
  */
 const NOTIFIED_MS = 25_000;
 
@@ -60,7 +60,8 @@ test("both implementations notice a killed peer after QUIC's timeout, and the su
   const topic = newTopic();
   const rust = [await startPeer("rust", { topic })];
   rust.push(await startPeer("rust", { topic, bootstrap: rust }));
-  // Each peer joins through all earlier ones, so that all are neighbours. With ForwardJoin alone that would depend on chance.
+  // Each peer joins through all earlier peers, so that all become neighbours. With a single seed, gossip would choose
+  // the further neighbours at random.
   const ts = [await startPeer("ts", { topic, bootstrap: rust })];
   ts.push(await startPeer("ts", { topic, bootstrap: [...rust, ...ts] }));
   await untilAllNeighbors(...rust, ...ts);

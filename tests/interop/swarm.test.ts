@@ -101,7 +101,8 @@ test("among 3 + 3 peers, every broadcast arrives once and unchanged, and both im
   let sent: Record<string, number> = {};
   let received: Record<string, number> = {};
   const missing = () => wanted.filter((kind) => !(sent[kind] && received[kind]));
-  // A Graft requires that an announcement overtakes its message. Without packet loss that is rare, so many rounds may be necessary.
+  // A peer sends a Graft only if it hears of a message (IHave) before the message itself arrives. Without packet loss
+  // that is rare, so many rounds may be necessary.
   for (let look = 0; look < 400; look++) {
     const reports = await Promise.all(ours.map((peer) => peer.report()));
     for (const { violations, droppedFrames } of reports) {

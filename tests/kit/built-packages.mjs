@@ -1,6 +1,6 @@
 /**
- * Lets tests run the built files of the packages, as users do. Vitest rewrites every file that it loads itself, which
- * takes time and turns each use of an import into a call. Node loads the built files as they are.
+ * Matches the built files of the packages, which Node should load directly, as it does for users. If Vitest loaded
+ * them, it would transform each file, which takes time and slows down every access to an import.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";

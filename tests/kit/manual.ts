@@ -13,7 +13,10 @@ export const PAGES = ["README.md", "CONTRIBUTING.md", "SECURITY.md"].concat(
   ),
 );
 
-/** The command for each program of the manual. The name is the one that docs/how-to/write-a-node.md uses. */
+/**
+ * The shell command that saves and runs a JavaScript example from the manual. The file name `shop.mjs` is the one that
+ * docs/how-to/write-a-node.md uses.
+ */
 export const PROGRAM = "cat > shop.mjs && node shop.mjs";
 
 export interface Command {
@@ -40,7 +43,10 @@ export function blocksOf(page: string): { language: string; lines: string[] }[] 
   }));
 }
 
-/** All commands of a page in their order. A program is a block that imports something; other JavaScript is an excerpt. */
+/**
+ * Returns all commands of a page in order. A JavaScript block that begins with an import is a complete program, and
+ * becomes a command that runs it. Other JavaScript blocks are excerpts, and are skipped.
+ */
 export function commandsOf(page: string): Command[] {
   return blocksOf(page).flatMap(({ language, lines }) => {
     const program = lines.join("\n");

@@ -109,8 +109,8 @@ export class Host {
   }
 
   /**
-   * Sends a signal, and returns the time just before sending it. Other processes may react to the signal before this
-   * process continues.
+   * Sends a signal, and returns the time just before sending it. A time taken afterwards could be later than the other
+   * processes' reaction to the signal.
    */
   #signal(name) {
     const atMs = nowMs();

@@ -29,7 +29,8 @@ test("a lossy link drops about the requested share of packets", async ({ skip })
   const [a, b] = lab.hosts as [LabHost, LabHost];
   await lab.links.shape(a, b, { lossPercent: 30 });
   const { lost } = ping(a, b, 400, 1);
-  // Binomial distribution with 400 packets: 30 % ± 7 standard deviations.
+  // 30 % of 400 packets should be lost. The bounds are seven standard deviations of the binomial distribution around
+  // that mean.
   expect(lost).toBeGreaterThan(55);
   expect(lost).toBeLessThan(185);
   expect(lab.links.lostPackets()).toBe(lost);

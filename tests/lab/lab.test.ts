@@ -63,7 +63,8 @@ test("a port-restricted NAT accepts only answers; once it is a full cone, it acc
 test("all other nodes detect a fault, and the cluster recovers", async ({ skip }) => {
   const running = await runningLab.up(SHAPE);
   try {
-    // Time limits are tested by `mesh chaos run` on an idle machine.
+    // `patience` relaxes the time limits, because this machine may be busy. `mesh chaos run` tests the real limits on
+    // an idle machine.
     const [verdict] = await running.run({ action: "kill-node", duration: 0 }, { patience: 20 });
     if (verdict?.outcome === "skipped") skip(verdict.reasons.join("; "));
     expect(verdict).toMatchObject({ outcome: "passed", reasons: [], reverted: true });

@@ -51,7 +51,10 @@ class Truck {
     });
   }
 
-  /** Waits for three confirmations, because the first may already be on its way. */
+  /**
+   * Waits until a keeper has confirmed three more events of this leaf. One confirmation would prove nothing, because it
+   * may have been sent before the fault.
+   */
   async delivers(): Promise<void> {
     const count = this.confirmed.length + 3;
     await eventually("the leaf delivers", () => this.confirmed.length >= count || this.#failure);

@@ -91,7 +91,8 @@ test("only the requested share of packets overtakes others", async ({ skip }) =>
   };
   expect(await overtakers({ delayMs: 1_000 })).toBe(0);
   const count = await overtakers({ delayMs: 1_000, reorderPercent: 25 });
-  // Binomial distribution with 200 packets: 25 % ± 7 standard deviations.
+  // 25 % of 200 packets should overtake others. The bounds are seven standard deviations of the binomial distribution
+  // around that mean.
   expect(count).toBeGreaterThan(7);
   expect(count).toBeLessThan(93);
   await expect(lab.links.shape(a, b, { reorderPercent: 25 })).rejects.toMatchObject({ code: "MESH_E_BAD_OPTION" });
@@ -111,7 +112,8 @@ for (const [how, delay, needs] of [
       await to.receivesCount(50);
       return (to.received.at(-1)?.atMs ?? Number.NaN) - (to.received[0]?.atMs ?? Number.NaN);
     };
-    // 50 packets of 1,000 bytes are 400 kbit. The queue lets the first few pass at once.
+    // 50 packets of 1,000 bytes take 4 s at 100 kbit/s. The bound is lower, because the rate limiter lets the first few
+    // packets pass at once.
     const ratedMs = await spanMs({ rateKbit: 100, ...delay });
     expect(ratedMs).toBeGreaterThan(3_000);
     expect(await spanMs({ ...delay })).toBeLessThan(ratedMs);

@@ -25,8 +25,8 @@ async function labBehind(kind: NatKind, hosts = 3, inside = [0]) {
 }
 
 /**
- * The packets that each kind of NAT lets in. Packets on one path keep their order, so a packet was dropped if a later
- * one arrives without it.
+ * The packets that each kind of NAT lets in. Packets on one path keep their order. If a later packet arrives and an
+ * earlier one has not, the test therefore knows that the NAT has dropped the earlier one.
  */
 const EXPECTED = {
   "full-cone": { samePort: true, lateSamePort: true, other: true, otherPort: true, stranger: true },
@@ -75,7 +75,7 @@ test("no packet is accepted before the host has sent one, nor at its private add
   const [hidden, open] = lab.hosts as [LabHost, LabHost];
   const inside = await (await on(0)).open();
   const outside = await (await on(1)).open();
-  // A neighbour of the router could send packets in this way.
+  // Route packets for the private address directly to the router, as a host on the router's outside network could.
   const route = ["route", "add", hidden.address, "via", nat.router.address];
   execFileSync("ip", ["-n", open.namespace, ...route]);
   await outside.send("private", hidden.address, inside.port);

@@ -1,4 +1,7 @@
-/** Gives these tests their own temporary directory. `mesh chaos stop` ends all runs in a temporary directory, so it must not find other people's. */
+/**
+ * Gives the lab tests their own TMPDIR. Chaos runs register themselves there, and `mesh chaos stop` ends every run that
+ * it finds. With a shared TMPDIR, the tests would stop other people's runs.
+ */
 import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -75,7 +75,10 @@ export async function fleetStartsTogether(size = 12) {
   });
 }
 
-/** For two minutes, a stranger sends frames to a relay that iroh's own clients refuse. They are addressed to a member that depends on this relay. */
+/**
+ * For two minutes, a stranger sends malformed frames through a relay to a member that depends on this relay. iroh's
+ * relay client rejects such frames.
+ */
 export async function strangerAtRelay() {
   return withMesh({ hosts: 3, nats: [{ kind: "port-restricted", hosts: [2] }] }, async (mesh) => {
     const [open, outside, hidden] = mesh.lab.hosts;

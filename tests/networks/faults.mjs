@@ -1,6 +1,6 @@
 /**
- * Faults of a mesh that spans networks: a node moves, a direct path dies, a relay dies. Each scenario has a bystander,
- * because unaffected nodes must not declare a reachable node dead either.
+ * Faults of a mesh that spans networks: a node moves, a direct path dies, a relay dies. Each scenario includes a node
+ * that the fault does not affect, to check that this node does not wrongly declare others dead either.
  */
 
 import { nowMs } from "../kit/node-hosts.mjs";

@@ -84,8 +84,8 @@ const shapeLinks = ({ links }, host, others, shape) =>
   Promise.all(others.flatMap((other) => [links.shape(host, other, shape), links.shape(other, host, shape)]));
 
 /**
- * Berlin revokes a node while the node is cut off. If the node learned of its revocation, it would itself present the
- * new charter to lima.
+ * Makes the mesh berlin revoke a node without the node learning of it. The node is cut off first. Otherwise it would
+ * receive the new charter, and reveal its own revocation in its next handshake with the mesh lima.
  */
 async function remove({ berlin }, removed) {
   const { lab, authority } = berlin.mesh;

@@ -1,6 +1,6 @@
 /**
- * A client that the relay's mesh does not know. It sends frames that iroh's own clients refuse, and addresses them to members. Answers every message
- * with the number of frames so far.
+ * A relay client that does not belong to the relay's mesh. It sends malformed frames to members, which iroh's relay
+ * client would reject. It answers each IPC message from its parent with the number of frames sent so far.
  *
  * node stranger.mjs HOST PORT ID…
  */

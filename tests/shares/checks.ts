@@ -23,8 +23,8 @@ const WORK_MS = 60;
 const FLOOD_ATTEMPTS = 5;
 const RETURN_MS = 10_000;
 /**
- * The pools that hold input that the node still processes after its connection has ended. `RETURN_MS` begins when they
- * are empty.
+ * The pools that hold queued input, which the node keeps processing after the sender has disconnected. The leftover
+ * check waits until they are empty, and then gives the node `RETURN_MS` to clean up.
  */
 const BACKLOGS = ["pool.time", "pool.diskQueue", "pool.mqttDeliveries", "pool.passwordChecks"];
 /** The allowed memory growth for the caches of Node.js and of meshwork. */
@@ -121,8 +121,8 @@ export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
       if (!ONLY.test(`${input.name}, ${way}`)) continue;
       const flood = () => failuresOfFlood(stand, start, `${input.name}, ${way}`, () => wiresOf(input, way, reconnect));
       let found = await flood();
-      // Retry if only the time check failed. Code is slow on its first run, and so is a turn in which the system has to
-      // allocate new memory.
+      // Repeat the flood if its only failure is a slow turn of the event loop. A first run can be slow for harmless
+      // reasons: the code is not compiled yet, or the system has to allocate new memory.
       if (found.length > 0 && found.every(({ check }) => check === "time")) found = await flood();
       failures.push(...found);
     }
@@ -134,15 +134,18 @@ export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
 }
 
 /**
- * Waits until the node has processed most of the last input. While that backlog fills the sender's share, the next
- * input would only be refused.
+ * Waits until the node has processed most of the previous flood. That backlog uses up the sender's memory share, so the
+ * node would refuse the next flood outright, and the flood would test nothing.
  */
 async function workedOff(stand: Stand): Promise<void> {
   for (const endMs = performance.now() + RETURN_MS; performance.now() < endMs; await sleep(50))
     if ((await stand.call<Measurement["sizes"]>("sizes"))["pool.memory"]! < smallShareOf("memory") / 4) return;
 }
 
-/** Runs a flood, and reconnects if it opened no connection, because such a flood would pass every check. */
+/**
+ * Runs a flood, and returns its connections. A flood that could open no connection would pass every check without
+ * testing anything, so in that case the sender reconnects and tries again.
+ */
 async function wiresOf(input: Input, way: string, reconnect: () => Promise<unknown>): Promise<Wire[]> {
   for (let attempt = 0; attempt < FLOOD_ATTEMPTS; attempt++) {
     const wires = await FLOODS[way]!(input, EFFORT);
@@ -191,11 +194,13 @@ async function leftovers(stand: Stand, start: Measurement, lasts: RegExp | undef
     if (grownIn(sizes).length === 0) break;
     if (BACKLOGS.some((name) => sizes[name]! > 0)) endMs = performance.now() + RETURN_MS;
   }
-  // Make ordinary requests before measuring, because the node's own readers keep their most recent events in memory.
+  // The node's readers keep their most recent events in memory, and these may be large events from the flood. Make
+  // ordinary requests before measuring, so that small events replace them.
   const refusals = await stand.ordinary.refusals();
   for (let left = 20; left > 0 && grownIn(await stand.call("sizes")).length > 0; left--) await sleep(50);
   const end = await stand.measure();
-  // The node's own periodic work, such as a query of the roster, can fill a collection at the moment of the measurement.
+  // If a collection is too large, measure again for a while. The node's own periodic work, such as a query of the
+  // roster, may have filled it just then.
   let grown = grownIn(end.sizes);
   for (const endMs = performance.now() + RETURN_MS; grown.length > 0 && performance.now() < endMs; ) {
     await sleep(50);

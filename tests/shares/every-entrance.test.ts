@@ -46,8 +46,8 @@ async function entrancesOf(stand: Stand): Promise<string[]> {
   const routes = Object.entries<object>(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
   );
-  // Find the kinds of broadcasts by the constants for their first byte. A member's record has no such byte, and probes
-  // are covered by their stream.
+  // Each kind of broadcast has a constant `NAME_LEAD` for its first byte, so these constants list the kinds. Member
+  // records have no such constant. Probes are skipped, because their stream already has a test case.
   const leads = Object.keys(protocol).flatMap((name) => /^(?!PROBE)(\w+)_LEAD$/.exec(name)?.[1]?.toLowerCase() ?? []);
   return [
     ...Object.keys(StreamTag).map((tag) => `stream ${tag}`),

@@ -19,7 +19,10 @@ const NAMES = /^(httpRepeatedTopics|pool\.stored)$/;
 const OWN_GROUPS = /^(httpGroupsOfClients|pool\.httpGroups)$/;
 
 type Request = readonly [methodAndPath: string, body?: Uint8Array | string, headers?: Record<string, string>];
-/** Each name stands for one request, or for a function that makes the request with this number. */
+/**
+ * The requests of a test case, by description. A value is either a fixed request, or a function that builds the n-th
+ * request of a flood.
+ */
 type Requests = Record<string, Request | ((n: number) => Request)>;
 
 function bytesOf(token: string | undefined, [target, body, headers = {}]: Request): Uint8Array {

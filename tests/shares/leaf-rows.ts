@@ -23,7 +23,10 @@ function presenceOf({ id, pass, sign }: GreedyPeer, home: string, n: number): wi
 const visitOf = (peer: GreedyPeer, { node }: Stand, n: number) =>
   wire.LEAF_VISIT.encode({ presence: presenceOf(peer, node.id, n), topics: TOPICS });
 
-/** The peer becomes a leaf that never answers, and then lets its home pass requests on to it. */
+/**
+ * Builds a test case for requests that a home forwards to a leaf. The greedy peer registers as a leaf of the node,
+ * sends requests that are addressed to itself, and never answers them.
+ */
 const forwarded = (entrance: string, bodyOf: (id: string) => Uint8Array): Row => ({
   entrance,
   right: "member",

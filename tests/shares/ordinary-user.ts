@@ -98,7 +98,7 @@ export class OrdinaryUser {
     node.handle("large", () => new Uint8Array(2 ** 20));
     await node.joined({ type: "office" });
     const user = new OrdinaryUser(doors, node);
-    // A keeper leads no group in its first second.
+    // Retry until all requests succeed, because a keeper serves no groups during its first second.
     await eventually("the node serves its users", async () => {
       const refusals = await user.refusals();
       if (refusals.length > 0) throw new Error(refusals.join("; "));

@@ -63,7 +63,10 @@ export const request = (
   unit: (n) => requestOf(operation, bodyOf(body, n), n, deadlineMs),
 });
 
-/** Opens a byte stream. With `unit`, the input is what follows on the stream. */
+/**
+ * Builds a flood input for byte streams. With `unit`, the flood opens a stream and sends these chunks on it. Without
+ * `unit`, it only opens streams.
+ */
 export function stream({ link }: GreedyPeer, name: string, operation: string, body: Body, unit?: Input["unit"]): Input {
   const [open, opening] = [overQuic(link, StreamTag.stream), (n: number) => requestOf(operation, bodyOf(body, n), 0)];
   return unit === undefined
@@ -109,7 +112,10 @@ const broadcast = (kind: string, content: (peer: GreedyPeer, stand: Stand, n: nu
   inputs: (peer, stand) => [gossip(peer, "new messages", (n) => gossipOf(content(peer, stand, n)))],
 });
 
-/** Changes the end of a document's signature, so that the node has to verify each copy. */
+/**
+ * Returns a copy of a signed document with `n` written into its signature. Every copy is different, so the node has to
+ * verify each one.
+ */
 const forged = (document: Uint8Array, n: number) => {
   const copy = Buffer.from(document);
   copy.writeUInt32BE(n, copy.length - 40);

@@ -12,7 +12,10 @@ import { startNode } from "meshwork";
 
 const MIB = 2 ** 20;
 const LOOK_MS = 2;
-/** `calibrate` takes this long on the machine on which the limit for a turn was chosen. */
+/**
+ * The duration of `calibrate` on the machine on which the limit for one turn of the event loop was chosen. On a slower
+ * machine, that limit is scaled up accordingly.
+ */
 const USUAL_CALIBRATION_MS = 12;
 
 const schedstat = openSync(`/proc/self/task/${process.pid}/schedstat`);
@@ -144,7 +147,8 @@ const WORK = {
         0,
       );
     const longestTurnMs = Math.max(0, ...turns.map((turn) => turn.cpuMs - pausedMs(turn)));
-    // The second collection frees the buffers of the objects that the first one has found.
+    // Collect garbage twice. The first collection finds the dead buffers, but their memory is released only by the
+    // second.
     globalThis.gc();
     globalThis.gc();
     const { heapUsed, external } = process.memoryUsage();

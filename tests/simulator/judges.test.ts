@@ -1,6 +1,6 @@
 /**
- * Tests the judges of `npm run sim -- gates`, `backbone`, `boot`, `membership` and `scale`. Each judge must accept the
- * settings that real nodes use. Each of its limits must fail when the simulated swarm is deliberately broken, and must
+ * Tests the functions that judge the results of `npm run sim -- gates`, `backbone`, `boot`, `membership` and `scale`. A
+ * simulation with the settings of real nodes must pass. A deliberately broken simulation must fail, and each check must
  * begin to fail at exactly its threshold.
  */
 import {
@@ -38,8 +38,8 @@ async function planOf(file: string, name: string, options?: object): Promise<Pla
 type Replace = (task: ScenarioTask) => object | undefined;
 
 /**
- * Returns the judge's failures if every scenario ends with its entry in `results`, unless `replace` returns another
- * result for it.
+ * Runs a plan's checks on made-up simulation results, and returns the checks that fail. Each scenario gets its result
+ * from `replace`, or from `results` if `replace` returns undefined.
  */
 function failures(plan: Plan, results: Readonly<Record<string, object>>, replace: Replace = () => undefined): string[] {
   const failed: string[] = [];
@@ -165,7 +165,10 @@ describe("membership", async () => {
     return histogram.data();
   })();
 
-  /** Returns the judge's failures if one case is worse in all runs of this size. */
+  /**
+   * Returns the checks that fail if the values in `worse` replace the result of the case `name`, in all simulations
+   * with this number of nodes.
+   */
   const found = (name?: string, worse: Partial<CaseResult> = {}, nodes = 100) =>
     failures(plan, {}, ({ options }) => ({
       cases: (options as { cases: readonly string[] }).cases.map((wanted) =>

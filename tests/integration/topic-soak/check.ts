@@ -48,7 +48,8 @@ export class Check {
     const contents = await this.#disks.look();
     const promised = this.#members.map(({ appended }) => appended.promised);
     const wanted = united([...promised, ...(isLast ? contents.values() : [])]);
-    // A keeper notices damage in its older files when somebody reads them.
+    // Make each keeper read its whole log. A keeper notices damage in older files only when it reads them, and only
+    // then fetches the lost events again.
     for (const member of this.#members) if (member.work.keeps) await member.readAll("disk");
     const complete = await this.#untilComplete(wanted);
     for (const member of this.#members) {

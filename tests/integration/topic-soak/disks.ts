@@ -14,7 +14,10 @@ export class Disks {
   readonly #members: readonly Member[];
   readonly #journal: Journal;
   #turn: Promise<unknown> = Promise.resolve();
-  /** Until this time, a keeper's disk may lack events that the keeper has confirmed. */
+  /**
+   * The time at which the latest damage to a disk stops having an effect. Keepers may have lost their copies of events
+   * that were appended before then, so the number of copies is checked only for later events.
+   */
   #changesUntilMs = 0;
 
   constructor(members: readonly Member[], journal: Journal) {

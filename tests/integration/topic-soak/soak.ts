@@ -80,7 +80,8 @@ export class Soak implements Ground {
     const keepers = this.#members.filter(({ work }) => work.keeps).length;
     const seeds = this.#members.flatMap(({ seed }) => (seed === undefined || seed === member.seed ? [] : [seed]));
     for (let tries = 1; ; tries++) {
-      // Read the flag first, because the disk may be freed while the node starts.
+      // A failed start is retried only if the disk was full. Read that flag before the start, because the disk may be
+      // freed in the meantime.
       const isFull = member.smallDisk?.isFull;
       const copies = new Random(this.#options.seed, `${member.name}.${member.lives}`).int(keepers);
       try {
@@ -139,8 +140,8 @@ export class Soak implements Ground {
   }
 
   /**
-   * Picks a keeper, a writer and a reader that are only frozen, never restarted, in the second half of the run. A leak
-   * in their processes then has time to show.
+   * Picks a keeper, a writer and a reader that are never restarted in the second half of the run, so that a memory leak
+   * has time to show. Faults may still freeze them.
    */
   #pickSteady(): Member[] {
     const random = new Random(this.#options.seed, "steady");

@@ -14,7 +14,10 @@ interface File {
   readonly found: EventSet;
 }
 
-/** The signature of each batch that was checked, by its hash. All disks have the same batches. */
+/**
+ * Caches the verified signature of each batch, by the batch's hash. The same batches are on every disk, so each is
+ * verified only once.
+ */
 const signatures = new Map<string, string>();
 
 export class TopicFiles {

@@ -44,7 +44,8 @@ async function publish(client, message, payload, retain) {
   const { id, topic } = message;
   while (message.confirmedMs === undefined) {
     try {
-      // An old value must not replace a newer one.
+      // Set `retain` only if this is still the topic's newest payload, so that a retry cannot replace a newer retained
+      // value.
       await client.publishAsync(topic, payload, { qos: 1, retain: retain && newest[topic] === payload });
       message.confirmedMs = Date.now();
     } catch (error) {
