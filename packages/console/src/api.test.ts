@@ -198,7 +198,8 @@ test("supervised processes are shown as starting, exited, or with their node", a
       boot: { state: "failed", message: "exited with code 1" },
     });
   }, HANG_LIMIT_MS);
-  // Once the process reports its id, its provisional row is removed.
+  // A starting process is listed in a provisional row. Once the process reports its node's id, that row is replaced by
+  // the node's row.
   const grown = entryOf("mesh1", "broker", 9);
   harness.supervisor.processes = [processOf({ slot: "n2-00000000", id: grown.id, name: grown.name })];
   harness.supervisor.changed();

@@ -91,7 +91,7 @@ export class FakeNode {
   readonly own: DirectoryEntry;
   entries: DirectoryEntry[];
   departures: Departure[] = [];
-  /** The first stats that a watcher of a node gets. `pushStats` sends further ones. */
+  /** The stats that a new subscription to a node receives first, by node id. `pushStats` sends further stats. */
   readonly statsById = new Map<string, NodeStats>();
   readonly directories = new Map<string, readonly RemoteDirectoryEntry[] | Error>();
   /** Called for each request; the default echoes. */

@@ -48,8 +48,8 @@ export function App() {
   const { tab, item } = useRoute();
   const { phase, data, state } = useConnection();
   const View = VIEWS[tab];
-  // Remove the query parameters of other views only when the tab changes, not on the first render. The initial URL may
-  // name another view after its token, and the parameters are then meant for that view.
+  // When the tab changes, remove the query parameters that belong to other views. Skip this on the first render: a URL
+  // with a token can name a view that is not selected yet, and that view's parameters must survive.
   const before = useRef(tab);
   useEffect(() => {
     if (before.current !== tab) replaceSearch(queryOf(tab, window.location.search));

@@ -82,8 +82,9 @@ export class AlertWatch {
   }
 
   /**
-   * Checks all alert rules once. `lateMs` is how late this check runs. It serves as the event loop's delay while no
-   * client watches, because the delay is not measured then.
+   * Checks all alert rules once. One rule needs the delay of the console's event loop, which is measured only while a
+   * client watches the console. Without a measurement, the rule uses `lateMs`, the time by which the timer of this
+   * check fired late.
    */
   #judge(lateMs: number): void {
     this.#model.live.sync();

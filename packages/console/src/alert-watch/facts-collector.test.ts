@@ -141,7 +141,8 @@ test("a late event loop is known from stats, and without a client from reports",
   nowMs += 1_000;
   sendStats({ eventLoopDelayP99Ms: 20 });
   expect(ofBroker().loopDelayMs).toEqual({ value: 20, ageMs: 0 });
-  // The report is not used, because it is older than the stats and may even predate a restart.
+  // A minute later, the stats are stale, so the delay is unknown. The collector must not fall back to the report, which
+  // is even older than the stats.
   nowMs += 60_000;
   expect(ofBroker().loopDelayMs).toBeUndefined();
 });

@@ -26,11 +26,17 @@ const RECORD_FRESH = 2.5;
 const OPENED_WINDOW_MS = 60_000;
 const MIN_RATE_MS = 20_000;
 const DROPPED_WINDOW_MS = 300_000;
-/** The grace period for the last report that a node sends while it shuts down. */
+/**
+ * A node that is considered dead but keeps sending reports is a sign of a network split. Reports within this time after
+ * the death are ignored, because a node sends one last report while it shuts down.
+ */
 const LAST_REPORT_MS = 10_000;
 /** How much later than the console other nodes may learn of a new member. */
 const SPREAD_MS = 5_000;
-/** The grace period for a node's first record, which the node publishes before it has found neighbours. */
+/**
+ * A node publishes its first record before it has found neighbours. An empty list of neighbours is therefore trusted
+ * only in a record that arrived at least this long after the node was first seen.
+ */
 const FIRST_RECORD_MS = 45_000;
 
 const newWindows = () => ({
@@ -113,12 +119,14 @@ export class FactsCollector {
       figureOf(report, (said) => (said.overflows.size === 0 ? undefined : sumOf(said.overflows.values()))),
     );
     const ownMeshListed = newest(
-      // The directory of a node in a single mesh lists only that mesh.
+      // The stats contain only the size of the node's whole directory. That size equals the number of listed members of
+      // its own mesh only if the node takes part in no other mesh.
       figureOf(stats, (said) => (Object.keys(said.activeViews).length === 1 ? said.directorySize : undefined)),
       figureOf(report, ({ directory }) => directory.find((line) => line.mesh === mesh)?.entries),
     );
     const watchedDelay = figureOf(stats, ({ eventLoopDelayP99Ms }) => eventLoopDelayP99Ms);
-    // Ignore the delay in a report once newer stats have arrived, even if those stats have since become stale.
+    // Both reports and stats contain the event loop's delay. Ignore the report's value if stats arrived after the
+    // report, even if those stats have since become stale.
     const isOver = aged !== undefined && row.statsAtMs > aged.atMs;
     const reportedDelay = figureOf(isOver ? undefined : report, ({ loopDelaySeconds }) => {
       return loopDelaySeconds && 1_000 * loopDelaySeconds;
@@ -237,8 +245,9 @@ function newest(...figures: readonly (Figure | undefined)[]): Figure | undefined
 }
 
 /**
- * Counts the connections beyond one per peer. Replaced connections that only finish their last streams are excluded,
- * except at older nodes, which do not report them.
+ * Counts a node's connections beyond one per peer. A connection that has been replaced, and stays open only for its
+ * last streams, is not counted. Nodes of older versions do not report such connections separately, so their count
+ * includes them.
  */
 function surplus(said: {
   readonly connections?: number;

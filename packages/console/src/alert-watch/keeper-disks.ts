@@ -43,7 +43,7 @@ export class KeeperDisks {
         return;
       }
     } catch {
-      // TopicChecks reports a keeper that does not answer.
+      // Ignore the failure, because `TopicChecks` already reports keepers that do not answer.
     }
   }
 }

@@ -25,8 +25,9 @@ export class KeptTopics {
   readonly #known = new Map<string, Known>();
 
   /**
-   * Returns each known topic, and how long it has had no keeper. `rows` are the live nodes. `departures`, newest first,
-   * reveal keepers that departed before the console saw them.
+   * Returns each known topic, and how long it has had no keeper. `rows` are the live nodes. `departures` are the
+   * departed nodes, newest first. They are needed to find topics whose last keeper departed before the console saw that
+   * keeper alive.
    */
   collect(
     rows: readonly NodeRow[],
@@ -55,7 +56,10 @@ export class KeptTopics {
     });
   }
 
-  /** Returns false if the map is full of topics that have a keeper. */
+  /**
+   * Makes room for one more topic, if necessary by evicting a topic that has no keeper. Returns false if the map is
+   * full and every topic in it has a keeper.
+   */
   #makeRoom(): boolean {
     if (this.#known.size < MAX_TOPICS) return true;
     for (const [key, { lostAtMs }] of this.#known) if (lostAtMs !== undefined) return this.#known.delete(key);

@@ -18,8 +18,9 @@ const SETTLED_MS = 30_000;
 /** How long a report counts as current. A node sends two more reports within this time. */
 const FRESH_MS = 150_000;
 /**
- * How many event counts are kept per keeper and topic. They must reach back to `SETTLED_MS` before the oldest current
- * report of another keeper.
+ * How many past event counts are stored per keeper and topic. A keeper's report, which can be `FRESH_MS` old, is
+ * compared with the counts that other keepers had `SETTLED_MS` before that report. The stored counts must reach back
+ * that far.
  */
 const MAX_COUNTS = FRESH_MS / SETTLED_MS + 2;
 
@@ -54,7 +55,7 @@ export class TopicReports {
   #counts = new Map<string, readonly Count[]>();
   readonly #answerOf: (id: string) => TopicAnswer | undefined;
 
-  /** `answerOf` returns only recent answers. */
+  /** `answerOf` returns a node's last answer to a query about its topics, or undefined if there is no recent answer. */
   constructor(answerOf: (id: string) => TopicAnswer | undefined = () => undefined) {
     this.#answerOf = answerOf;
   }
@@ -69,8 +70,9 @@ export class TopicReports {
   }
 
   /**
-   * Merges a node's answer with its pushed report. The answer takes precedence, because it lists more topics. Writers
-   * are queried rarely, so a newer report updates the topics that the node does not keep.
+   * Merges the two sources of a node's topic figures: its answer to the console's query, and the report that it pushes.
+   * The answer takes precedence, because it lists more topics. However, the console rarely queries nodes that only
+   * write. For a topic that the node does not keep, the report is therefore used if it is newer than the answer.
    */
   #entriesOf(row: NodeRow, pushed: AgedReport | undefined, nowMs: number): Entry[] {
     const { topics = [], atMs = Number.NEGATIVE_INFINITY } = this.#answerOf(row.id!) ?? {};
@@ -115,7 +117,7 @@ export class TopicReports {
     };
   }
 
-  /** Returns the most events that any keeper had before this time. */
+  /** Returns the highest event count that any of the keepers had reported by the time `atMs`. */
   #eventsBefore(keepers: readonly Entry[], atMs: number): number {
     const counts = keepers.map((keeper) =>
       this.#counts.get(keyAtNode(keeper))!.findLast((count) => count.atMs <= atMs),
@@ -127,7 +129,8 @@ export class TopicReports {
 function archiveOf({ said, archiveUrl }: Entry, keepers: readonly Entry[]): ArchiveFacts | undefined {
   const archiving = keepers.filter((keeper) => keeper.said.archiveObjects !== undefined);
   const hasArchive = said.archiveObjects !== undefined;
-  // A keeper that cannot open its log reports no events and no archive, whatever its options are.
+  // Skip a keeper that reports neither events nor an archive. It may be unable to open its log, in which case it
+  // reports no archive even if one is configured.
   if (archiving.length === 0 || !(hasArchive || said.events)) return undefined;
   const differs = (other: Entry): boolean =>
     !hasArchive || (archiveUrl !== undefined && other.archiveUrl !== undefined && other.archiveUrl !== archiveUrl);

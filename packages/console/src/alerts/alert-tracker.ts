@@ -28,7 +28,10 @@ const MAX_INVENTED = 32;
 const INVENTED: ReadonlySet<string> = new Set(
   "M013 M014 M019 M020 M021 M022 M024 M025 M026 M028 M030 M031 M032".split(" "),
 );
-/** The rules whose dismissed alerts are raised again if their figure rises. */
+/**
+ * If a user dismisses an alert of one of these rules, the alert is raised again as soon as its figure rises above the
+ * dismissed value.
+ */
 const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027"]);
 const MAX_RESOLVED = 128;
 const RESOLVED_SHOWN_MS = 3_600_000;
@@ -41,7 +44,10 @@ export class AlertTracker {
   readonly #versions: VersionClock;
   readonly #clock: ConsoleClock;
   readonly #onEvent: (event: EventInput) => void;
-  /** The start times of conditions that have not been bad for long enough to raise an alert, by code and subject. */
+  /**
+   * A condition must stay bad for some time before it raises an alert. This map holds when each condition that is still
+   * waiting became bad, by alert code and subject.
+   */
   #pending = new Map<string, number>();
   /** Unresolved alerts, by code and subject. */
   readonly #active = new Map<string, Alert>();
@@ -93,7 +99,10 @@ export class AlertTracker {
     return this.#pending.size;
   }
 
-  /** Updates the alerts from a complete set of verdicts. A subject without a verdict counts as gone. */
+  /**
+   * Updates the alerts from the verdicts of all rules. If an alert's subject, such as a node or a topic, has no verdict
+   * in the list, the subject is considered gone.
+   */
   apply(verdicts: readonly Verdict[]): void {
     const nowMs = this.#clock.nowMs();
     const pending = new Map<string, number>();
@@ -214,7 +223,10 @@ export class AlertTracker {
     return [...this.#active.values()].map(({ verdict }) => verdict).filter((verdict) => verdict.code === code);
   }
 
-  /** Returns the subjects of a rule whose alerts are unresolved, or dismissed while their conditions last. */
+  /**
+   * Returns the subjects, such as nodes or sites, that have an unresolved alert of the rule `code`. A subject whose
+   * alert was dismissed is included as long as its problem persists.
+   */
   subjectsOf(code: AlertCode): Set<string> {
     const verdicts = [...this.#active.values(), ...this.#dismissed.values()].map(({ verdict }) => verdict);
     return new Set(verdicts.filter((verdict) => verdict.code === code).map(({ subject }) => subject));

@@ -7,11 +7,15 @@ export const REASONS = { cleared: "back to normal", gone: "the node or mesh is g
 export type Resolution = keyof typeof REASONS;
 
 /**
- * How long a restored alert about a death or a departed keeper stays open. The console's directory remembers departures
- * equally long, but loses them in a restart.
+ * How long an alert about a dead node or a departed keeper stays open if it was restored from the journal. Such an
+ * alert normally lasts as long as the directory lists the departure, which is a day. After a restart of the console,
+ * the directory no longer lists it.
  */
 const DEATH_KEPT_MS = 86_400_000;
-/** How long other restored alerts stay open without a verdict, while the restarted console finds the nodes again. */
+/**
+ * After a restart, the console needs time to find the nodes again. An alert that was restored from the journal
+ * therefore stays open this long without a verdict. Alerts about departures use `DEATH_KEPT_MS` instead.
+ */
 const FOUND_AGAIN_MS = 60_000;
 
 export interface Alert {

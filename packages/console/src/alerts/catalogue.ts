@@ -74,7 +74,8 @@ export const ALERT_RULES = {
     advice:
       "Check whether the peer was restarted or frozen. Unused connections are closed within 30 s; please report one that stays.",
     unit: "connections",
-    // A node reports once a minute, so this delay requires two bad reports in a row.
+    // A node reports its connections once a minute. With a delay of 90 s, only two bad reports in a row raise the
+    // alert.
     raiseAfterMs: 90_000,
     clearAfterMs: 15_000,
   },

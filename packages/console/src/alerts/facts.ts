@@ -71,9 +71,15 @@ export interface TopicFacts {
   readonly damagedFiles: number;
   /** Undefined if no keeper archives the topic, or if this node is not a keeper. */
   readonly archive?: ArchiveFacts | undefined;
-  /** The readers for which this keeper has the most recent figures. */
+  /**
+   * The readers for which this keeper has newer figures than the topic's other keepers. Each reader is thus checked
+   * only once.
+   */
   readonly readers: readonly ReaderFacts[];
-  /** The groups for which this keeper has the most recent figures. */
+  /**
+   * The groups for which this keeper has newer figures than the topic's other keepers. Each group is thus checked only
+   * once.
+   */
   readonly groups: readonly GroupFacts[];
 }
 
@@ -82,7 +88,10 @@ export interface ArchiveFacts {
   readonly hasArchive: boolean;
   readonly failingMs: number;
   readonly damagedObjects: number;
-  /** The names of the keepers that have an archive which this keeper does not have. */
+  /**
+   * The names of the other keepers that use a different archive than this keeper. If this keeper has no archive, these
+   * are all keepers that have one.
+   */
   readonly differsFrom: readonly string[];
 }
 
@@ -119,11 +128,14 @@ export interface MeshFacts {
   /** Live members in the console's directory. */
   readonly live: number;
   /**
-   * Names of live members that at least two other nodes suspect or consider dead. Only nodes that are not doubted
-   * themselves count towards the two.
+   * The names of the live members that at least two other nodes suspect or consider dead. A node's opinion is ignored
+   * if two nodes suspect that node or consider it dead.
    */
   readonly doubted: readonly string[];
-  /** Names of nodes that the console's directory considers gone. They still report to the console over HTTP, and have peers. */
+  /**
+   * The names of the nodes that the console's directory considers gone, although they still send reports and have
+   * gossip neighbours. Such nodes are probably on the other side of a network split.
+   */
   readonly cutOff: readonly string[];
 }
 

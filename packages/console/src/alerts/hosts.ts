@@ -25,7 +25,8 @@ export function fullestDisks(nodes: readonly NodeFacts[]): Disk[] {
       (least, node) => (least === undefined || room(node) < room(least) ? node : least),
       undefined,
     );
-    // Group nodes without any free space separately, because a quota may affect only one node of a shared disk.
+    // A node that has used up its disk quota reports 0 free bytes, although other nodes on the same disk may have room.
+    // Nodes with and without free space are therefore not treated as sharing a disk.
     const isRefused = (node: NodeFacts) => node.diskFreeBytes?.value === 0;
     const shares = (node: NodeFacts) =>
       node.diskSizeBytes === fullest?.diskSizeBytes && isRefused(node) === isRefused(fullest!);

@@ -48,7 +48,8 @@ test("the time starts over if the other end becomes the holder, or the link or a
 
 test("while an end is silent, the link neither becomes lasting nor stops being so", () => {
   follow("a b", 0);
-  // One end reports in time, the other one is late.
+  // Only node `a` has sent a recent report. The link is not listed until the reports of both nodes have shown it as
+  // one-sided for `LASTING_MS`.
   expect(follow("a b", { a: 2 * LASTING_MS, b: 1_000 })).toEqual([]);
   expect(follow("a b", {})).toEqual([]);
   expect(follow("a b", LASTING_MS)).toHaveLength(1);

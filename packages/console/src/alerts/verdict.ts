@@ -10,7 +10,10 @@ export type Judgement = "bad" | "between" | "good" | "unknown";
 
 export interface Verdict {
   readonly code: AlertCode;
-  /** Distinguishes verdicts with the same code. */
+  /**
+   * Identifies what the rule was evaluated for, such as a node or a topic. `code` and `subject` together identify an
+   * alert.
+   */
   readonly subject: string;
   readonly node: string | null;
   readonly mesh: string | null;
@@ -26,7 +29,10 @@ export interface Verdict {
   readonly call?: string;
   /** The topic, and optionally the group, whose page shows the cause. */
   readonly about?: { readonly mesh: string; readonly topic: string; readonly group?: string };
-  /** Names of the nodes that report the condition, or at which calls failed or were slow. Absent if the console found it itself. */
+  /**
+   * The names of the nodes that reported the problem, or that handled the failed or slow calls. Absent if the console
+   * detected the problem itself.
+   */
   readonly by?: readonly string[];
   /** How long the condition has already lasted, if that is known. */
   readonly badForMs?: number;

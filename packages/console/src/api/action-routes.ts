@@ -102,7 +102,8 @@ export function actionRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     if (found === undefined)
       return c.json({ name, action: "delete" as const, result: "already" as const, pid: null }, 200);
     const { process } = found;
-    // Count the stored events only if the node has ended. If it still runs, the supervisor refuses to delete it anyway.
+    // The request must state how many events it deletes. Check that number only if the node's process has ended,
+    // because the supervisor refuses to delete a running node anyway.
     const stored = isEnded(process.state) ? countOf(await storedTopics(process.dataDir)) : events;
     if (stored !== events) throw new ConsoleError("MESH_E_OTHER_EVENTS", `${name} has ${stored}, not ${events}`);
     const outcome = await act(name, process, "delete");

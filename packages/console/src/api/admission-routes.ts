@@ -41,7 +41,8 @@ export function admissionRoutes(routes: OpenAPIHono, { model }: ApiContext): voi
       const known = node.admission.charterOf(mesh)?.bytes ?? new Uint8Array(0);
       for (const document of authorities.revoke(mesh, id, known)) node.admission.publish(document);
     }
-    // Mark the row as changed, because nothing else would make the page update a node that has already departed.
+    // Mark the node's row as changed, so that open dashboards show the revocation. The row of a node that has already
+    // departed would not be sent again otherwise.
     if (row !== undefined) row.version = model.versions.next();
     const name = row?.name ?? null;
     const sameTicket = node.admission

@@ -145,8 +145,8 @@ function lineOf(entry: RemoteDirectoryEntry, nameOf: (id: string) => string | nu
 }
 
 /**
- * The maximum number of members that are asked, because each answers with its whole directory. The response also states
- * the total number of members.
+ * The maximum number of members that are asked how they see a node. The number is limited because each member answers
+ * with its whole directory. The API's response still states how many members there are in total.
  */
 const MAX_ASKED = 24;
 const CONCURRENCY = 8;

@@ -34,8 +34,8 @@ export async function sendMessage(
 }
 
 /**
- * Resolves a target to its full name. Falls back to `target`, because the directory does not list meshes that the
- * console only calls.
+ * Resolves a target to its full name. Returns `target` unchanged if the directory does not list it, as for a node of a
+ * mesh that the console can call but does not observe.
  */
 function nameOf({ directory }: MeshNode, target: string): string {
   try {

@@ -26,8 +26,8 @@ export function siteRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const sites = copies.flatMap((copy) =>
       copy.sites.map((site) => siteViewOf(site, copy, copy.contactAgeMs(site, nowMs), waitingAt(site))),
     );
-    // Query the sites for their waiting events, but do not await the answers, so that a slow site cannot delay the
-    // list. The next request shows the answers.
+    // Ask each site how many of its events have not reached a keeper. Do not await the answers, so that a slow site
+    // cannot delay this response. The next response will include them.
     if (sites.length > 0) model.topicChecks.askDue({ isWatched: true });
     const views = copies.map((copy) => rosterViewOf(copy, nowMs));
     return c.json({ atMs: clock.wallMs(), rosters: views, sites: sites.sort(byUrgency) }, 200);

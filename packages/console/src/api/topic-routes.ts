@@ -52,7 +52,8 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
       ...(after !== undefined && { after }),
     });
     const found = new FoundEvents();
-    // If `isOpen`, read to the end and keep the last matching events. Otherwise stop as soon as the page is full.
+    // A request without `since` and `after` (`isOpen`) asks for the newest events, so read to the end and keep the last
+    // matches. Any other request stops as soon as its page is full.
     const isFull = () => !isOpen && found.events.length === MAX_EVENTS;
     await found.collect(events, contains, isFull).catch((error: unknown) => {
       // After a timeout, return the events found so far. The next call continues after the last event that was read.
@@ -103,8 +104,8 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
 }
 
 /**
- * Serialises a table's parsed values, in which large numbers are rounded. This is the fallback for a console without
- * `repairs`.
+ * Returns a table's values as JSON strings. The values have already been parsed, so very large numbers are rounded. A
+ * console with the option `repairs` reads the exact strings instead.
  */
 function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
   return {
@@ -114,8 +115,8 @@ function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
 }
 
 /**
- * Reads a topic, and explains a timeout. A read first waits until a keeper has this node's own appended events, which
- * can take long if disks are full.
+ * Reads a topic, and replaces a timeout with an error that names a likely cause. A read does not begin until the events
+ * that this node has appended have reached a keeper, which can take long if the keepers' disks are full.
  */
 async function* read(node: MeshNode, mesh: string, topic: string, options: ReadTopicOptions) {
   keepersOf(node, mesh, topic);

@@ -56,7 +56,8 @@ export function traceRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const { name } = c.req.valid("param");
     live.sync();
     const { row } = live.find(name);
-    // Prefer a fresh view of the boot trace, because the age in the row's copy is out of date.
+    // Read the boot trace from the trace store if it is still there. The node's row holds a copy, but the `ageMs` of
+    // that copy is out of date.
     const found = model.bootOf(row?.name ?? name) ?? row?.boot;
     if (found === undefined) throw new ConsoleError("MESH_E_NO_BOOT_TRACE", unknown(model, name));
     return c.json(found, 200);

@@ -1,8 +1,8 @@
 import type { SlowReason, SpanView, TraceView } from "../schemas/api-types.js";
 
 /**
- * Returns the first span that has a reason for being slow. This span shows the slow call as its outermost caller saw
- * it.
+ * Returns the first span of the trace that the console has marked as slow. Spans are listed depth first, so this is the
+ * span of the outermost slow call.
  */
 export function slowestOf({ spans }: TraceView): SpanView | undefined {
   // Consoles of older versions do not send the field `slow`.

@@ -59,7 +59,10 @@ const SUSPECTED_ADVICE = "Other nodes are checking. The mesh decides within seco
 const UNCHECKED_ADVICE =
   "Check whether the keeper is overloaded, is cut off from the console, or has more topics or groups than it can report.";
 const ALONE_ADVICE = "This node reaches no other node, so check its own connection first.";
-/** The alerts that a node also raises when it is cut off, because it then cannot reach the keepers. */
+/**
+ * The alerts about unreachable keepers. They do not prove that the keepers are down, because a node that is cut off
+ * from the network raises them too.
+ */
 const OF_LOST_KEEPERS: ReadonlySet<string> = new Set<AlertCode>(["M019", "M028"]);
 const CHAOS_ADVICE = "A chaos run causes this.";
 /** The alerts about events and messages that are lost, refused or at risk. */
@@ -131,8 +134,8 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
 }
 
 /**
- * Returns the findings about dead nodes. Alerts count too, because a console that has just started knows some deaths
- * only from them. The alert of a node that is live again is ignored.
+ * Returns the health findings about dead nodes. Deaths are also read from the unresolved death alerts, because after a
+ * restart the console knows earlier deaths only from these alerts. The alert of a node that is live again is ignored.
  */
 function deathsIn({ live, deaths }: HealthFacts, unresolved: readonly AlertView[]): Finding[] {
   const dead = new Map<string, Affected>(deaths.map((death) => [death.name, death]));
@@ -196,7 +199,8 @@ const isOfChaos = ({ code, forMs }: Finding, chaosMs: number): boolean =>
 function byUrgency(a: Finding, b: Finding): number {
   const order = ({ isAcknowledged, state, code = "" }: Finding) =>
     4 * Number(isAcknowledged) + 2 * Number(state === "warn") + Number(!ABOUT_DATA.has(code));
-  // Rank a known fault before unchecked sites, because the fault may be why the sites are unchecked.
+  // A finding that only says that the state of sites is unknown ranks after a concrete fault, because that fault may be
+  // its cause.
   const isVague = ({ view, code }: Finding) => Number(view === "sites" && code === undefined);
   return order(a) - order(b) || isVague(a) - isVague(b) || b.forMs - a.forMs;
 }

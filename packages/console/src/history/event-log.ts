@@ -35,7 +35,9 @@ export interface EventFilter {
 }
 
 export const MAX_EVENTS = 5_000;
-/** For every five events of its capacity, the log keeps a separate list of recent events for one node. */
+/**
+ * Limits how many nodes have their own list of recent events. The limit is the log's capacity divided by this number.
+ */
 const EVENTS_PER_NODE = 5;
 
 export class EventLog {

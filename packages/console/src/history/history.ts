@@ -19,14 +19,14 @@ import { type Change, type Link, type Member, PastState } from "./past-state.js"
 
 export const WINDOW_MS = 86_400_000;
 /**
- * An unchanged member is recorded again after this time, so that every window of 24 hours in the journal contains the
- * member.
+ * A member is written to the history again after this time, even if it has not changed. The journal holds only 24
+ * hours, so the member's only entry would otherwise be deleted.
  */
 export const RECORDED_AGAIN_MS = 12 * 3_600_000;
 export const HISTORY_LIMITS: HistoryLimits = { maxEntries: 20_000, maxBytes: 8 * 1024 * 1024 };
 /**
- * The heap size of an entry, as measured with Node 20. Names and keys do not count, because other tables hold the same
- * strings.
+ * The heap size of an entry, as measured with Node 20. It excludes the strings of names and keys, which the entry
+ * shares with other tables.
  */
 const ENTRY_BYTES = 440;
 const MARK_BYTES = 200;
@@ -113,7 +113,7 @@ export class History {
     if (ids !== undefined) this.#add(undefined, { kind: "neighbors", key, ids });
   }
 
-  /** Removes all members that are not listed. */
+  /** Records that every member whose key is not in `listed` is gone. */
   onlyMembers(listed: { readonly size: number; has(key: string): boolean }): void {
     if (listed.size === this.#now.members.size) return;
     for (const key of this.#now.members.keys())

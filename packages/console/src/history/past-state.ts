@@ -74,8 +74,8 @@ export class PastState {
   }
 
   /**
-   * Returns the gossip links between current members, according to the neighbours in their records. A record lists no
-   * neighbours for a mesh that its node only observes.
+   * Returns the gossip links between current members, according to the neighbours in their records. A record lists only
+   * neighbours in its node's own mesh, so an observer's end of a link is unknown (null).
    */
   #namedLinks(): Link[] {
     const links = new Map<string, Link>();

@@ -35,8 +35,9 @@ export function createGuard(options: ConsoleTokens & { port: number; hosts?: rea
     for (const host of hostsOf(url)) hosts.add(host);
   }
   /**
-   * Accept the console's own page through a forwarded local port. Pages of other local programs fail this check,
-   * because their origin has another port.
+   * If the user opens the dashboard through a tunnel, the origin has the tunnel's local port. Accept a loopback origin
+   * if it equals the request's Host header. A page of another local program fails this check, because its origin has a
+   * different port.
    */
   const isForwarded = (origin: string, host = "") => isLoopbackHost(host) && origin === `http://${host}`;
   return {

@@ -21,7 +21,10 @@ const MAX_CLIENTS = 1_024;
  * a higher rate.
  */
 export const SHARE: Readonly<Record<RequestKind, number>> = { page: 1, read: 1, act: 1, intake: 2.5, refused: 0.25 };
-/** Size of a burst, in seconds of the rate. It is enough for twenty browsers that load the page, or a script that sends a thousand messages. */
+/**
+ * A client may send this many seconds' worth of requests in one burst. That is enough for twenty browsers that load the
+ * page, or for a script that sends a thousand messages.
+ */
 export const BURST_SECONDS = 10;
 
 export class RateLimit {

@@ -26,11 +26,14 @@ export interface HttpLimits {
   readonly headerTimeoutMs?: number;
   /** The time limit from the end of the headers to the end of the body. Default 10,000. */
   readonly bodyTimeoutMs?: number;
-  /** The server closes a connection if the client reads nothing of its answer for this long. Noticing it can take twice that time. Default 60,000. */
+  /**
+   * The server closes a connection if the client reads nothing of a response for this long. The server may need up to
+   * twice this time to notice. Default 60,000.
+   */
   readonly sendTimeoutMs?: number;
   /**
-   * Default 256. Above this limit, the server first closes connections that have presented no token, and then new
-   * connections.
+   * The maximum number of open connections. Default 256. At this limit, the server makes room by closing a connection
+   * that has not presented a token. If there is none, it closes the new connection.
    */
   readonly maxConnections?: number;
   /**
@@ -163,7 +166,8 @@ export function createHttpServer(options: HttpServerOptions): Server {
       // This timeout covers routes that read no body. `readBody` has its own, shorter timeout.
       requestTimeout: headersTimeout + bodyTimeoutMs,
       connectionsCheckingInterval: Math.min(1_000, Math.ceil(headersTimeout / 4)),
-      // This timeout exceeds the exporters' interval of 10 s, so that they can reuse their connections.
+      // Nodes export their telemetry every 10 s. Idle connections stay open longer than that, so that the nodes can
+      // reuse them.
       keepAliveTimeout: 30_000,
       maxHeaderSize: 16 * 1024,
     },
@@ -226,7 +230,10 @@ function writeMetrics(response: ServerResponse, metrics: ConsoleMetrics): void {
 }
 
 const PROTOBUF = "application/x-protobuf";
-/** How long the sender of a refused body may continue before the socket is closed. Without it the sender would see a reset instead of the answer. */
+/**
+ * After refusing a request whose body is still arriving, the server keeps the socket open this long. If it closed the
+ * socket at once, the client would see a connection reset instead of the error response.
+ */
 const LINGER_MS = 1_000;
 
 /**

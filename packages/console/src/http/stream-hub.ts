@@ -24,8 +24,9 @@ const SLOW_TICKS = 4;
 const GATHER_MS = 20;
 const MAX_URGENT = 8;
 /**
- * A token bucket limits the updates that are sent early because of a new event. It gains one token per this interval.
- * Each early update postpones the next regular update by a tick, so the average rate does not rise.
+ * A new console event makes the stream send its next update early. A token bucket limits these early updates, and gains
+ * one token per this interval. Each early update postpones the next regular update by `TICK_MS`, so the average rate
+ * does not rise.
  */
 const URGENT_REFILL_MS = TICK_MS;
 const PING_MS = 2_000;

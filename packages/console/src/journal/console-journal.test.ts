@@ -22,7 +22,8 @@ let directory: string;
 let wallMs: number;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "meshwork-journal-"));
-  // The fake clock lies in the past, so that no file looks older than a day.
+  // The journal compares this clock with the real modification times of its files. The clock is set to the past, so
+  // that advancing it never makes a file old enough to be deleted.
   wallMs = 1_700_000_000_000;
 });
 afterEach(() => {
@@ -68,7 +69,8 @@ test("alerts, marks and figures survive a restart 23 hours later, although the s
   }
   await run(({ alerts, live, marks, figures, store }) => {
     expect(alerts.views()).toMatchObject([{ code: "M012", node: broker.name, state: "open" }]);
-    // The directory of the new run has never listed the node, but its death still counts.
+    // The restarted console has never seen the node, but still lists it as dead, because it has restored the death
+    // alert.
     expect(live.nodes().filter(({ state }) => state === "dead")).toMatchObject([
       { id: broker.id, name: broker.name, type: "broker", stateAgeMs: 23 * HOUR_MS + 5_000, accusedBy: ["b", "c"] },
     ]);

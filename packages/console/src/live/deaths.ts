@@ -27,8 +27,8 @@ export interface DeathFacts {
 
 /** Returns the current deaths, newest first. */
 export function deathsOf(live: LiveState, node: MeshNode, nowMs: number): DeathFacts[] {
-  // A member that was evicted from a full directory is `expired` too, but may be alive. Such a member is not among the
-  // directory's departures.
+  // A member that was evicted from a full directory also has the state `expired`, although it may be alive. The
+  // directory records no departure for an evicted member, so this set tells the two cases apart.
   const departed = new Set(node.directory.departed().map(({ entry }) => entry.id));
   const isDead = ({ id, state, process, failedAtMs }: NodeRow) => {
     if (id === null || state === "left" || state === "starting" || process?.state === "stopped") return false;

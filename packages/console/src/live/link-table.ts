@@ -84,8 +84,8 @@ export class LinkTable {
       for (const peer of peers) if (!before?.get(mesh)?.has(peer)) this.#changed(mesh, id, peer, nowMs);
     for (const [mesh, peers] of before ?? [])
       for (const peer of peers) if (!after.get(mesh)?.has(peer)) this.#changed(mesh, id, peer, nowMs);
-    // Refresh all links of the node after its first report and when it is forgotten, because its end of each link
-    // changes between unknown and known.
+    // Without a report from this node, it is unknown whether the node lists its neighbours. So when its first report
+    // arrives or its report is removed, mark all its links as changed.
     if (before === undefined || !this.#reports.has(id))
       for (const row of this.#rows.values()) if (row.a === id || row.b === id) this.#renewed(row);
   }

@@ -42,7 +42,10 @@ export interface NodeRow {
   /** When the node last sent a report or said how it sees another node. */
   heardAtMs: number;
   process: ManagedNode | undefined;
-  /** When the supervisor first said that the process had ended by itself or was killed. The mesh may not have noticed yet. */
+  /**
+   * When the supervisor first reported that the node's process had exited by itself or was killed. The mesh may still
+   * list the node as alive.
+   */
   failedAtMs?: number | undefined;
   /** True if the supervisor no longer lists the node's process. The mesh may still consider the node alive. */
   processGone: boolean;

@@ -43,7 +43,10 @@ export class NodeTable {
   readonly #versions: VersionClock;
   readonly #rows = new Map<string, NodeRow>();
   readonly removals: Removals;
-  /** Rows of departures up to this time have been removed. The directory may still list these departures. */
+  /**
+   * The newest departure time among the rows that have been removed. The directory may still list departures up to this
+   * time, and they must not create rows again.
+   */
   #sweptSinceMs = Number.NEGATIVE_INFINITY;
 
   constructor(versions: VersionClock) {
@@ -80,7 +83,8 @@ export class NodeTable {
     const departures = new Map<string, Departure>();
     for (const departure of departed.slice(0, MAX_GONE)) {
       const { id } = departure.entry;
-      // The node may be live in another mesh now, or have a newer departure there.
+      // A node that has changed meshes can be listed several times. Use only its newest departure, and none if the node
+      // is live.
       if (!present.has(id) && !departures.has(id)) departures.set(id, departure);
     }
     const gone: NodeRow[] = [];
@@ -114,7 +118,7 @@ export class NodeTable {
     if (entry.id === selfId) return;
     const known = this.#rows.get(entry.id);
     if (known === undefined && sinceMs <= this.#sweptSinceMs) return;
-    // The process was restarted with the same id and has not joined yet.
+    // Ignore the old departure if the node's process has been restarted and has not rejoined the mesh yet.
     if (known?.state === "starting") return;
     const row = known ?? this.#ensure(entry.id, entry.id, entry.mesh, entry.type, state, sinceMs);
     row.name = entry.name;

@@ -92,7 +92,10 @@ export class Observations {
     this.#byMember.delete(memberId);
   }
 
-  /** Removes the observer's views that `fits` selects. Returns the members concerned. */
+  /**
+   * Removes what the node `observerId` has reported about members, as far as `fits` returns true. Returns the ids of
+   * those members.
+   */
   withdraw(observerId: string, fits: (memberId: string, state: string) => boolean = () => true): readonly string[] {
     const changed: string[] = [];
     for (const [memberId, views] of this.#byMember) {
@@ -120,8 +123,9 @@ export class Observations {
   }
 
   /**
-   * Whether a view agrees with the console's view. No view agrees while the console suspects the member, because an
-   * observer's suspicion may outlast the console's and must not be dropped.
+   * Whether another node sees the member in the same state as the console does. Observations that agree are dropped
+   * after a minute. This returns false while the console suspects the member, so that the other node's suspicion is
+   * still known if the console's suspicion ends first.
    */
   #agreesWithConsole(memberId: string, state: string): boolean {
     const own = this.#nodes.stateOf(memberId);

@@ -112,7 +112,8 @@ test("while a client watches, observers that disagree are asked again, one at a 
   const leave = model.live.attention.hold();
   await pass(1, [a, b]);
   expect(asked).toEqual([a.id, b.id, a.id, b.id]);
-  // The first observer has changed its view, but its span was lost. The second one does not answer, so its view stays.
+  // Node `a` no longer suspects anyone, but the span that said so was lost. The console learns of the change by
+  // querying `a`. Node `b` does not answer the query, so its suspicion stays listed.
   node.directories.set(a.id, list("alive"));
   await pass(1, [a, b]);
   expect([viewsOf(c), viewsOf(d)]).toEqual([[], [`suspected for ${b.name}`]]);

@@ -16,7 +16,10 @@ import type { NodeRow } from "./node-row.js";
 import type { NodeTable } from "./node-table.js";
 import { type Observation, Observations } from "./observations.js";
 
-/** An observer's views expire after this much silence. Reports come once a minute, so two reports are then missing. */
+/**
+ * If a node sends nothing for this long, the console forgets what that node has said about other members. Nodes report
+ * once a minute, so this time means two missed reports.
+ */
 const SILENT_MS = 150_000;
 const ASK_AGAIN_MS = 30_000;
 /**
@@ -61,8 +64,8 @@ export class ObserverViews {
     if (!begins && change.kind !== "left") return;
     const { id } = change.entry;
     this.#observations.forgetMember(id);
-    // Also drop what the member has reported about other members, because those reports predate its restart or the end
-    // of a network split.
+    // Also drop what this member has reported about other members. The member has restarted, left or come back, so
+    // those reports are out of date.
     this.#touch(this.#observations.withdraw(id));
   }
 

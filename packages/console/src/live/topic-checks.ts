@@ -19,7 +19,10 @@ import type { LiveState } from "./live-state.js";
 
 const OFTEN_MS = 60_000;
 const WATCHED_MS = 15_000;
-/** Requests for the cluster summary reuse a query for this long, and wait at most this long for its answer. */
+/**
+ * A request for the cluster summary queries each keeper again, unless that keeper was queried within this time. The
+ * request also waits at most this long for the answers.
+ */
 const FRESH_MS = 1_000;
 const RARELY_MS = 600_000;
 /** An answer stays valid for this long after the next answer was due. */
@@ -66,8 +69,8 @@ const intervalMsOf = (check: Check): number => (isOften(check) ? OFTEN_MS : RARE
 
 function dueAtMsOf(check: Check, isWatched: boolean): number {
   const { askedAtMs, answer, firstSeenAtMs } = check;
-  // Delay the first query unless a page is open, so that a short-lived command does not query every member of a large
-  // mesh.
+  // Unless a client watches the console, delay the first query of such a node. A console that runs only for one short
+  // command then exits without querying every member of a large mesh.
   if (!isOften(check)) return Math.max(askedAtMs + RARELY_MS, firstSeenAtMs + (isWatched ? 0 : OFTEN_MS));
   const oftenMs = isWatched ? WATCHED_MS : OFTEN_MS;
   return askedAtMs + (answer !== undefined && answer.atMs >= askedAtMs ? oftenMs : AGAIN_MS);
@@ -76,7 +79,10 @@ function dueAtMsOf(check: Check, isWatched: boolean): number {
 export class TopicChecks {
   /** Called when a node's answer lists at least one topic. */
   onAnswer: () => void = () => {};
-  /** Resolves when the alerts reflect all answers and keepers that are known now. */
+  /**
+   * Resolves once the alert rules have been evaluated on all answers that have arrived so far, and on the current list
+   * of keepers.
+   */
   judged: () => Promise<void> = async () => {};
   readonly #options: TopicChecksOptions;
   #checks = new Map<string, Check>();
@@ -114,7 +120,10 @@ export class TopicChecks {
     if (topics !== undefined) this.take(check.node.id, topics);
   }
 
-  /** Stores a node's answer. Answers to a page's queries are stored too, so that the alerts agree with the page. */
+  /**
+   * Stores a node's topic figures. This is also called with the figures that were queried for the dashboard, so that
+   * the alerts agree with what the dashboard shows.
+   */
   take(id: string, topics: readonly TopicFigures[]): void {
     const check = this.#checks.get(id);
     if (check === undefined) return;

@@ -30,8 +30,8 @@ export function writeConsole(out: Exposition, model: ConsoleModel, counts: Conso
 }
 
 /**
- * Writes the number of unresolved alerts per set of labels. Alerts of one rule about different operations have the same
- * labels.
+ * Writes the number of unresolved alerts per set of labels. The number can exceed 1, because the labels do not
+ * distinguish alerts about different operations.
  */
 function writeAlerts(out: Exposition, model: ConsoleModel): void {
   const counts = new Map<string, { readonly labels: Labels; count: number }>();

@@ -11,8 +11,8 @@ import { type NodeReport, reportsOf } from "./report.js";
 const MAX_REPORTS = 2_048;
 const KEPT_MS = 600_000;
 /**
- * How long reports that are older than the stored report are ignored as late. After this time, the console assumes that
- * the node has set its clock back.
+ * A report whose timestamp is older than that of the stored report is ignored as late, but only for this long after the
+ * stored report arrived. After that, the console assumes that the node's clock was set back, and accepts the report.
  */
 const LATE_MS = 90_000;
 

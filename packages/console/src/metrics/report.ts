@@ -137,7 +137,10 @@ function take(report: NodeReport, point: IntakePoint): void {
 /** OTLP's value for cumulative counters. */
 const CUMULATIVE = 2;
 
-/** The collections whose size is stored in the report's field of the same name. */
+/**
+ * Nodes report the sizes of their internal collections. The size of each collection in this list is stored in the
+ * `NodeReport` field of the same name.
+ */
 const COLLECTIONS = [
   "connections",
   "replacedConnections",

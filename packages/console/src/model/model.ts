@@ -50,7 +50,10 @@ import { AlertWebhook, type AlertWebhookOptions } from "../webhook/alert-webhook
 const STREAM_MESSAGES = 100;
 const STREAM_EVENTS = 100;
 const STREAM_MARKS = 200;
-/** How long after a chaos run its alerts still count as expected, because they need time to resolve. */
+/**
+ * Alerts need time to resolve after a chaos run has ended. For this long, the health summary still attributes them to
+ * the run.
+ */
 const CHAOS_ECHO_MS = 15_000;
 
 export interface ModelOptions {
@@ -134,8 +137,8 @@ export class ConsoleModel {
   onEvent: () => void = () => {};
   readonly #leaveChaos: (() => void) | undefined;
   /**
-   * True once the spans of earlier runs are restored. Restored spans cause no events, because those runs already
-   * reported them.
+   * True once the spans of earlier runs have been restored from the journal. Until then, spans add no events to the
+   * event log, because the earlier runs have already logged those events.
    */
   #isRestored = false;
   #clusterText = "";
@@ -197,8 +200,8 @@ export class ConsoleModel {
   }
 
   /**
-   * Restores the history of the previous run, and must be called before anything new is recorded. Returns how long ago
-   * each mesh had a roster.
+   * Restores the history of the console's previous run, and must be called before anything new is recorded. Returns, by
+   * mesh, the age of the last journal entry that says that the mesh has a roster.
    */
   #restoreHistory(journal: ConsoleJournal | undefined): Map<string, number> {
     const wallMs = this.clock.wallMs();
@@ -345,7 +348,10 @@ export class ConsoleModel {
     return { beganMs, endedMs: run.tookMs === null ? undefined : beganMs + run.tookMs };
   }
 
-  /** The summary and the version of its last change. Clocks and ages grow all the time and do not count as changes. */
+  /**
+   * Returns the cluster summary, and the version at which it last changed. Timestamps and ages are ignored in the
+   * comparison, because they change all the time.
+   */
   versionedCluster(): { readonly cluster: ClusterSummary; readonly version: number } {
     const cluster = this.cluster();
     const supervised = cluster.supervised && { ...cluster.supervised, ageMs: 0 };
@@ -452,8 +458,8 @@ export class ConsoleModel {
   close(): void {
     this.webhook?.close();
     this.tables.close();
-    // A launcher's nodes stop together with its console, so resolve their death alerts. Without a launcher, the meshes
-    // keep running.
+    // If a launcher runs this console, all nodes stop together with the console, so their death alerts must not be
+    // restored at the next start. Without a launcher, the meshes keep running and the alerts stay open.
     if (this.options.supervisor !== undefined) this.alerts.endDeaths();
     this.#leaveChaos?.();
     this.rosters.close();

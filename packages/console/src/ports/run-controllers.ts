@@ -9,7 +9,10 @@ import type * as tests from "../schemas/test-schemas.js";
 
 /** Controls runs, of which only one can be active at a time. */
 interface RunController<Run> {
-  /** Returns a counter that grows whenever a run changes. Growing ages do not count as changes. */
+  /**
+   * Returns a counter that grows whenever a run changes. The mere passing of time, which changes fields such as
+   * `ageMs`, does not increase it.
+   */
   changes(): number;
   /** Returns the runs, newest first. */
   runs(): readonly Run[];

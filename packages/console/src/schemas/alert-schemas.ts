@@ -48,7 +48,10 @@ export const AlertView = z
     resolution: unknownOr(z.enum(["cleared", "gone"])),
     /** True if a user has closed the alert, although its condition may still hold. */
     dismissed: z.boolean(),
-    /** Names of the nodes that report the condition, or at which calls failed or were slow. Empty if the console found it itself. */
+    /**
+     * The names of the nodes that reported the problem, or that handled the failed or slow calls. Empty if the console
+     * detected the problem itself.
+     */
     by: z.array(z.string()),
   })
   .openapi("Alert");

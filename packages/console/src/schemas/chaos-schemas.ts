@@ -18,7 +18,7 @@ export const ChaosFault = z
   .object({
     name: z.string(),
     summary: z.string(),
-    /** What every other node must detect. */
+    /** Describes what the other nodes must detect after this fault is injected. */
     expects: z.string(),
     /** The deadline for detecting the fault, counted from the injection. */
     withinMs: ageMs,
@@ -70,8 +70,8 @@ export const ChaosOrder = z
     /** Seed of everything random in the run. Without it the run picks one. */
     seed: seed.optional(),
     /**
-     * Disables the detection of faults when a fault is injected, so that every verdict must be `failed`. This checks
-     * that verdicts can fail.
+     * A self-test of the chaos run. If true, the detection of faults is disabled when a fault is injected, so every
+     * verdict must be `failed`.
      */
     blind: z.boolean().default(false),
   })

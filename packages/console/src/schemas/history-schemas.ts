@@ -55,7 +55,10 @@ export const HistoryState = z
   .object({
     atMs: moment,
     ageMs,
-    /** `stateAgeMs` is the age at that moment. It counts from the change of state, or from when the console learned of it. */
+    /**
+     * The members at that moment. `stateAgeMs` is how long a member had been in its state then. If the console does not
+     * know when the state began, the age counts from when it learned of the state.
+     */
     members: z.array(
       NodeView.pick({ key: true, id: true, name: true, mesh: true, type: true, state: true, stateAgeMs: true }),
     ),
@@ -70,9 +73,9 @@ export const HistoryState = z
       }),
     ),
     /**
-     * `reports` means that the links come from the active views that nodes send every second while a client watches.
-     * `records` means that no client was watching, so the links come from the nodes' records and are as old as those
-     * records.
+     * Where the links come from. With `reports`, a client was watching the console at that moment, so the nodes
+     * reported their neighbours every second. With `records`, no client was watching, so the links come from the nodes'
+     * records and are as old as those records.
      */
     linksFrom: z.enum(["reports", "records"]),
   })

@@ -126,7 +126,7 @@ export const NodeView = z
     pass: unknownOr(PassView),
     /** True if the authority has revoked the node. The node's process may still run. */
     revoked: z.boolean(),
-    /** Time since the console first saw the id in its current generation. */
+    /** The time since the console first saw this node after the node's latest start. */
     knownForMs: unknownOr(ageMs),
     /** Age of the newest record, which carries addresses, load class, version, generation and sequence. */
     recordAgeMs: unknownOr(ageMs),
@@ -220,15 +220,15 @@ export const DirectoryLine = z
     location: unknownOr(z.string()),
     state: z.string(),
     /**
-     * How long the directory's node has seen the member in this state, by its own clock. Null if it does not report
-     * this.
+     * How long the node that owns this directory has seen the member in this state. Null if that node does not report
+     * the time.
      */
     stateAgeMs: unknownOr(ageMs),
     /**
      * The nodes that signed a dead member's obituary, issuer first. A node whose name is unknown is listed by its id.
      */
     accusedBy: z.array(z.string()),
-    /** Age of the member's record in that directory, by the clock of the directory's node. */
+    /** How long ago the node that owns this directory received the member's newest record. */
     ageMs,
   })
   .openapi("DirectoryLine");

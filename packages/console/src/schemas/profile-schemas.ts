@@ -101,8 +101,9 @@ export const ProfileResult = z
     sampled: ProfileWindow,
     summary: ProfileSummary,
     /**
-     * Share of the CPU time in `quiet` that went neither into the profiled JavaScript nor into garbage collection. This assumes that the process did
-     * the same work in both windows. Null if it used no CPU.
+     * The share of the process's CPU time that the profile cannot explain, because it was spent neither in JavaScript
+     * nor in garbage collection. The total comes from the baseline (`quiet`), which assumes that the process did the
+     * same work while it was sampled. Null if the process used no CPU.
      */
     unseenCpuShare: unknownOr(z.number().min(0).max(1)),
     profile: CpuProfile,

@@ -10,7 +10,10 @@ export const unknownOr = <T extends z.ZodType>(schema: T) => schema.nullable();
 export const PathView = z
   .object({
     kind: z.enum(["direct", "relay"]),
-    /** The other node's `ip:port`, or the URL of the relay. Null for a direct path between two other nodes. */
+    /**
+     * The other node's `ip:port`, or the URL of the relay. Null for a direct path that does not begin at the console's
+     * own node.
+     */
     address: unknownOr(z.string()),
   })
   .openapi("Path");

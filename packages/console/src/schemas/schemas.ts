@@ -121,7 +121,10 @@ export const SlowReason = z
     text: z.string(),
     /** The node in which the time was spent. Null if the node is unknown, or the time was spent between nodes. */
     node: unknownOr(z.string()),
-    /** The span in which the reason lies, possibly in another trace. Null if this is the last reason. */
+    /**
+     * The span that caused the delay, possibly in another trace. Its `slow` field continues the explanation. Null if
+     * this reason is the root cause.
+     */
     next: unknownOr(z.object({ traceId: z.string(), spanId: z.string() })),
   })
   .openapi("SlowReason");

@@ -86,8 +86,8 @@ const MqttClient = z
     /** The number of messages that were sent to the client and are not acknowledged yet. */
     unconfirmed: count,
     /**
-     * The number of the topic's events that are still to be checked for this client. Not all of them match its
-     * subscriptions.
+     * The number of the topic's events that the hub has not yet compared with this client's subscriptions. The client
+     * will receive only the events that match.
      */
     behind: count,
     /** The number of QoS 0 messages that were dropped on this connection because the client was too slow. */
@@ -128,8 +128,8 @@ export const TopicView = z
           /** How long the reader has been disconnected. Null while it is connected. */
           awayMs: unknownOr(count),
           /**
-           * True if the reader is connected, or stayed connected for ten minutes. Other readers, such as a nightly
-           * script, are expected to fall behind.
+           * True if the reader is expected to keep up with the topic, because it is connected or stayed connected for
+           * ten minutes. Other readers, such as a nightly script, are expected to fall behind.
            */
           isConstant: z.boolean(),
           /** True if the keeper will soon delete events that the reader has not read. */
@@ -139,7 +139,10 @@ export const TopicView = z
       .readonly(),
     /** Groups and named readers, with the largest backlog first. */
     groups: z.array(TopicGroup).readonly(),
-    /** True if a keeper has listed 50 groups and named readers, so that further ones may be missing. Absent otherwise. */
+    /**
+     * A keeper lists at most 50 groups and named readers. This is true if a keeper has reached that limit, so that some
+     * may be missing, and absent otherwise.
+     */
     areGroupsCut: z.boolean().optional(),
     /** The HTTP clients that have appended since their node started, with the most recently active client first. */
     clients: z.array(z.object({ name: z.string(), node: z.string(), events: count, idleMs: count })).readonly(),
@@ -161,19 +164,22 @@ export const TopicView = z
 export const TopicList = z
   .object({
     topics: z.array(TopicView).readonly(),
-    /** These nodes have listed 200 topics, so further ones may be missing. Absent if there are no such nodes. */
+    /**
+     * A node lists at most 200 topics. These nodes have reached that limit, so some of their topics may be missing.
+     * Absent if there are no such nodes.
+     */
     cutAt: z.array(z.string()).readonly().optional(),
     /**
      * The number of live nodes that were not asked. The console asks at most 200 nodes, keepers first. Absent if it has
      * asked all nodes.
      */
     unasked: count.optional(),
-    /** The nodes that did not answer, except nodes whose version has no kept topics. */
+    /** The nodes that did not answer the query. Nodes whose version is too old to support the query are not listed. */
     silent: z.array(z.string()).readonly(),
   })
   .openapi("TopicList");
 
-/** A time series of event counts. `atMs` is the Unix time in ms from which a count applies. */
+/** A time series of event counts. Each count is valid from its `atMs`, a Unix time in ms, until the next entry. */
 const counts = z.array(z.object({ atMs: z.number(), events: count })).readonly();
 
 export const TopicActivity = z

@@ -13,8 +13,8 @@ const PERIOD_MS = 60_000;
 const WATCHED_PERIOD_MS = 10_000;
 const MIN_GAP_MS = 1_000;
 /**
- * The minimum gap between two queries, per site. A site takes about 300 bytes in an answer, so queries cost at most 60
- * kB a second.
+ * The minimum time between two queries is this value times the number of sites. A site takes about 300 bytes in an
+ * answer, so queries cost at most 60 kB a second.
  */
 const GAP_MS_PER_SITE = 5;
 /** While nothing changes, the minimum time between two queries is multiplied by this factor. */
@@ -63,7 +63,10 @@ export class RosterCopy {
     return nowMs - this.existedAtMs < REMEMBERED_MS ? "unknown" : "none";
   }
 
-  /** Returns how long ago the site's last contact was. The keeper's clock may differ from that of the console. */
+  /**
+   * Returns how long ago the site's last contact was. The keeper's clock may differ from the console's, so the result
+   * is the contact's age in the keeper's answer plus the time since that answer arrived.
+   */
   contactAgeMs({ lastContactMs }: Site, nowMs: number): number {
     const { list, atMs } = this.answer!;
     return Math.max(0, Math.round(list.atMs - lastContactMs + nowMs - atMs));

@@ -20,8 +20,8 @@ const FIRST_ANSWER_MS = 3_000;
 /** How often the journal records that a mesh has a roster. */
 const RECORD_MS = 3_600_000;
 /**
- * Matches the error of an older node that keeps `*`. Such a node looks like a keeper of the roster, but its version has
- * no roster.
+ * Matches the error of a node that keeps all topics (`*`), but whose version is too old to have a roster. Its record
+ * makes such a node look like a keeper of the roster.
  */
 const OLD_KEEPER = /its version has no roster$/;
 const MAX_WHY = 500;
@@ -181,8 +181,8 @@ export class Rosters {
   }
 
   /**
-   * Advances the revisions. They are wall-clock times, so that a page also notices a change across a restart of the
-   * console.
+   * Advances the revision numbers, from which the dashboard learns that it must reload the sites or labels. The numbers
+   * are based on the wall clock, so that they do not repeat after a restart of the console.
    */
   #changed(): void {
     this.#revision = Math.max(this.#revision + 1, Math.floor(this.#clock.wallMs()));

@@ -39,8 +39,8 @@ function keyOf({ traceId, spanId, parentSpanId, name }: IntakeSpan): string {
 }
 
 /**
- * The longest plausible delay between a span's end and its arrival. Beyond it, the node's clock is assumed to be wrong,
- * and only the span's duration is used.
+ * The longest plausible delay between a span's end and its arrival at the console. If the delay appears longer, the
+ * node's clock is assumed to be wrong, and the span is treated as having just ended.
  */
 const MAX_ON_THE_WAY_MS = 60_000;
 
@@ -93,7 +93,10 @@ export class MessageLog {
     return this.#rows.size;
   }
 
-  /** Adds a message span from the trace store. The spans of both ends share a row, because its key is the client span. */
+  /**
+   * Adds a message span from the trace store. The sender's span and the receiver's span share one row, whose key is the
+   * id of the sender's span.
+   */
   add(arrived: IntakeSpan, nowMs: number, wallMs = Date.now()): void {
     const sent = arrived.name === SPAN_MESSAGE_SENT ? arrived : undefined;
     const received = sent === undefined ? arrived : undefined;

@@ -56,7 +56,8 @@ export function childrenOf(spans: Iterable<IntakeSpan>): ReadonlyMap<string, rea
 }
 
 /**
- * Explains a caller's span. It inherits the handler's reason, unless most of the time was spent outside the handler.
+ * Explains why a call was slow, given the caller's span. If most of the time was spent in the handler, the explanation
+ * of the handler's span is used.
  */
 function reasonOfCall(
   sent: IntakeSpan,
@@ -116,9 +117,9 @@ function reasonOfWork(span: IntakeSpan, below: readonly IntakeSpan[]): SlowReaso
 }
 
 /**
- * Returns a function that searches the handlers of all stored traces, up to 20,000 spans. Among the handlers that ran
- * for most of the interval, it picks the one during which the event loop was busiest. The other handlers were
- * presumably waiting too.
+ * Returns a function that finds the handler that blocked a node's event loop during an interval. The function searches
+ * all stored traces, up to 20,000 spans. Among the handlers that ran for most of the interval, it picks the one during
+ * which the event loop was busiest. The other handlers were presumably blocked by that handler.
  */
 export function busyIn(store: { newestFirst(): readonly StoredTrace[] }): FindBusy {
   return (node, fromMs, toMs) => {

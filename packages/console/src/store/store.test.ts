@@ -212,8 +212,8 @@ test("a call counts once when its client span and server span have arrived, in e
   const { graph, messages, store } = counters();
   const [from, to] = ["mesh1.gateway.aaaaaa", "mesh2.broker.bbbbbb"];
   const inOrder = callOf(from, to);
-  // The first span shows the graph that the called mesh exports spans to this console, so the graph waits for the
-  // server span of the next call.
+  // The graph waits for a call's server span only if the called mesh is known to export spans to this console. The
+  // first span here establishes that, so the call in the second span stays unpaired.
   store.add([callOf(to, to)[1], inOrder[0]]);
   expect(graph.view(0)).toMatchObject({ edges: [], unpaired: 1 });
   store.add([inOrder[1]]);

@@ -134,8 +134,8 @@ export class TraceStore {
   }
 
   /**
-   * Returns a trace, preferring the buffer of boots. Both buffers hold a part of a boot trace if a peer's span arrived
-   * before the boot spans.
+   * Returns a trace, and looks in the buffer of boot traces first. A boot trace can be split over both buffers, because
+   * a peer's span that arrives before the boot spans is stored as ordinary traffic.
    */
   get(traceId: string): StoredTrace | undefined {
     return this.#boots.get(traceId) ?? this.#traffic.get(traceId);

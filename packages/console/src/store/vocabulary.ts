@@ -80,7 +80,8 @@ export const peerIdOf = (span: IntakeSpan) => valid(span.attributes["mesh.peer.i
 /** Whether the boot step, or the whole boot, had not finished after 5 s. */
 export const isStalled = (span: IntakeSpan) => span.attributes["mesh.boot.stalled"] === true;
 /**
- * Whether the span covers the rest of a boot after a stall. The second root span of such a boot has this attribute too.
+ * Whether the span was recorded after its boot had already been reported as stalled. Such a boot has a second root
+ * span, which has this attribute too.
  */
 export const isLate = (span: IntakeSpan) => span.attributes["mesh.boot.late"] === true;
 export const brokenStepOf = (span: IntakeSpan) =>

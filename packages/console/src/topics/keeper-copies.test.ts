@@ -71,7 +71,8 @@ test("a keeper that has deleted the oldest events does not have them", async () 
   expect(await ask(await everythingIn(stopped), keeper)).toHaveLength(1);
   expect(await keeper.trim(500)).toBeGreaterThan(0);
   expect(await ask(await everythingIn(stopped), keeper)).toEqual([]);
-  // The keeper qualifies once the stopped node has trimmed at least as many old events as the keeper has.
+  // The keeper has trimmed old events that the stopped node still has. Once the stopped node has trimmed them too, the
+  // keeper has a copy of all remaining events.
   await stopped.trim(300);
   expect(await ask(await everythingIn(stopped), keeper)).toHaveLength(1);
 });

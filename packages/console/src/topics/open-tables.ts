@@ -14,7 +14,10 @@ const OPEN_MS = 5_000;
 
 export class OpenTables {
   readonly #node: MeshNode;
-  /** Holds the handle of the last request for each table. All handles of a table share its keys. */
+  /**
+   * For each table, the handle that the last request opened. While one handle is open, the table's keys stay in memory
+   * and new handles reuse them.
+   */
   readonly #kept = new Map<string, { readonly table: Table; readonly timer: NodeJS.Timeout }>();
   #isClosed = false;
 
@@ -46,7 +49,8 @@ export class OpenTables {
     if (kept === undefined) return;
     this.#kept.delete(key);
     clearTimeout(kept.timer);
-    // Ignore errors. A table that cannot write its file loads its keys from a keeper the next time.
+    // Closing saves the table to a file. A failure can be ignored, because the table then loads its keys from a keeper
+    // when it is next opened.
     kept.table.close().catch(() => {});
   }
 

@@ -120,8 +120,8 @@ export function keepersOf({ directory }: MeshNode, mesh: string, topic: string):
 }
 
 /**
- * Queries the keepers of a topic for its activity. Keepers began to record at different times, so the event counts come
- * from the keeper with the longest record.
+ * Queries the keepers of a topic for the history of its event counts, readers and writers. The event counts are taken
+ * from the keeper whose history reaches back furthest.
  */
 export async function activityOf(
   { node, live, rosters }: ModelParts,

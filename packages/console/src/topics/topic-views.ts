@@ -42,8 +42,9 @@ export function topicViews(
   const views = [...byKey.values()].map((all): TopicView => {
     const keepers = all.filter(({ said }) => said.keeps);
     const writers = all.filter(({ said }) => said.waiting > 0);
-    // If the topic has no keeper, add up the events that wait at each writer. A former keeper may have copies of these
-    // events, so use the larger of the two counts instead of their sum.
+    // If the topic has no live keeper, estimate its size in two ways: as the sum of the events that wait at the
+    // writers, and as the most events that one node, such as a former keeper, stores. The two may count the same
+    // events, so use the larger number.
     const [counted, alone] = keepers.length > 0 ? [keepers, []] : [all, writers];
     const waitingEvents = alone.reduce((sum, { said }) => sum + said.waiting, 0);
     const events = Math.max(waitingEvents, ...counted.map(({ said }) => said.events));
@@ -155,8 +156,8 @@ function mqttOf(all: readonly Said[]): TopicView["mqtt"] {
 }
 
 /**
- * Returns the topic's rate according to the keepers that have caught up. A keeper that is still catching up counts old
- * events as new.
+ * Returns the topic's events per minute, according to the keepers that have caught up. A keeper that is still catching
+ * up reports too high a rate, because its rate includes the old events that it copies.
  */
 function rateOf(keepers: readonly Said[], events: number): number | null {
   const complete = keepers.filter(({ said }) => said.events >= (1 - MAY_LACK) * events);

@@ -139,7 +139,7 @@ test("a console sends each alert when it is raised and when it is resolved, and 
     [`M012 Node died: ${broker.name}: resolved, back to normal`, "resolved"],
   ]);
 
-  // Refuse many requests instead of one, because a busy machine may raise other alerts too.
+  // Make the server refuse every request. On a busy machine, an unrelated alert could use up a single refusal.
   statuses = Array(1_000).fill(404);
   die();
   const causes = async () => (await get<AlertList>("/api/alerts")).alerts.map(({ code, cause }) => `${code} ${cause}`);

@@ -24,7 +24,8 @@ export function allowedActions(node: NodeView): readonly (NodeActionKind | "dele
   if (process.state === "frozen") return ["thaw", "kill"];
   // The process of a removed node still runs, but cannot rejoin the mesh, so it can only be ended.
   if (revoked) return ["stop", "kill"];
-  // If the mesh considers a node gone although its process runs, the process hangs or somebody has paused it.
+  // If the mesh considers a node gone although its process exists, the process hangs or was paused from outside, so
+  // offer to thaw it.
   return isGone(node) ? ["thaw", "restart", "kill"] : ["stop", "restart", "kill", "freeze"];
 }
 

@@ -27,7 +27,10 @@ const EXPECTED: Readonly<Record<NodeActionKind, Expectation>> = {
   remove: { word: "gone", states: ["left", "dead", "expired", "absent"], since: false },
   thaw: { word: "alive", states: ["alive"], since: false },
 };
-/** Tolerance for the request time and for the difference between two clocks. */
+/**
+ * The tolerance when the page checks that a state began after an action. It allows for the request's latency and for
+ * the difference between two clocks.
+ */
 const SLACK_MS = 250;
 
 export interface SeenSoFar {

@@ -138,8 +138,8 @@ export function minuteText(atMs: number): string {
 }
 
 /**
- * These node types are sorted first, in the order in which a request passes through them. Other types follow
- * alphabetically.
+ * The demo's node types, in the order in which a request passes through them. They are sorted first, and other types
+ * follow alphabetically.
  */
 const TYPE_ORDER = ["gateway", "console", "compute", "broker", "registry"];
 

@@ -64,8 +64,8 @@ export function useSlowApi<T>(path: Target<T>, version: unknown): ApiResult<T> {
 }
 
 /**
- * The delay before a failed call is retried. The delay can be long, because the page's connection status comes from the
- * live stream, which reconnects sooner.
+ * The delay before a failed API call is retried. It does not affect how soon the page shows that the console is back,
+ * because the live stream reconnects on its own, faster schedule.
  */
 const RETRY_MS = 5_000;
 
@@ -87,8 +87,9 @@ export interface PageVisibility {
 }
 
 /**
- * Decides when the page loads data from the console: at once if the page is visible, otherwise when it becomes visible.
- * It retries only if the console did not answer. After an answer, even a refusal, the caller starts a new query when the stream reports a change.
+ * Runs one API query: at once if the page is visible, and otherwise when the page becomes visible. The query is retried
+ * only if the console did not answer. Any answer, even an error, ends the query, and the caller starts a new query when
+ * the live stream reports a change.
  *
  * Owner: a component, through use-api.ts. The returned function ends the query, and no callback runs after that.
  */

@@ -127,8 +127,8 @@ export function laneCentre(lane: Lane): Point {
 }
 
 /**
- * Returns the pixel position of a node's card. Consecutive slots are spread over the columns of their side, from the
- * middle outwards, so that no card moves when a slot is added.
+ * Returns the pixel position of a node's card. If a side of the lane has several columns, slots fill them row by row,
+ * from the middle of the lane outwards. Adding a slot therefore moves no other card.
  */
 export function cardPlace(lane: Lane, slot: Slot, grid: LaneGrid): CardPlace {
   const { cardWidth, columns, columnStep, rowStep } = grid;

@@ -25,8 +25,8 @@ export interface SlotNode {
 export interface SlotLane {
   readonly mesh: string;
   /**
-   * The side that faces the other meshes on the map. It is filled first, because the types that sort first, such as
-   * gateways, have connections to other meshes.
+   * The side of the lane that faces the other meshes on the map. Nodes fill this side first, in the order of their
+   * types. Gateways come first in that order, so their lines to other meshes stay short.
    */
   readonly inner: Side;
   readonly nodes: readonly SlotNode[];

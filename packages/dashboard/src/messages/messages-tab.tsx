@@ -78,8 +78,8 @@ export function MessagesTab({ data, item }: TabProps) {
 }
 
 /**
- * Orders messages by the time at which they were sent. The live stream orders them by their last update instead, which
- * would show a long call as newer than it is.
+ * Orders messages by the time at which they were sent. The live stream's order is not used, because a message's spans
+ * arrive only after it has ended, so a long call would appear newer than it is.
  */
 function newestFirst(a: Received<MessageView>, b: Received<MessageView>): number {
   return b.receivedAtMs - b.value.ageMs - (a.receivedAtMs - a.value.ageMs);

@@ -102,8 +102,9 @@ export function opinionsOf(node: NodeView, consoleName: string): readonly Opinio
 }
 
 /**
- * Returns the names of the nodes that suspected the member or declared it dead, to show after its state. Returns no
- * names if the console's suspicion already appears in the list of differing views (`opinionsOf`).
+ * Returns the names of the nodes that suspected the member or declared it dead, to show after its state. A suspicion
+ * always comes from the console. If other nodes disagree with it, no name is returned, because the list of differing
+ * views (`opinionsOf`) already names the console.
  */
 export function ownAccusers({ state, accusedBy, observers }: NodeView): readonly string[] {
   return state === "suspected" && observers.length > 0 ? [] : accusedBy;

@@ -96,7 +96,8 @@ function NodeRow({ row, shown, chosen, children }: NodeRowProps) {
   const { value: node, receivedAtMs } = row;
   const name = displayName(node);
   const own = node.id === null ? undefined : links.get(node.id);
-  // The uptime of a departed node is unknown and does not grow.
+  // Show an uptime only for live nodes. The displayed value grows every second, which would be wrong for a departed
+  // node.
   const uptimeMs = node.live && node.uptimeMs !== null ? node.uptimeMs + (node.statsAgeMs ?? 0) : null;
   const oneSided = own?.filter((link) => linkReport(link) !== "both").length ?? 0;
   const pass = passText(node, admission);
