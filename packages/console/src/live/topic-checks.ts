@@ -69,8 +69,8 @@ const intervalMsOf = (check: Check): number => (isOften(check) ? OFTEN_MS : RARE
 
 function dueAtMsOf(check: Check, isWatched: boolean): number {
   const { askedAtMs, answer, firstSeenAtMs } = check;
-  // Unless a client watches the console, delay the first query of such a node. A console that runs only for one short
-  // command then exits without querying every member of a large mesh.
+  // Most nodes that are not keepers are queried rarely. Their first query is delayed unless a client watches, so that a
+  // console that runs only for one short command does not query every member of a large mesh.
   if (!isOften(check)) return Math.max(askedAtMs + RARELY_MS, firstSeenAtMs + (isWatched ? 0 : OFTEN_MS));
   const oftenMs = isWatched ? WATCHED_MS : OFTEN_MS;
   return askedAtMs + (answer !== undefined && answer.atMs >= askedAtMs ? oftenMs : AGAIN_MS);

@@ -6,8 +6,8 @@ import { HANDLES, MEMORY, type RuntimeRow } from "../state/runtime-state.js";
 import type { Trend, TrendKind } from "../state/trend.js";
 
 /**
- * Growth of these sizes is not a leak. Most belong to stores that fill up to a limit and stay there, and the last four
- * are event counters.
+ * The metrics that are never flagged as leaks. Most are sizes of stores that grow by design until they reach their
+ * limit. The last four are counters, which can only grow.
  */
 const FILLING: ReadonlySet<string> = new Set([
   ...["traces", "spans", "messages", "events", "nodeEvents", "historyEntries", "serviceEdges"].map(

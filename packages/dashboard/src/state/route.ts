@@ -30,7 +30,7 @@ export interface Route {
   readonly item: string | null;
 }
 
-/** An unknown fragment opens the view `home`. */
+/** Parses the URL's fragment. If the fragment names no known view, the view given as `home` is used. */
 export function parseRoute(hash: string, home: Tab = "topology"): Route {
   const [tab, ...rest] = hash.replace(/^#\/?/, "").split("/");
   if (!isTab(tab)) return { tab: home, item: null };

@@ -14,8 +14,8 @@ import type { StreamEvent } from "@meshwork/console/client";
 import { StreamClient, type StreamClientOptions } from "./stream-client.js";
 
 /**
- * A tab opens its own stream after the source tab has been silent for this long. The console pings every 2 s, and data
- * counts as stale after 5 s.
+ * If a tab uses another tab's stream and receives nothing for this long, it opens a stream of its own. The time lies
+ * between the console's ping interval (2 s) and the age at which data counts as stale (5 s).
  */
 const SILENCE_MS = 3_000;
 
@@ -33,7 +33,10 @@ export class SharedStream {
    * millisecond.
    */
   readonly #since: number;
-  /** The `since` of the tab whose events are used. That is the oldest tab that sends events, and may be this tab. */
+  /**
+   * Identifies the tab whose events this tab uses, by the time at which that tab opened its first stream. It is the
+   * oldest tab that sends events, and may be this tab itself.
+   */
   #source: number;
   /** This tab's own stream. Undefined while another tab's events are used. */
   #client: StreamClient | undefined;

@@ -117,7 +117,10 @@ export class StreamStore<D extends { readonly seq: number }, Snapshot, Delta> {
 }
 
 const FRAME_MS = 12;
-/** Slow rendering is throttled to about 1/16 of the elapsed time. */
+/**
+ * If rendering is slow, the interval between renderings is this many times their duration, so rendering takes about
+ * 1/16 of the time.
+ */
 const SHARE = 16;
 const MAX_WAIT_MS = 500;
 

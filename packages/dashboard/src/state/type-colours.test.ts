@@ -31,7 +31,8 @@ test("a type keeps its colour when others come and go, also after a reload", () 
   const after = new TypeColours(storage);
   after.know(new Set([...types.slice(1), "a", "b"]));
   expect(types.slice(1).map((each) => after.colourOf(each))).toEqual(shown.slice(1));
-  // The colour of the type that has not come back was reused for a new type.
+  // The first type is absent after the reload, so one of the two new types reuses its colour, and all colours stay
+  // distinct.
   expect(distinct(after, [...types.slice(1), "a", "b"]).size).toBe(COLOURS);
 });
 

@@ -19,7 +19,7 @@ type ExportRow = Readonly<Record<string, Field>>;
 export function exportRow(value: object, agoMs: number, wallMs: number): ExportRow {
   const fields = Object.entries(value as Record<string, Field>).flatMap(([key, field]): [string, Field][] => {
     if (typeof field !== "number") return [[key, field ?? null]];
-    // A row that already has `atMs` does not need its `ageMs`.
+    // Omit `ageMs` if the row also has `atMs`, because both would become the same timestamp column.
     if (key === "ageMs" && "atMs" in value) return [];
     if (/(^a|A)geMs$/.test(key)) return [[key.replace(/geMs$/, "t"), timeText(wallMs - agoMs - field)]];
     if (/(^a|A)tMs$/.test(key)) return [[key.replace(/Ms$/, ""), timeText(field)]];
@@ -116,6 +116,6 @@ export function saveText(name: string, text: string): void {
   link.href = url;
   link.download = name;
   link.click();
-  // A download that has begun no longer needs the URL.
+  // Release the URL after 10 s. By then the download has begun, and no longer needs it.
   setTimeout(() => URL.revokeObjectURL(url), 10_000);
 }

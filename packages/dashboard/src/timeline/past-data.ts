@@ -6,7 +6,10 @@
 import type { HistoryState, LinkView, NodeView } from "@meshwork/console/api-types";
 import type { LiveData, Received } from "../state/live-state.js";
 
-/** The `receivedAtMs` of past data. Because this time lies in the future, the displayed ages do not grow. */
+/**
+ * The `receivedAtMs` of past data. The page normally adds the time since `receivedAtMs` to each displayed age. With a
+ * time in the future it adds nothing, so the ages stay as they were at the chosen moment.
+ */
 const STANDING_STILL = Number.POSITIVE_INFINITY;
 
 export function pastData(now: LiveData, past: HistoryState): LiveData {

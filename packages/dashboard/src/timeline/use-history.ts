@@ -11,8 +11,8 @@ import type { ApiFailure } from "../state/api-client.js";
 import type { LiveData, Received } from "../state/live-state.js";
 
 /**
- * A margin at the start of the time window. Without it, the oldest moment could drop out of the history while the
- * request for it is under way.
+ * The timeline starts this long after the oldest moment in the console's history. If the user could choose that very
+ * moment, it would expire before the request for it reached the console.
  */
 const EDGE_MS = 2_000;
 

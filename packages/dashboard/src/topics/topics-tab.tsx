@@ -48,7 +48,10 @@ const HEADS = [
 
 const isTroubled = (topic: TopicView): boolean => troublesOf(topic).length > 0;
 
-/** Topics that need attention come first, and are listed even if they are internal. */
+/**
+ * Lists the topics, starting with those that have problems. The mesh's internal topics are hidden by default, unless
+ * they have problems.
+ */
 function TopicList({ all }: { readonly all: readonly TopicView[] }) {
   const [text, setText] = useState("");
   const [showsInternal, setShowsInternal] = useState(false);

@@ -286,7 +286,10 @@ function PanelRecent({ name, data, isAsked }: PanelRecentProps) {
   );
 }
 
-/** A stream message contains at most this many events. If more have happened, some may be missing. */
+/**
+ * One update of the live stream contains at most this many events. If more events have happened since the previous
+ * update, the page misses some.
+ */
 const STREAM_EVENTS = 100;
 
 /**

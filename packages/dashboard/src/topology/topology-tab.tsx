@@ -40,7 +40,8 @@ export function TopologyTab({ data, item }: TabProps) {
   const { tab } = useRoute();
   const [hovered, setHovered] = useState<string | null>(null);
   const cluster = data.cluster.value;
-  // The timeline passes past data, on which no actions are possible.
+  // The map shows the present if `data` is the live data. The Timeline tab passes a past state instead, and actions are
+  // then disabled.
   const isPresent = useLive().data === data;
   const oldAfterMs = Math.max(MIN_OLD_MS, 3 * cluster.stats.intervalMs);
   const map = useMeshMap(data, oldAfterMs);

@@ -112,9 +112,9 @@ function useTraceList(search: TraceSearch, { messages }: LiveData) {
 }
 
 /**
- * Returns when the console received the newest message whose trace may match the search, by the page's clock, or 0 if
- * there is none. The list uses this time to detect that it may be out of date. Only the console can tell for sure
- * whether a trace matches, because that may depend on its other spans.
+ * Returns when the newest message that matches the search was sent, by the page's clock, or 0 if there is none. If the
+ * list of traces was loaded before that time, it may be out of date. This is only an estimate, because whether a trace
+ * matches can also depend on spans that the page does not have.
  */
 export function newestFor(search: TraceSearch, messages: readonly Received<MessageView>[]): number {
   if (search.kind !== "" && search.kind !== "message") return 0;

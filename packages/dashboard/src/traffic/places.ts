@@ -15,7 +15,10 @@ export interface Spot {
 export interface Placed extends Spot {
   readonly end: TrafficEnd;
   readonly column: number;
-  /** The side on which this box's lines curve around other boxes. With 0, the lines pass behind those boxes. */
+  /**
+   * The direction on the `c` axis in which lines from this box curve around other boxes. With 0, the lines do not curve
+   * around other boxes, but pass behind them.
+   */
   readonly bend: -1 | 0 | 1;
 }
 

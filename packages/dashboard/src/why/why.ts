@@ -62,7 +62,8 @@ function verdictOf(facts: WhyFacts, line: DirectoryLine | undefined): Finding {
     const since = line.stateAgeMs === null ? "" : ` ${ageText(line.stateAgeMs)} ago`;
     return { tone: "bad", text: `${nameA} does not see ${nameB}: ${nameB} ${how}${since}` };
   }
-  // A node reports an active view for every mesh that it takes part in.
+  // A node lists its neighbours for every mesh that it takes part in. If A has no such list for B's mesh, A does not
+  // observe that mesh.
   if (a.mesh !== b.mesh && !(b.mesh in (a.activeViews ?? {})))
     return {
       tone: "plain",

@@ -36,8 +36,8 @@ const HEADS = ["Error", "Event", "Key", num("Attempts"), num("Failed at")];
 export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
   const paging = usePaging();
   const target = targetOf("GET /api/groups/failed", { query: { ...group, ...paging.query } });
-  // Also reload the list when `done` changes. If a retried event fails again, its row changes although the `failed`
-  // count does not.
+  // Also reload the list when the group's count of finished events (`done`) changes. If a retried event fails again,
+  // its row in the list changes although the `failed` count stays the same.
   const { data, failure, receivedAtMs, refresh } = useSlowApi(target, row?.failed ? `${row.failed} ${row.done}` : 0);
   const { mayRepair, asked, ask, handlers, note } = useRepairs<Settlement>(() => {
     refresh();

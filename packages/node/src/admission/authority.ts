@@ -157,8 +157,8 @@ export class Authority {
       if (this.#fits(change)) return this.change(change);
       this.revocations.add([id]);
     }
-    // Also remove a revoked issuer from the charter, so that earlier versions, which know only the charter, refuse its
-    // passes.
+    // If the revoked node was an issuer, remove it from the charter's issuers too. Nodes of earlier versions do not
+    // read the separate revocations, and would otherwise still accept the passes that it signed.
     return others.length < issuers.length ? this.change({ issuers: others }) : this.#charter;
   }
 
@@ -182,7 +182,8 @@ export class Authority {
   #united(one: Charter, other: Charter): Partial<Charter> {
     const union = unionOf(one, other);
     const issuers = union.issuers.filter(({ id }) => !this.revocations.has(id));
-    // Prefer to keep the revocations that both charters have, because earlier versions read only the charter.
+    // Not all revocations may fit into the merged charter, and nodes of earlier versions see only those that do.
+    // Revocations that both charters contain get priority.
     const isInBoth = (id: string) => one.revoked.includes(id) && other.revoked.includes(id);
     const ids = [...union.revoked].sort((a, b) => Number(isInBoth(b)) - Number(isInBoth(a)));
     let count = Math.min(ids.length, MAX_REVOKED);
@@ -201,7 +202,8 @@ export class Authority {
     if (charter.root !== this.root || charter.serial < own.serial) return;
     if (Buffer.from(own.bytes).equals(charter.bytes) || !verifyCharter(charter, new Verifier().verify)) return;
     this.#charter = charter;
-    // A revocation is permanent, so a newer charter that lacks it must not undo it.
+    // Revocations are permanent. If the newer charter lacks any of this file's revocations, sign a merged charter
+    // instead of simply adopting it.
     const keepsRemovals = own.revoked.every((id) => charter.revoked.includes(id) || this.revocations.has(id));
     if (charter.serial === own.serial)
       this.change({ admission: stricterOf(charter, own), ...this.#united(charter, own) });
@@ -242,7 +244,8 @@ function stricterOf(one: Charter, other: Charter): Charter["admission"] {
 function unionOf(one: Charter, other: Charter) {
   const revoked = [...new Set([...one.revoked, ...other.revoked])].sort();
   const issuers = [...new Map([...one.issuers, ...other.issuers].map((issuer) => [issuer.id, issuer])).values()];
-  // Prefer the issuers that are in both charters, because their passes are in use.
+  // A charter holds at most `MAX_ISSUERS` issuers. Issuers that both charters list get priority, because members
+  // already use the passes that they signed.
   const isInBoth = (id: string) => [one, other].every((charter) => charter.issuers.some((issuer) => issuer.id === id));
   issuers.sort((a, b) => Number(isInBoth(b.id)) - Number(isInBoth(a.id)) || (a.id < b.id ? -1 : 1));
   return { revoked, issuers: issuers.filter(({ id }) => !isRevokedBy({ revoked }, id)).slice(0, MAX_ISSUERS) };

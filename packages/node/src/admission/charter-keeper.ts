@@ -51,8 +51,8 @@ export class CharterKeeper {
     this.#documents = new DocumentExchange(parts);
     this.rules = new RulesKeeper(parts, (mesh) => {
       admissions.links.documentsChanged();
-      // Update the membership protocol before closing connections. It would otherwise mark the removed members as
-      // suspected.
+      // Remove the revoked members from the membership protocol before closing their connections. In the opposite
+      // order, the protocol would see the lost connections and mark these members as suspected.
       parts.onCharter(mesh);
       parts.transport.judgeAgain();
     });
@@ -154,8 +154,8 @@ export class CharterKeeper {
     transport.setHello({ ...hello, credentials: admissions.credentials() });
     if (ofCharter !== undefined) {
       transport.setAlpns(admissions.alpns());
-      // Update the membership protocol before closing connections. It would otherwise mark the removed members as
-      // suspected.
+      // Remove the members that lost access from the membership protocol before closing their connections. In the
+      // opposite order, the protocol would see the lost connections and mark these members as suspected.
       this.#onCharter(ofCharter);
     }
     transport.judgeAgain();
@@ -170,7 +170,8 @@ export class CharterKeeper {
       const seeds = this.seedsOf(mesh);
       const charter = admissions.of(mesh)?.charter?.bytes;
       const links = admissions.links.of(mesh)?.documents();
-      // Keep the seeds with host names. Records do not contain names, and a name stays valid when its address changes.
+      // Keep the stored seeds that have a host name, because a host name stays valid when its address changes. They
+      // cannot be rebuilt from the members' records, which contain only IP addresses.
       const named = stored.seeds.filter(hasName).slice(0, MAX_NAMED);
       return [mesh, { ...stored, charter, links, seeds: seeds.length > 0 ? [...named, ...seeds] : stored.seeds }];
     });
@@ -183,7 +184,10 @@ export class CharterKeeper {
     });
   }
 
-  /** Returns seeds of the longest-known members, which are the most likely to be there at the next start. */
+  /**
+   * Returns seeds for the members that this node has known longest. These members are the most likely to be still
+   * running when this node next starts.
+   */
   seedsOf(mesh: string): string[] {
     return (
       this.#parts.directories

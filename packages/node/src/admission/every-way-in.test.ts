@@ -1,7 +1,7 @@
 /**
- * Tests that every entry point of a closed mesh checks admission. A node without a pass and a revoked node try each
- * entry point, over connections that they have through a shared open mesh. A member tries each too, to prove that the
- * entry point works.
+ * Tests that every entry point of a closed mesh, such as requests or gossip, checks admission. A node without a pass
+ * and a revoked node try each entry point. They can connect at all because the tested node also observes an open mesh.
+ * A member tries each entry point too, to prove that it works.
  */
 import {
   decodeReply,
@@ -39,8 +39,8 @@ const request =
   async (peer, { id }) => {
     const call = { peerId: id, operation, body: Buffer.from(body), traceparent: undefined, tracestate: undefined };
     const reply = await new RequestClient(peer).exchange({ ...call, timeoutMs, signal: undefined });
-    // Any outcome but `refused` means that the peer was admitted. That includes `overloaded`, which occurs because a
-    // process records only one CPU profile at a time.
+    // Any outcome other than `refused` proves that the peer passed the admission check. For example, an admitted
+    // request for a CPU profile is answered with `overloaded` while another profile is being recorded.
     return reply.outcome !== "refused";
   };
 
@@ -138,7 +138,8 @@ test("a node of a linked mesh may call what is offered, and ask for members and 
   const guest = lima.guest({ topics: [TOPIC, OPEN_TOPIC] });
   await connect(guest, node);
   await sendSilently(guest, node);
-  // The guest may read the topics of its own mesh (events/tenants.test.ts).
+  // The entry point `topic` is open, because a guest may read the topics that its own mesh stores at this node
+  // (events/tenants.test.ts).
   expect(await openTo(guest, node)).toEqual(["request", "topic", "directory"]);
   await expect.poll(() => messages).toEqual([guest.id]);
   expect(node.neighbors()).not.toContain(guest.id);

@@ -59,8 +59,8 @@ export async function followAuthorities(
   try {
     if (followed.size > 0) writeMembership(dataDir, { mesh: ownMesh, type, addresses: [], meshes: followed });
   } catch (error) {
-    // Tolerate a full disk, because the running node retries the write. A new authority must be saved now, or the next
-    // start would not know it.
+    // A full disk is tolerated, because the running node retries the write. The exception is an authority that the file
+    // does not list yet: if it is not saved now, the next start may not know that the mesh has this authority.
     const isKnown = [...followed].every(([mesh, { root }]) => stored.get(mesh)?.root === root);
     if (!isKnown || !isNoSpace(error)) throw error;
   }
@@ -91,8 +91,8 @@ function enrol(
 }
 
 /**
- * Runs `adopt` and ignores a full disk. The document is then adopted in memory only, and a later start saves it from
- * the copy in the data directory.
+ * Runs `adopt`, which copies a newer signed document into the authority's files, and ignores a full disk. The document
+ * then applies in memory only. The node's data directory still has a copy, so a later start can save it.
  */
 function evenIfFull(adopt: () => void): void {
   try {
@@ -103,8 +103,9 @@ function evenIfFull(adopt: () => void): void {
 }
 
 /**
- * Whether the stored pass came from this ticket. A service has the same ticket at every start, but should redeem it
- * only once. A different ticket replaces the pass, which may be void because its issuer was removed.
+ * Whether the stored pass came from this ticket. A node that runs as a service is given the same ticket at every start,
+ * but should redeem it only once. A different ticket is redeemed even if a pass is stored, because the stored pass
+ * becomes invalid if its issuer is revoked.
  */
 export function isRedeemed({ grant }: Ticket, known: StoredMesh | undefined): boolean {
   if (known?.pass === undefined) return false;

@@ -136,7 +136,8 @@ test("a removed guest is out at once, and does not come back with the old charte
   expect(await call(guest)).toBe("ok");
   const before = lima.authority.charter.bytes;
   const { bytes } = lima.authority.revoke(guest.id);
-  // Another guest of the mesh brings the new charter to one member, which passes it on.
+  // A second guest from lima presents the new charter to `issuer`, which broadcasts it. `broker` then disconnects the
+  // revoked guest.
   expect(await call(lima.guest({ charter: bytes }), issuer)).toBe("MESH_E_NOT_ADMITTED");
   await expect.poll(() => guest.isConnected(broker.id)).toBe(false);
   for (const node of [issuer, broker]) node.admission.publish(before);

@@ -63,7 +63,10 @@ function checkLabel({ label, uses, role }: InvitationTerms): void {
   if (role === "observer") throw new MeshError("MESH_E_BAD_OPTION", "an observer is not a site, so it has no label");
 }
 
-/** The answer to every unknown ticket. It never varies, so that nobody can find out a node's mesh by trying names. */
+/**
+ * The refusal for every unknown ticket. The text is the same if the request names the wrong mesh, so a stranger cannot
+ * find out this node's mesh by guessing names.
+ */
 export const UNKNOWN_TICKET = "the issuer does not know this ticket; it may have expired";
 
 /** Returns undefined if the secret belongs to no invitation to this mesh. Throws if its file is damaged. */
@@ -75,9 +78,9 @@ export function findInvitation(dataDir: string, secret: Uint8Array, mesh: string
 export type Use = { readonly ok: true; readonly invitation: Invitation } | { readonly ok: false; readonly why: string };
 
 /**
- * Records that `guest` uses the invitation, which the same node may do repeatedly. Once a node that used the ticket is
- * revoked, the ticket admits no new nodes, because the revoked node could return under a new identity. The `why` of a
- * refusal is written for the guest's operator.
+ * Records that the new node `guest` uses the invitation. Repeated uses by the same node count once. If any node that
+ * used the ticket has been revoked, the ticket admits no new nodes, because the revoked node could otherwise return
+ * under a new identity. A refusal's `why` is shown to the new node's operator.
  */
 export function useInvitation(
   dataDir: string,

@@ -1,7 +1,7 @@
 /**
- * Registers a node that has the authority's file as an issuer, but only after it has joined and knows the newest
- * charter. The file may be an old copy, so a charter that is signed earlier could omit other issuers and revocations.
- * If two charters conflict anyway, issuers sign a merged charter.
+ * Makes a node that has the authority's file an issuer, which requires signing a new charter. The file may be an old
+ * copy that lacks recent issuers and revocations. The node therefore signs only after it has joined the mesh and
+ * received the newest charter. If two charters conflict anyway, issuers sign a merged charter.
  *
  * Owner: the node. It opens the files only for a moment.
  */
@@ -40,8 +40,9 @@ export class LateIssuer {
   }
 
   /**
-   * Called when a new charter takes effect. If it repeats the previous serial or lacks a revocation, an outdated copy
-   * of the file has signed it, and this node signs a merged charter.
+   * Called when a new charter takes effect. A charter that repeats the previous serial or lacks an earlier revocation
+   * was signed with an outdated copy of the authority's file. In that case, this node merges the two charters and signs
+   * the result.
    */
   charterApplied(mesh: string): void {
     const before = this.#newest.get(mesh);

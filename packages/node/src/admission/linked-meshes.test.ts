@@ -91,7 +91,8 @@ test("a node of an open mesh that was called may only answer, too", async () => 
   const caller = await mesh.join(ours[0].admission.invite(), { contacts: { shop: [contact.seed] } });
   let calls = 0;
   caller.handle("who", () => ++calls);
-  // The seller knows the caller as a contact, and is connected to it.
+  // Give the seller everything that it needs to call back: it has the caller as a contact, and the caller's request
+  // opens a connection. The call back must fail anyway.
   const seller = await mesh.nodes.start("seller", {
     mesh: "plaza",
     seeds: [contact.seed],
@@ -118,8 +119,8 @@ test("a node that starts admits no guest before it has what another member knows
   const { links } = admissionsAtStart();
   const guest = { mesh: "lima", type: "desk" };
   expect(links.typesFor(guest)).toEqual([]);
-  // One member reports a newer charter of lima, which may have revoked the guest, and another member reports an older
-  // charter. Neither report may make this node admit the guest.
+  // A starting node admits guests only once a member confirms that the node's documents are current. Here one member
+  // reports a newer charter of lima and another reports an older one, so neither report is such a confirmation.
   const [serial = 0, ofLima = 0] = links.of("m")!.serials();
   for (const other of [ofLima + 1, ofLima - 1]) links.memberHas([serial, other]);
   expect(links.typesFor(guest)).toEqual([]);

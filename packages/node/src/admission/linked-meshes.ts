@@ -110,8 +110,8 @@ export class LinkedMeshes {
   }
 
   /**
-   * Starts admitting guests if a member reports the same document serials as this node. A member that is behind does
-   * not count, because it may have just started too.
+   * Starts admitting guests if a member reports the same document serials as this node, which shows that this node is
+   * up to date. A member with older documents proves nothing, because it may have just started too.
    */
   memberHas(serials: readonly number[]): void {
     if (this.of(this.#ownMesh)?.isLevelWith(serials) === true) this.open();
@@ -152,7 +152,8 @@ export class LinkedMeshes {
   #offersTo({ mesh, via }: LinkedPeer): readonly string[] {
     const link = this.#isOpen ? this.of(this.#ownMesh)?.links.find(({ name }) => name === (via ?? mesh)) : undefined;
     // A link to a backbone grants its offers only to the meshes that the backbone vouches for. The backbone's own
-    // members get nothing, because they are speakers that their home meshes may have revoked.
+    // members (the speakers) get nothing. A speaker presents its pass for the backbone, which stays valid even if the
+    // speaker's own mesh revokes it.
     const isSpeaker = link?.pass !== undefined && via === undefined;
     return isSpeaker ? [] : (link?.offers ?? []);
   }

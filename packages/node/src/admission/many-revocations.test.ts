@@ -103,7 +103,7 @@ test("a mesh with 10,000 revocations admits a new node as fast as one without", 
     }
   }
   const [without, withMany] = sides.map(({ timesMs }) => timesMs.sort((a, b) => a - b)[10]!) as [number, number];
-  // The measured medians were 13 ms without revocations and 16 ms with them. The limit is generous, because the new
-  // node downloads the revocations on the thread that also runs the issuer.
+  // The median time to join was measured as 13 ms without revocations and 16 ms with them. The limit is generous,
+  // because both nodes share one thread here, so downloading the revocations slows the join.
   expect(withMany).toBeLessThan(2 * without + 50);
 });

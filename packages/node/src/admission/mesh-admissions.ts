@@ -91,13 +91,13 @@ export class MeshAdmissions implements Gatekeeper {
   }
 
   /**
-   * Applies a stored document, and warns if the rules are damaged. A rejected page of revocations is harmless, because
-   * it may belong to a link that has ended.
+   * Applies a document from `rules.json`, and warns if the rules are damaged. A rejected page of revocations causes no
+   * warning, because it may just belong to a mesh that is no longer linked.
    */
   #restore(mesh: string, document: Uint8Array): void {
     if (this.offerRules(mesh, document) === "applied" || isRevocationPage(document) || !this.of(mesh)) return;
-    // The document may just be a duplicate. A node with the authority's file loads the rules both from that file and
-    // from its data directory.
+    // If the mesh has rules anyway, the rejected document is assumed to be a duplicate. A node with the authority's
+    // file loads the rules twice: from the authority's files and from its data directory.
     if (this.of(mesh)?.rules !== undefined) return;
     const why = `rules.json is damaged, so this node enforces no rules of ${mesh} until it meets a member that has them`;
     warn(new MeshError("MESH_E_DATA_DIR", why));
@@ -152,9 +152,10 @@ export class MeshAdmissions implements Gatekeeper {
     }));
     const { backbone } = this.#ownLinks() ?? {};
     if (backbone === undefined) return shown;
-    // Add a credential for the backbone's voucher (the pass with which the backbone vouches for this mesh), which is
-    // sent like a charter. It comes first, because a peer accepts this mesh's charter only after the voucher. The
-    // maximal serial makes peers that know the backbone treat the documents as new and read them.
+    // This mesh has a voucher, which is the pass with which a backbone vouches for it. The voucher is sent to peers
+    // like a charter, so it needs a credential in the hello. That credential comes first, because a peer accepts this
+    // mesh's charter only after the voucher. A peer reads only charters that seem newer than its own, so the credential
+    // has the highest possible serial.
     const pass = this.passOf(backbone.mesh);
     return [{ mesh: backbone.mesh, charterSerial: Number.MAX_SAFE_INTEGER, ...(pass && { pass }) }, ...shown];
   }
@@ -264,8 +265,8 @@ export class MeshAdmissions implements Gatekeeper {
       const standing = standingOf(admission, peerId, hello);
       if (!standing.admitted) {
         deniedTopics.add(mesh.topic);
-        // Report a revocation even if the peer's hello does not list this mesh's gossip topic, because a leaf's hello
-        // lists no gossip topics.
+        // The reason for a refusal normally comes from a mesh whose gossip topic the peer's hello lists. A revocation
+        // is reported in any case, because a leaf's hello lists no gossip topics.
         if (hello?.topics.includes(mesh.topic) === true || standing.why === "revoked") refused = standing.why;
       } else if (mesh.role === "member" && standing.pass !== undefined && standing.pass.types.length > 0) {
         provenType = typeOf(hello);

@@ -19,7 +19,10 @@ import { pathBeside, writeAuthorityFile } from "./authority-files.js";
 export class RulesFile {
   readonly path: string;
   readonly #authority: Authority;
-  /** Holds the current rules, so that the file chooses between two versions exactly as a node does. */
+  /**
+   * Holds the current rules. It is the class that running nodes use, so this file and the nodes always agree on which
+   * of two versions of the rules wins.
+   */
   readonly #admission: Admission;
 
   /** Opens the authority's rules file, which need not exist yet. Throws MESH_E_AUTHORITY if the file is damaged. */

@@ -173,8 +173,8 @@ export class RulesKeeper {
   async #pull(swarm: Swarm, peer: { readonly id: string; readonly name: string }): Promise<void> {
     const { admissions, calls, transport, broadcast } = this.#parts;
     const before = admissions.rulesVersionOf(swarm.mesh)?.digest;
-    // Peers with the same outdated version as this node saw no reason to pull, so they need a broadcast of the new
-    // documents.
+    // A node pulls only from peers whose version differs from its own. Peers that were as outdated as this node have
+    // therefore not pulled from it, so broadcast the new documents if such a peer is connected.
     const isBehindToo = ({ mesh, rules }: HelloCredential) => mesh === swarm.mesh && rules?.digest === before;
     for (let hasMore = true; hasMore && !this.#isStopped; ) {
       const held = admissions.rulesDocuments(swarm.mesh);
@@ -183,8 +183,8 @@ export class RulesKeeper {
       const news = this.take(swarm, documents);
       if (transport.peers().some(({ hello }) => hello?.credentials?.some(isBehindToo)))
         for (const document of news) broadcast(swarm, document);
-      // Continue only while the documents change. Compare digests, because a parallel pull may have applied this page
-      // first.
+      // Ask for more only if this node's documents have changed since the request. `news` cannot tell that, because it
+      // is empty if a parallel pull has applied the same documents first.
       const hasChanged = admissions.rulesVersionOf(swarm.mesh)?.digest !== digestOfDocuments(held);
       hasMore = documents.length === MAX_EXCHANGED_DOCUMENTS && hasChanged;
     }

@@ -48,7 +48,8 @@ test("the days of a rule hold at the keeper and at the writer", async () => {
   const office = await mesh.issuer({ keep: ["logs"] });
   const till = await mesh.join(office.admission.invite());
   await till.append("logs", "old", { copies: 1 });
-  // Alternate the retention period, because each change makes the writer check at once instead of after 10 s.
+  // A writer applies retention every 10 s, and at once when the rule changes. To avoid the wait, each poll switches the
+  // retention period between 1 s and 2 s.
   let seconds = 1;
   const hasOld = async () => {
     seconds = 3 - seconds;

@@ -120,7 +120,8 @@ export class DirectoryBucket implements OpenedBucket {
       await mkdir(join(parent, segment), 0o770).catch((error: NodeJS.ErrnoException) => {
         if (error.code !== "EEXIST") throw error;
       });
-      // An existing folder needs the sync too, because the keeper that created it may have died before its own sync.
+      // Sync the parent directory even if the folder already existed. The keeper that created the folder may have died
+      // before it synced the parent.
       await syncDirectory(parent);
       parent = join(parent, segment);
     }
@@ -154,9 +155,9 @@ export class DirectoryBucket implements OpenedBucket {
 }
 
 /**
- * Lists a directory repeatedly until a scan finds no new name. A single scan can miss a new file and still show a file
- * that was created after it. If two keepers have uploaded objects with the same number, the archive could then wrongly
- * choose the later one.
+ * Lists a directory repeatedly until a scan finds no new name. One scan is not enough while files are being created,
+ * because it can miss a file and still show a later one. That matters if two keepers upload objects with the same
+ * number: the archive must see the earlier object in order to choose it.
  */
 async function stableNames(path: string, after: string): Promise<string[]> {
   let known = new Set<string>();

@@ -33,7 +33,8 @@ export class DirectoryMarker {
 
   /** Returns whether the directory has its marker. Throws if the directory is gone. */
   async check(): Promise<boolean> {
-    // Decide this before looking for the marker, because a parallel request may create the marker in between.
+    // Find out first whether the marker should exist. In the opposite order, a parallel upload could create the marker
+    // between the two steps, and the marker would seem to have disappeared.
     const isExpected = this.#wasSeen || (await this.#isRecorded());
     const marker = join(this.#root, MARKER_FILE);
     if (await exists(marker)) {

@@ -28,11 +28,14 @@ const IDLE_MS = 4_000;
 const MAX_ERROR_BYTES = 64 << 10;
 export const SLICE_BYTES = 64 << 10;
 /**
- * How much of an upload Linux may buffer. The stall timeout allows for it, because the buffer drains without visible
- * progress.
+ * How much of an upload Linux may buffer in the socket. Node.js sees no progress while this buffer drains, so the stall
+ * timeout is extended by the time that draining may take.
  */
 const SEND_BUFFER_BYTES = 4 << 20;
-/** An uplink is expected to drain this much of the buffer within `stallMs`. With 30 s, that is 70 kbit/s. */
+/**
+ * The slowest expected uplink sends this many bytes from the socket's buffer within `stallMs`. With 30 s, that is 70
+ * kbit/s.
+ */
 const BYTES_PER_STALL = 256 << 10;
 
 export function agentFor(origin: string): HttpAgent {

@@ -150,8 +150,8 @@ function objectIn({ headers, body }: Answer): Uint8Array | undefined {
 
 function pageIn({ headers, body }: Answer): Page & { readonly nowMs: number } {
   const page = parsePage(body.toString());
-  // If the store sends no time, use the newest object's time. It cannot be ahead of the store's clock, so nothing
-  // expires early.
+  // Retention needs the store's current time. If the response has no Date header, use the newest object's timestamp.
+  // That timestamp is never ahead of the store's clock, so no object expires early.
   const nowMs = Date.parse(headers.date ?? "") || page.objects.reduce((ms, each) => Math.max(ms, each.storedAtMs), 0);
   return { ...page, nowMs };
 }

@@ -72,8 +72,8 @@ export class S3Client {
       if (!outcome.isTransient || attempt === ATTEMPTS)
         throw archiveError(`${request.action} in ${this.#address.url} failed: ${outcome.why}`, outcome.hint);
       await sleep(this.#settings.backOffMs * 2 ** (attempt - 1) * (0.5 + Math.random() / 2), undefined, { signal });
-      // Reload the key before every retry, because a refusal of the key can be lost if the store closes the connection
-      // during an upload.
+      // Reload the key file before every retry, not only after the store has refused the key. If the store closes the
+      // connection during an upload, its refusal looks like a network error.
       this.#reloadKey();
     }
   }

@@ -69,8 +69,8 @@ export class CharterNews {
   }
 
   /**
-   * Sends the charter to one mesh. A refusal counts as success, because a node reads a caller's charter before it
-   * refuses the caller.
+   * Sends the charter to one mesh, and returns whether it arrived. A refused call counts as success, because the
+   * charter is also presented when the connection opens, and the other node reads it before refusing.
    */
   #isTold(mesh: string, charter: Uint8Array): Promise<boolean> {
     return this.#home.request({ mesh }, CHARTER_OPERATION, charter, { timeoutMs: ANSWER_MS }).then(

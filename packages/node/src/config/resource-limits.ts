@@ -61,8 +61,8 @@ export function findControlGroup(
   const mount = mounts.find((path) => isReadable(join(path, "cgroup.procs")));
   if (mount === undefined) return undefined;
   const directory = join(mount, join("/", line?.path ?? ""));
-  // Fall back to the mount, because a container may see its group's path on the host although only the group itself is
-  // mounted.
+  // In a container, /proc may show the cgroup's path on the host, although only that cgroup is mounted. The path then
+  // does not exist below the mount, and the mount itself is the cgroup's directory.
   return { directory: isReadable(directory) ? directory : mount, mount };
 }
 
@@ -91,7 +91,7 @@ function memoryLimit(group: string): number | undefined {
 
 /**
  * Returns the number of CPUs on which the process may run. `availableParallelism` is only a fallback, because newer
- * versions of Node reduce it to the quota, rounded to whole cores.
+ * versions of Node limit its result to the cgroup's CPU quota, rounded to whole cores.
  */
 function allowedCpus(root: string): number {
   const list = /^Cpus_allowed_list:\s*([\d,-]+)$/m.exec(read(join(root, "proc/self/status")) ?? "")?.[1];

@@ -61,8 +61,8 @@ export class Directories implements NodeDirectory {
   /** Updates the index of names and notifies the listeners. To be called after each change of a directory. */
   changed(change: DirectoryChange): void {
     this.#index(change);
-    // Run listeners outside the caller's async context, because a call such as `setTags` changes the directory
-    // synchronously.
+    // A program's call such as `setTags` changes the directory synchronously. Switch to the node's own async context,
+    // so that the listeners do not inherit the context of that call.
     if (this.#listeners.size > 0)
       this.#inOwnContext(() => {
         for (const listener of this.#listeners) void inOwnScope(() => notify(this.#node, listener, change));

@@ -42,8 +42,8 @@ export interface MemberFilter {
   /** A prefix of the member's id. */
   readonly id?: string | undefined;
   /**
-   * Selects members that keep this topic for the caller's mesh. A name such as `@lima/toys` means a topic that lima
-   * owns and offers to the caller.
+   * Selects the members that keep this topic for the caller's mesh. A name such as `@lima/toys` means the topic `toys`
+   * that the mesh lima owns and offers to the caller.
    */
   readonly keeps?: string | undefined;
 }

@@ -1,9 +1,10 @@
 /**
  * Sends and receives mDNS packets on every interface of the machine, through one socket.
  *
- * `multicast-dns` sends only on the interface of the default route. A host without one could send nothing, and a host with several
- * interfaces would be silent on all others. This class therefore selects the interface before each packet, and sends one at a time. Node.js
- * sends a packet after the call has returned, so a second packet would leave on the wrong interface.
+ * `multicast-dns` sends only on the interface of the default route. A host without a default route could send nothing,
+ * and a host with several interfaces would use only one. This class therefore selects the socket's interface before
+ * each packet. Node.js sends packets asynchronously, so the class waits until a packet has left before it selects the
+ * next interface.
  *
  * Owner: MdnsDiscovery. Bounds: one packet for each interface, and `MAX_WAITING` messages.
  */

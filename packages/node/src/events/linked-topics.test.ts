@@ -81,7 +81,7 @@ test("a guest can do nothing else with an offered topic", async () => {
   await expect(open(give, body)).rejects.toMatchObject(refused());
   for (const operation of [others.append, others.status, others.figures, others.activity, others.compare])
     expect(await ask(operation, "@chain/toys"), operation).toBe("MESH_E_NOT_ADMITTED");
-  // The guest learns who wrote the events, and not who else belongs to the mesh.
+  // The guest may fetch the pass of a node that wrote to the offered topic, but not the pass of any other member.
   expect(await ask(pass, "@chain/toys", nodeIdToBytes(till.id))).toBe("ok");
   expect(await ask(pass, "@chain/toys", nodeIdToBytes(chain.id))).toBe("MESH_E_NOT_ADMITTED");
   const found = await partner.request(chain.id, "mesh.directory", {});
@@ -138,7 +138,8 @@ test("a name that the linked mesh already uses for events of its own keeps its m
   const other = await nodes.start("desk", { mesh: "partner", ticket: partner.admission.invite(), seeds: [] });
   await listEachOther([partner, other]);
   for (const node of [partner, other]) expect(await textsOf(node, "toys", inChain)).toEqual(["own"]);
-  // A name that the link does not offer also refers to the reading mesh's own topic, which is empty here.
+  // If the link does not offer a topic, its name refers to a topic that the reading mesh stores there as a tenant. That
+  // topic is empty.
   expect(await textsOf(other, "orders", inChain)).toEqual([]);
 });
 

@@ -26,7 +26,8 @@ test("a table gets the changes of another node, and opens after a restart withou
   expect(offline.get("tea")).toBe(350);
   await offline.set("milk", 2);
   await alone.close();
-  // Without its file, the table has only the changes in this node's own log.
+  // Empty the table's file. The table is then rebuilt from this node's own log, which holds only the changes that this
+  // node made.
   const file = join(dataDir, "tables", "m", "prices.table");
   expect(readFileSync(file, "utf8")).toContain("tea");
   writeFileSync(file, "");

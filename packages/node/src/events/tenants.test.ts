@@ -144,7 +144,8 @@ test("a linked mesh does not learn the paths of a keeper whose disk fails", asyn
 });
 
 test("a linked mesh has at most as many topics as its limit says", async () => {
-  // Six topics exceed the limits of both keepers together.
+  // Each keeper limits the number of acme's topics. Six topics are more than both keepers together accept, so at least
+  // one append must time out.
   const topics = ["a", "b", "c", "d", "e", "f"];
   const copies = { ...shop, copies: 1, timeoutMs: 3_000 };
   const outcomes = await Promise.all(topics.map((topic) => acme.append(topic, "x", copies).catch(({ code }) => code)));

@@ -43,7 +43,10 @@ async function sign(...rules: Rule[]): Promise<void> {
   for (const node of members) await expect.poll(() => node.admission.rulesOf()?.serial, SLOW).toBe(serial);
 }
 
-/** Appends as a node of an earlier version does, which gives the events of its programs no label. */
+/**
+ * Appends an event as a node of an earlier version does: without the flag `isOfProgram`, which distinguishes a
+ * program's events from meshwork's own records.
+ */
 const appendUnlabelled = (node: MeshNode, topic: string, event: Parameters<typeof encodeEvent>[0], timeoutMs = 5_000) =>
   new Promise((resolve) =>
     eventsOf(node)

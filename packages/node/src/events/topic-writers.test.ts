@@ -57,7 +57,8 @@ test("a keeper with more than 200 topics names the types that have written to th
   const office = await join("office", { keep: ["*"] });
   const [kiosk, desk] = [await join("kiosk"), await join("desk")];
   await Promise.all(Array.from({ length: 210 }, (_, n) => office.append(`logs.${n}`, "a line of the office")));
-  // The kiosk's topic is the newest and the smallest one, and its name comes last.
+  // The kiosk's topic is the newest, the smallest and the last by name. It would therefore be missed by a keeper that
+  // examines only 200 of its topics.
   await desk.append("letters", "x", { copies: 1 });
   await kiosk.append("logs.zoo", "x", { copies: 1 });
   const writersOf = async (pattern: string) =>

@@ -126,6 +126,7 @@ test("a node uses a part of its real disk for events that wait for a keeper", as
   const { maxBytes } = reply.json<TopicFigures[]>()[0]!;
   expect(maxBytes).toBeGreaterThan(2 ** 20);
   expect(maxBytes).toBeLessThanOrEqual(2 ** 30);
-  // `space` returns undefined instead of throwing. The events package then uses its upper limit.
+  // If the disk's size cannot be read, `space` returns undefined instead of throwing. The events package then uses its
+  // largest size limit for the log.
   expect(await new NodeFolder("/nowhere/at/all").space()).toBeUndefined();
 });

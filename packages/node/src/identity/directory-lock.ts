@@ -52,12 +52,13 @@ function create(dataDir: string, text: string): void {
     writeFileSync(path, text, { flag: "wx", mode: 0o600 });
   } catch (error) {
     if (!isNoSpace(error)) throw error;
-    // The disk is full, so reuse an existing file as the lock. Earlier versions leave no `lock.spare`, so the last
-    // resort is the sockets file, which a node can do without.
+    // The disk is too full for a new file, so turn an existing file into the lock. Normally that is `lock.spare`, but
+    // earlier versions do not leave that file behind. The last resort is `sockets.json`, which a node can do without.
     const spare = [SPARE_FILE, ...strandedIn(dataDir), SOCKETS_FILE]
       .map((name) => join(dataDir, name))
       .find((file) => existsSync(file));
-    // Only one process can rename the spare file, so nobody else writes into this process's lock.
+    // Claim the spare file by renaming it before writing to it. If several processes try this at once, only one rename
+    // succeeds.
     const own = `${path}.${process.pid}`;
     if (spare === undefined || !tryRename(spare, own)) throw error;
     try {

@@ -10,7 +10,7 @@
  *   starts anyway and retries the write.
  * - A running node that needs a new generation keeps it in memory and retries the write.
  * - If that write never succeeds, the next start uses a generation that the mesh considers old. The mesh then tells the
- *   node the latest one, and the node takes a higher one (own-record.ts in `protocol`).
+ *   node its latest known generation, and the node switches to a higher one (own-record.ts in `protocol`).
  * - A damaged file is an error and is never overwritten, because the node would lose its name with the key. A file that
  *   holds another node's key is not overwritten either.
  * - If its files disappear while the node runs, it writes them again as soon as the directory is there. It does not
@@ -82,8 +82,9 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
       path,
       sign: signerOf(secretKey),
       /**
-       * Increases the generation, at least to `atLeast`. The node calls this when it receives a record with its own id
-       * from another process. Does not throw if the disk is full.
+       * Increases the generation (the counter that orders the runs of a node) to `atLeast` or more. The node calls this
+       * when it receives a record that another process has published under the node's id. Does not throw if the disk is
+       * full.
        */
       nextGeneration: (atLeast = 0): number => {
         generation = Math.max(generation + 1, atLeast);

@@ -29,8 +29,8 @@ test("both sign alike, and accept the same signatures", () => {
     const [signature, other] = both(() => signerOf(secret)).map((sign) => sign(message));
     expect(Buffer.from(signature).equals(other)).toBe(true);
     const changed = (at) => Buffer.from(signature.map((byte, index) => (index === at ? byte ^ 1 : byte)));
-    // Add the order to the signature's second half. A verifier that only reduces modulo the order would accept the
-    // result.
+    // Forge a second signature by adding the curve's order to the scalar in the signature's second half. A lax verifier
+    // reduces that scalar modulo the order, and would accept the forgery.
     const twice = Buffer.from(signature);
     for (let at = 0, carry = 0; at < 32; at++) {
       const sum = signature[32 + at] + ORDER[at] + carry;
@@ -55,8 +55,8 @@ test("both sign alike, and accept the same signatures", () => {
 
 test("both refuse keys for which anybody can sign, and values that are no key", () => {
   const zeros = "00".repeat(31);
-  // The keys are points of small order, their encodings with the other sign or above the field's prime, and values that
-  // are not points.
+  // These public keys are weak or invalid: points of small order, non-canonical encodings of such points (with the
+  // other sign, or above the field's prime), and values that are not on the curve.
   const keys = [
     `00${zeros}`,
     `01${zeros}`,

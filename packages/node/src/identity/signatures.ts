@@ -34,7 +34,10 @@ export function verifyingKeyOf(id: string): VerifyingKey {
   return { verify: (message, signature) => verify(null, message, key, signature) };
 }
 
-/** The points of small order, without the sign in the highest bit. Anybody can sign for such a key, but only newer versions of OpenSSL refuse it. */
+/**
+ * The Ed25519 public keys that are points of small order, with the sign bit cleared. Anybody can forge signatures for
+ * such a key, and only newer versions of OpenSSL refuse it by themselves.
+ */
 const WEAK_KEYS = new Set([
   "0000000000000000000000000000000000000000000000000000000000000000",
   "0100000000000000000000000000000000000000000000000000000000000000",

@@ -44,7 +44,8 @@ export function storedIdentity(dataDir: string, keyFile: string | undefined): St
  */
 export function storedNodeId(dataDir: string): string | undefined {
   const writtenAtMs = (name: string) => statSync(join(dataDir, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  // The newer of the two files shows which key the last run used, because each start rewrites the file of its key.
+  // A start with a mounted key rewrites `generation.json`, and a start with the node's own key rewrites
+  // `identity.json`. The newer file therefore shows which key the last run used.
   if (writtenAtMs("generation.json") > writtenAtMs("identity.json")) {
     const { id } = readMounted(dataDir);
     return typeof id === "string" && isNodeId(id) ? id : undefined;

@@ -32,7 +32,8 @@ test("a symbolic link stays, and its target changes", () => {
   expect(readFileSync(target, "utf8")).toBe('{"is":"new"}\n');
 });
 
-// The test runs as a user who owns the file but not its directory. The effect is the same as with a bind-mounted file.
+// The write runs as a user who owns the file but not its directory, and so cannot replace the file by renaming. This
+// simulates a bind-mounted file in a container.
 test.skipIf(process.getuid?.() !== 0)("a file that cannot be replaced is overwritten", () => {
   const directory = temporaryDirectory();
   const path = join(directory, "mounted");

@@ -3,12 +3,15 @@
  * otherwise hide its own revocation from the leaf.
  */
 export const CROSS_CHECK_MS = 24 * 3_600_000;
-/** The delay after a cross-check that nobody has answered, and before the first cross-check of a new leaf. */
+/**
+ * The delay before a leaf tries again to fetch the charter from a member other than its home, if no member answered. A
+ * new leaf also waits this long before its first try.
+ */
 export const CROSS_CHECK_RETRY_MS = 3_600_000;
 
 /**
- * Returns how long a restarted leaf waits for its next cross-check. Both arguments are Unix times. If the last check
- * lies in the future, the clock was wrong, and the leaf checks at once.
+ * Returns how long a restarted leaf waits until it next fetches the charter from a member other than its home. Both
+ * arguments are Unix times. If the last check lies in the future, the clock was wrong, and the leaf checks at once.
  */
 export function crossCheckDelayMs(checkedAtMs: number | undefined, nowMs: number): number {
   if (checkedAtMs === undefined || checkedAtMs > nowMs) return 0;

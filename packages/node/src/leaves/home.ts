@@ -28,8 +28,8 @@ import { provenLeaf } from "./proofs.js";
 /** How often a home checks whether its leaves must be notified of a change. */
 const CHECK_MS = 1_000;
 /**
- * The most leaves that a home checks for outdated information per second. The limit keeps the notified leaves from all
- * requesting an update at once.
+ * Each second, a home checks at most this many leaves for an outdated list of keepers or outdated documents. Each
+ * outdated leaf is told to request an update, so the limit spreads these requests over time.
  */
 const LEAVES_PER_CHECK = 200;
 /** The approximate memory that a home needs for one leaf, including its connection but not its streams. */

@@ -90,8 +90,8 @@ export class LeafCalls {
   }
 
   /**
-   * Connects to the leaf with this name or id. Returns undefined if no such leaf can exist, and resolves with undefined
-   * if the search finds none.
+   * Searches for the leaf with this name or id, and connects to it. If the name cannot belong to a leaf, the function
+   * returns undefined at once instead of a promise. If the search finds no leaf, the promise resolves with undefined.
    */
   reach(name: string): Promise<Callee | undefined> | undefined {
     const mayBeElsewhere = () =>
@@ -171,7 +171,10 @@ export class LeafCalls {
     return ask(this.#parts, home, operation, body, { timeoutMs });
   }
 
-  /** Asks `mesh.topic.status` through the leaf's home, which spares the leaf a connection. */
+  /**
+   * Sends the request `mesh.topic.status` to a leaf through its home, so that the leaf need not open another
+   * connection.
+   */
   async status(id: string, home: string, body: Uint8Array, timeoutMs?: number): Promise<Uint8Array> {
     const question = LEAF_STATUS.encode({ id, nonce: randomBytes(16), body });
     const reply = LEAF_STATUS_REPLY.decode(await this.#askHome(home, LEAF_OPERATIONS.status, question, timeoutMs));

@@ -1,6 +1,6 @@
 /**
- * Connects a leaf to a member. It uses the member's relay only if UDP fails, because iroh keeps a relay connected for as
- * long as the connection lasts, and that costs 100 MB a month.
+ * Connects a leaf to a member. The member's relay is used only if UDP fails. Once iroh knows a relay for a connection,
+ * it stays connected to that relay as long as the connection lasts, which costs 100 MB a month.
  *
  * Owner: Leaf. Bounds: those of `SeedAddresses`, and one entry for each running dial.
  */
@@ -13,8 +13,9 @@ import type { LeafParts } from "./leaf-parts.js";
 
 const RELAY_ANSWERS_MS = 5_000;
 /**
- * The minimum pause that lets iroh forget a relay. iroh remembers a relay for a minute after the last attempt, and
- * would add it to a direct connection.
+ * If a dial through a relay has failed, the leaf waits at least this long before it dials the same member again. iroh
+ * remembers the relay for a minute after the attempt, and would otherwise stay connected to it even if the next
+ * connection is direct.
  */
 const RELAY_REMEMBERED_MS = 130_000;
 const MAX_SEEDS = 64;

@@ -18,8 +18,8 @@ export function leafHandlers(
     [LEAF_OPERATIONS.news]: () => leaf.visitAgain(),
     [LEAF_OPERATIONS.dial]: async ({ body }) => {
       const { id, addresses, relayUrl } = LEAF_DIAL.decode(body);
-      // Drop a dead connection first. The member requests this dial because it has no connection to the leaf, so an
-      // existing connection may lead to the member's previous process.
+      // The member asks to be dialled because it has no connection to this leaf. If the leaf still has one, it may lead
+      // to the member's previous process, so probe it and close it if it is dead.
       if (transport.isConnected(id) && !(await liveness.isAlive(id))) transport.disconnect(id, CloseCode.probeTimeout);
       await leaf.dialer.connect({ id, addresses: addresses.filter(isSocketAddress), relayUrl });
     },

@@ -32,7 +32,7 @@ const MAX_UNSENT_BYTES = 8 * 2 ** 20;
 /** A home reports to at most this many keepers of the roster. */
 const MAX_WITNESSES = 16;
 const RETRY_MS = 5_000;
-/** A reported leaf takes about this much memory, besides three times the bytes of its report. */
+/** The memory that is charged for a reported leaf is this amount plus three times the size of its report. */
 const LEAF_BYTES = 2_048;
 
 export const isWitness = ({ record }: DirectoryEntry): boolean =>
@@ -138,8 +138,9 @@ export const reportHandler =
   };
 
 /**
- * Returns undefined for a refused leaf instead of throwing. This node can learn of a revocation before the home does,
- * and an error would drop all of that home's leaves.
+ * Verifies a leaf that a home has reported, and returns undefined if the leaf is not admitted. That can happen with an
+ * honest home, which may learn of a revocation later than this node. Throwing would end the home's stream of reports,
+ * and all its leaves would count as gone.
  */
 function leafOrNothing(prove: () => DirectoryEntry): DirectoryEntry | undefined {
   try {

@@ -187,7 +187,7 @@ export class Leaf {
     if (id === before) return;
     this.#releaseHome();
     this.#releaseHome = transport.hold(id, "home");
-    // The end of the connection tells the former home that the leaf has moved.
+    // Disconnect from the former home, which thereby learns that the leaf has moved.
     if (before !== undefined) transport.disconnect(before, CloseCode.idle);
     this.#admission.admitted(options.mesh);
     const peer = transport.peer(id);

@@ -1,6 +1,6 @@
 /**
- * A linked list of short-lived objects, in insertion order. A `Set` would cost more time than the rest of a request
- * (short-lived.ts). An object can be in only one list.
+ * A linked list of short-lived objects, in insertion order. It replaces a `Set`, which is slow if entries come and go
+ * with every request (short-lived.ts explains why). An object can be in only one list.
  */
 export interface Linked<T> {
   older: T | undefined;

@@ -11,8 +11,8 @@
 const MIB = 2 ** 20;
 const CHECK_MS = 20;
 /**
- * The fastest rate at which the process is assumed to grow. It decides how long the next check can wait, because each
- * check reads a file.
+ * The fastest rate at which the process's memory is assumed to grow. Each check reads a file, so the next check is
+ * postponed until memory could become scarce at this rate.
  */
 const GROWTH_BYTES_PER_MS = 8 * MIB;
 const MAX_CHECK_MS = 500;
@@ -43,8 +43,8 @@ const REST = 4;
 const marginOf = (limitBytes: number): number => Math.min(MARGIN * limitBytes, MAX_MARGIN_BYTES);
 
 /**
- * Returns the share of their full size that the pools may use. It is 1 until less than twice the margin is free, and
- * then falls.
+ * Returns the fraction of their full size that the memory pools may use. It is 1 while at least twice the safety margin
+ * (`MARGIN`) is free, and falls as free memory shrinks.
  */
 export function scaleFor(usedBytes: number, limitBytes: number): number {
   const margins = (limitBytes - usedBytes) / marginOf(limitBytes);

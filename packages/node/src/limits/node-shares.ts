@@ -28,7 +28,8 @@ export function createShares(budgetBytes: number, limitBytes: number): Shares {
   const clock: ShareClock = {
     nowMs: () => performance.now(),
     nextTurn: (run) => void setImmediate(run),
-    // A tick that is queued from a promise callback runs only after all pending promise callbacks.
+    // Runs `run` after all pending promise callbacks. `nextTick` has this effect only if it is called from a promise
+    // callback.
     afterWork: (run) => void RESOLVED.then(() => nextTick(run)),
     onWorkDone: (nowMs) => watch.check(nowMs),
   };

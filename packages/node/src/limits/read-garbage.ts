@@ -1,12 +1,12 @@
 /**
- * Triggers garbage collections during a table's long read, to free the receive buffers early.
+ * Triggers garbage collections while a table loads its topic, so that the network's receive buffers are freed early.
  *
- * These buffers wait in the read's window long enough to reach the old generation, so only a full collection frees
- * them. A table puts almost nothing on the heap, so V8 would start that collection only after 64 MiB of buffers. By
- * then the table's slabs lie between the buffers, and the allocator cannot return the memory to the system. For 100,000
- * values of 200 bytes, that adds 18 MB to the process.
+ * These buffers are queued long enough to reach V8's old generation, so only a full collection frees them. A table
+ * stores its values in large buffers (slabs) outside the heap, so V8 would start a full collection only after 64 MiB of
+ * buffers. By then, slabs and receive buffers are interleaved in memory, and the allocator cannot return the freed
+ * space to the system. For 100,000 values of 200 bytes, that adds 18 MB to the process.
  *
- * Owner: a node. Its tables count only the reads with which they catch up.
+ * Owner: a node. A table reports its bytes here only while it catches up.
  */
 import { getHeapStatistics } from "node:v8";
 

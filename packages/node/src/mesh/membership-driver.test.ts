@@ -23,7 +23,8 @@ beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
 
 /**
- * Simulates the return of a seed that both of the node's meshes try to reconnect to. The seed is a member of `mesh`.
+ * Simulates a node in two meshes whose seed was unreachable and now answers. Both meshes dial the seed, but the seed is
+ * a member only of `mesh`.
  */
 async function healed(mesh: string, prepare: (directory: Directory) => void = () => {}) {
   const peer = { id: SEED.id, hello: { mesh, topics: [topic(mesh, "member").topic] } } as unknown as PeerInfo;

@@ -235,9 +235,9 @@ export class MembershipDriver {
   }
 
   /**
-   * Whether a peer that is not in this mesh is merely a seed of another of this node's meshes, so that no warning is
-   * needed. This happens because a seed that never answered is remembered for all meshes. Returns false for a former
-   * member of this mesh.
+   * Whether a dialled peer that is not in this mesh is a seed of another of this node's meshes, in which case no
+   * warning is needed. A seed's mesh is unknown until the seed answers, so all of this node's meshes keep dialling a
+   * silent seed. Returns false for a former member of this mesh.
    */
   #isSeedOfAnother({ mesh }: Swarm, peer: string): boolean {
     const { topics, transport } = this.#options;

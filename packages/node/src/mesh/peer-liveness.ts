@@ -32,16 +32,19 @@ const PROBES = 2;
 const ANSWER_WITHIN_MS = 1_000;
 const LOOK_MS = 1_000;
 /**
- * A peer that no directory lists is disconnected after this many checks without a packet from it. That takes as long as
- * the mesh needs to declare a member dead. Counting checks instead of time keeps a stall of this node from looking like
- * silence.
+ * A peer that no directory lists is disconnected after this many checks in a row without a packet from it. Together the
+ * checks take four seconds, as long as the mesh needs to declare a member dead. Checks are counted instead of time, so
+ * that a stall of this process is not mistaken for silence of the peer.
  */
 const SILENT_LOOKS = 4;
 
 export class PeerLiveness {
   readonly #transport: Transport;
   readonly #doubted = new Set<string>();
-  /** The number of consecutive silent checks, for each peer that no mesh's failure detector watches. */
+  /**
+   * For each connected peer that no mesh's failure detector watches, the number of checks in a row that found no packet
+   * from it.
+   */
   readonly #strangers = new Map<string, number>();
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #timer: NodeJS.Timeout | undefined;
@@ -59,8 +62,8 @@ export class PeerLiveness {
   }
 
   /**
-   * Whether the peer has sent nothing for `SILENT_MS`. Time before `sinceMs` is not counted, which is useful if the
-   * caller has just begun to wait, or if this process has stalled.
+   * Whether the peer has sent nothing for `SILENT_MS`. Silence before `sinceMs` is ignored. A caller can thus measure
+   * from the moment at which it began to wait, or at which this process resumed after a stall.
    */
   isSilent(id: string, sinceMs: number = Number.NEGATIVE_INFINITY): boolean {
     // A node can call itself, without a connection.
@@ -73,7 +76,8 @@ export class PeerLiveness {
     if (!this.isSilent(id)) return true;
     const heardMs = this.#heardMs(id);
     await this.#transport.probe(id, SILENT_MS).catch(() => {});
-    // Any packet counts, because QUIC acknowledges the ping at once even if the peer's process is busy.
+    // Any packet from the peer proves that it is alive, even if the probe got no answer. QUIC acknowledges the probe at
+    // once, even while the peer's JavaScript is too busy to answer.
     return this.#heardMs(id) > heardMs;
   }
 

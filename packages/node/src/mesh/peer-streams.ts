@@ -154,7 +154,8 @@ export class PeerStreams {
   #write(lane: Lane, frame: LaneFrame): void {
     const bytes =
       frame.kind === "sync" ? frame.frame : frame.kind === "probe" ? encodeProbeFrame(frame.frame) : undefined;
-    // Only a sync has several frames. Any other frame is this node's last on the stream.
+    // A directory sync sends several frames. In every other exchange, this node sends one frame and then finishes its
+    // side of the stream.
     const isLast = frame.kind !== "sync";
     if (isLast) lane.isFinished = true;
     lane.written = lane.written.then(async (send) => {

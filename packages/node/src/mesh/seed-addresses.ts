@@ -71,7 +71,8 @@ export class SeedAddresses {
 
   async connect(id: string, options?: ConnectOptions): Promise<PeerInfo> {
     const failure = await this.#refresh(id);
-    // Fall back to the fixed addresses and the relay, because a seed that is reachable only by relay fails every check.
+    // If the seed has no host name, or none of its addresses has answered, dial its configured IP addresses and its
+    // relay. A seed that is reachable only by relay never answers at an address.
     const relay = this.#relays.get(id) ?? [];
     if (failure !== undefined || !this.#names.has(id))
       this.#transport.learnAddresses(id, [...(this.#fixed.get(id) ?? []), relay].flat());
@@ -92,7 +93,8 @@ export class SeedAddresses {
     if (names.length === 0 || transport.isConnected(id)) return undefined;
     const found = await allSettled(names.map((name) => lookUpSockets(name, this.#lookUp)));
     const named = found.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
-    // Check the fixed addresses too, because another node may have taken them over.
+    // The configured IP addresses are checked like those from the lookup, because another node may be using them by
+    // now.
     const addresses = [...new Set([...named, ...(this.#fixed.get(id) ?? [])])];
     if (named.length === 0) {
       const why = found.map((result) => (result.status === "rejected" ? textOf(result.reason) : "no address"));

@@ -166,11 +166,17 @@ const TOGETHER_MS = 5;
 export class WakeTimer {
   readonly #wake: () => void;
   readonly #first: WakeTimer | undefined;
-  /** A program's call may set the timer, but the timer must not run in that call's async context. */
+  /**
+   * The timer is created in this async context. A call of the user's program can cause the timer to be set, and the
+   * timer must not inherit that call's context.
+   */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #timer: NodeJS.Timeout | undefined;
   #armedForMs = Number.POSITIVE_INFINITY;
-  /** The time that was asked for. `#armedForMs` may be later. */
+  /**
+   * The wake-up time that the protocol requested. `#armedForMs` is later if the timer was postponed to coincide with
+   * another mesh's timer.
+   */
   #askedForMs = Number.POSITIVE_INFINITY;
   #isStopped = false;
 
@@ -199,8 +205,8 @@ export class WakeTimer {
   }
 
   /**
-   * Delays a routine check towards the first mesh's next check. A time that is a whole second away is assumed to be a
-   * routine check. All other times are returned unchanged.
+   * Postpones this mesh's routine liveness check a little, so that it gradually coincides with the check of the node's
+   * first mesh. `atMs` is treated as a routine check if it is one second away. Any other time is returned unchanged.
    */
   #meeting(atMs: number, nowMs: number): number {
     const firstMs = this.#first === undefined ? Number.POSITIVE_INFINITY : this.#first.#armedForMs;

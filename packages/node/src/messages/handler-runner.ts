@@ -165,8 +165,8 @@ export class HandlerRunner {
  * The request object that a handler receives. Its `signal` is created only when the handler reads it, because creating
  * a signal takes longer than all other fields together.
  *
- * All requests share one getter function, because a getter in an object literal would take a tenth of a request's time.
- * The getter is an own property, so that a copy such as `{ ...request }` has a signal too.
+ * All requests share one getter function for `signal`, because creating a new getter for each request would take a
+ * tenth of a request's time. The getter is an own property, so that a copy such as `{ ...request }` has a signal too.
  */
 class IncomingCall implements IncomingRequest {
   readonly operation: string;
@@ -203,8 +203,8 @@ class IncomingCall implements IncomingRequest {
 }
 
 /**
- * Describes a caller from a linked mesh. It gets no `type`, because handlers trust that field, and the other authority
- * can assign any type.
+ * Describes a caller from a linked mesh. The result has no `type`. Handlers use that field for access checks, and the
+ * linked mesh's authority can give its nodes any type.
  */
 function guestCaller(id: string, guest: LinkedPeer, hello: Hello | undefined): IncomingRequest["from"] {
   const { mesh } = guest;

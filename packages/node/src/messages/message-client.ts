@@ -8,7 +8,10 @@ import { type Deadline, within } from "../timers/shared-timer.js";
 
 export class MessageClient {
   readonly #transport: Transport;
-  /** The stream to each peer. An open stream replaces its promise, so that messages need not await it. */
+  /**
+   * The stream to each peer, or a promise while the stream is being opened. The promise is then replaced by the stream,
+   * so that later messages avoid an `await`.
+   */
   readonly #streams = new Map<string, FramedWriter | Promise<FramedWriter>>();
 
   constructor(transport: Transport) {

@@ -9,7 +9,10 @@ import type { InboundStream } from "@meshwork/transport";
 import type { HandlerRunner } from "./handler-runner.js";
 import { RunningHandlers } from "./running-handlers.js";
 
-/** The initial value of `remainingMs()` for a one-way message. Handlers use it as the timeout of their own requests. */
+/**
+ * A one-way message has no deadline, so `remainingMs()` counts down from this value. Handlers can thus always pass
+ * `remainingMs()` as the timeout of their own requests.
+ */
 const NOMINAL_DEADLINE_MS = 5_000;
 
 export class MessageServer {

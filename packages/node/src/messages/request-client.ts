@@ -112,7 +112,10 @@ class RequestStream {
 
 export class RequestClient {
   readonly #transport: Transport;
-  /** The shared stream to each peer. An open stream replaces its promise, so that requests need not await it. */
+  /**
+   * The shared stream to each peer, or a promise while the stream is being opened. The promise is then replaced by the
+   * stream, so that later requests avoid an `await`.
+   */
   readonly #shared = new Map<string, RequestStream | Promise<RequestStream>>();
   /** Shared streams are opened in this context, so that they do not retain the first caller's AsyncLocalStorage. */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();

@@ -15,8 +15,8 @@ import { ShortLived } from "./short-lived.js";
 
 const MAX_DEADLINE_MS = 3_600_000;
 /**
- * Above this many running requests on a stream, the server yields before it starts each further request. Short handlers
- * can then finish, so a burst of them does not count as overload.
+ * If this many requests of one stream are running, the server lets pending promises run before it starts the next
+ * request. Short handlers then finish and free their slots, so a burst of short requests is not refused as overload.
  */
 const STARTED_AT_ONCE = 256;
 

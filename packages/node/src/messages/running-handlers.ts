@@ -20,7 +20,10 @@ import { type Limit, SharedTimer } from "../timers/shared-timer.js";
  * is abandoned.
  */
 const MAX_RUNS = 2 * POOLS.requests.total;
-/** A body of up to this size is covered by its handler's slot, and does not count towards the peer's memory share. */
+/**
+ * A request body of up to this size is not charged to the peer's memory share. The limit on the peer's running handlers
+ * already bounds the memory for such bodies.
+ */
 const SHORT_BODY_BYTES = 2 * 1024;
 const LINGER_MS = 60_000;
 const RETRY_MS = 100;
@@ -73,7 +76,8 @@ export class RunningHandlers {
         this.#retry ??= setTimeout(() => this.#wake(), RETRY_MS).unref();
       });
     }
-    // Take the slot without a further await, because other callers wait for it too.
+    // Take the slot in the same turn as the check above. After another `await`, a different waiting caller could have
+    // taken it.
     return this.#closing ? undefined : this.start(peer, deadlineMs, bodyBytes);
   }
 

@@ -29,7 +29,8 @@ test.each([
   ],
   ["unknown", [["198.51.100.1:7000", A]]],
   ["unknown", []],
-  // Two members on one machine prove nothing, because the router may choose a port for each IP address.
+  // Both members see the same public port, but they have the same IP address. The router might use another port for
+  // another destination address, so the kind of NAT stays unknown.
   [
     "unknown",
     [

@@ -106,13 +106,15 @@ export function translationOf(
 ): AddressTranslation {
   const ports = new Set(bound.map(portOf));
   const isOwn = ({ seenAt }: Sighting) => own.includes(ipOf(seenAt)) && ports.has(portOf(seenAt));
-  // Members on this side of the router see the machine's own address.
+  // Ignore members that see this machine's own address. They are on the same side of the router, and reveal nothing
+  // about its NAT.
   const translated = sightings.filter((sighting) => !isOwn(sighting));
   if (translated.length === 0) return sightings.length > 0 ? "none" : "unknown";
   const pairs = translated.flatMap((one, index) => translated.slice(index + 1).map((other) => [one, other] as const));
   const behindOneAddress = pairs.filter(([one, other]) => ipOf(one.seenAt) === ipOf(other.seenAt));
   if (behindOneAddress.some(([one, other]) => one.seenAt !== other.seenAt)) return "port-per-destination";
-  // Some routers choose a port for each IP address, so two members on one machine do not suffice.
+  // Some routers use one public port per destination IP address. Equal ports therefore prove `same-port` only if the
+  // two members that saw them have different IP addresses.
   return behindOneAddress.some(([one, other]) => !one.by.some((ip) => other.by.includes(ip))) ? "same-port" : "unknown";
 }
 

@@ -16,7 +16,10 @@ const MAX_PEERS = 8;
 const ASK_AGAIN_MS = 60_000;
 
 export interface ObservedAddressesOptions {
-  /** Asks a peer at which address it sees this node. Empty if there is no direct path. Rejects if the peer cannot be asked yet. */
+  /**
+   * Asks a peer at which address it sees this node. Resolves with an empty string if there is no direct path. Rejects
+   * if the peer cannot be asked yet.
+   */
   readonly ask: (peerId: string) => Promise<string>;
   /** Peers with a direct connection, and whether this node joined through them. */
   readonly peers: () => readonly { readonly id: string; readonly isSeed: boolean }[];

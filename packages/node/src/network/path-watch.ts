@@ -41,7 +41,7 @@ export class PathWatch {
    */
   lookAt(id: string): void {
     const path = this.#transport.peer(id)?.path;
-    // A neighbour without a connection is about to be connected again, or dropped.
+    // Skip a neighbour that has no connection. It will soon be reconnected or stop being a neighbour.
     if (path === undefined) return;
     const relay = path.kind === "relay" ? path.address : "";
     const before = this.#relays.get(id);

@@ -30,7 +30,7 @@ export interface RelayChoiceOptions {
   readonly isAllowed: () => boolean;
   /** Pings a relay, and resolves with whether it answered. */
   readonly answers: (url: string) => Promise<boolean>;
-  /** Called with the relays that do not answer, after each round of pings that finds any. */
+  /** Called after each round of pings in which some relays did not answer, with the URLs of these relays. */
   readonly onSilent: (urls: ReadonlySet<string>) => void;
   readonly onHomeChanged: () => void;
 }
@@ -103,14 +103,15 @@ export class RelayChoice {
   }
 
   /**
-   * Returns the relays to use. Current relays stay while they are candidates, so that the choice does not change with
-   * the order of the records.
+   * Returns the relays to use. A relay that is in use is kept as long as it answers and a seed or member names it, so
+   * that the choice stays stable while members come and go.
    */
   #choose(): string[] {
     const { configured, own, ofSeeds, ofMembers } = this.#options;
     const isAlive = (url: string) => !this.#health.isSilent(url);
     if (configured !== undefined) return configured.filter(isAlive).slice(0, MAX_RELAYS);
-    // A node that serves a relay uses no other. Its record then always names the relay, so that others can move to it.
+    // A node that runs a relay uses only that relay. Its record then always names the relay, which is how other members
+    // learn that the relay exists.
     const ownUrls = [...own().keys()];
     if (ownUrls.length > 0) return ownUrls.slice(0, MAX_RELAYS);
     const counts = new Map<string, number>();

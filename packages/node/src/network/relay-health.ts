@@ -3,7 +3,7 @@
  * the relays as soon as a member is suspected or dead, and keeps pinging silent relays until they answer.
  *
  * If no relay answers, the fault is probably in this node's own network. `isSilent` is then false for all relays, so
- * that the node keeps them.
+ * that the node does not drop them all.
  *
  * Owner: RelayChoice. Bounds: one round of pings at a time, to at most `MAX_ASKED` relays.
  */

@@ -57,8 +57,8 @@ const PSEUDO_NAMES: ReadonlySet<string> = new Set(Object.values(PSEUDO));
 const QUIET_MAX_MS = 20_000;
 
 /**
- * The duration of a whole `mesh.profile` call. Before the profile, counters are
- * read without the sampler for an equally long time, but for 20 s at most.
+ * Returns how long a whole `mesh.profile` call takes. Before it samples for `durationMs`, the node measures its normal
+ * load for an equally long time, but for 20 s at most.
  */
 export function profileTakesMs(durationMs: number): number {
   return Math.min(durationMs, QUIET_MAX_MS) + durationMs;
@@ -136,9 +136,10 @@ export function summarise(profile: CpuProfile, maxFunctions = 20): ProfileSummar
 }
 
 /**
- * The share of a process's CPU time that a profile does not show: native code and system calls of the main thread, and
- * all other threads. The CPU time comes from a window without the sampler, because sampling costs an idle node more CPU
- * than its own work. This assumes that both windows had the same load. Returns null if the process used no CPU.
+ * Returns the share of a process's CPU time that a profile does not show: native code and system calls of the main
+ * thread, and all other threads. The total CPU time is taken from `quiet`, a period before the profile, because
+ * sampling itself uses more CPU than an idle node does. This assumes that the load was the same in both periods.
+ * Returns null if the process used no CPU.
  */
 export function unseenCpuShare(
   quiet: { readonly cpuMs: number; readonly durationMs: number },
@@ -147,7 +148,8 @@ export function unseenCpuShare(
   if (quiet.cpuMs <= 0 || quiet.durationMs <= 0 || durationMs <= 0) return null;
   const cpuCores = quiet.cpuMs / quiet.durationMs;
   const seenCores = (jsMs + gcMs) / durationMs;
-  // Samples measure wall time. A main thread that waited for a core can therefore seem to have used more CPU than the process.
+  // Clamp the result to the range from 0 to 1. Samples measure wall time, so a main thread that had to wait for a core
+  // can seem to have used more CPU than the whole process.
   return Math.min(1, Math.max(0, 1 - seenCores / cpuCores));
 }
 
@@ -176,7 +178,8 @@ function selfTimes({ samples, timeDeltas, startTime, endTime }: CpuProfile): Map
   const selfUs = new Map<number, number>();
   const beforeLastUs = timeDeltas.reduce((sum, delta) => sum + delta, 0);
   for (const [index, id] of samples.entries()) {
-    // V8 sometimes records two samples in the wrong order. The negative delta then corrects the sample before, which was counted for too long.
+    // A delta can be negative, because V8 sometimes records two samples in the wrong order. It is added anyway, since
+    // the preceding delta is too large by the same amount.
     const us = timeDeltas[index + 1] ?? Math.max(0, endTime - startTime - beforeLastUs);
     selfUs.set(id, (selfUs.get(id) ?? 0) + us);
   }

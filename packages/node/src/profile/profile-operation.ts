@@ -35,7 +35,8 @@ export function profileHandler(
   profiling?: NodeOptions["profiling"],
 ): Handler {
   return async ({ from, body, signal }) => {
-    // Check the advertised addresses too, because a container or router may forward a port.
+    // A node that listens on loopback may still be reachable from outside through a forwarded port, so its advertised
+    // addresses must be loopback addresses too.
     const isLocal = () => [...transport.boundAddresses(), ...node.addresses].every(isLoopback);
     if ((profiling ?? (isLocal() ? "mesh" : "off")) === "off")
       throw new MeshError("MESH_E_REFUSED", "profiling is disabled on this node (MESH_PROFILING)");

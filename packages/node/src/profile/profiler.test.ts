@@ -42,8 +42,8 @@ const orderOf = (from: string, durationMs = 300, signal = new AbortController().
 });
 
 /**
- * Burns CPU time by recursion. Newer V8 versions can optimise a running loop before the profile begins, and then charge
- * its time to the caller.
+ * Burns CPU time by recursion instead of a loop. Newer V8 versions may optimise a loop in a way that attributes its
+ * time to the calling function, so the test would not find this function in the profile.
  */
 function burnInHere(n: number): number {
   return n < 2 ? n : burnInHere(n - 1) + burnInHere(n - 2);
@@ -66,8 +66,8 @@ async function untilNextMs(): Promise<number> {
 }
 
 test("profiles are taken one at a time with a pause, and show the busiest function and the traffic in the meantime", async () => {
-  // Another test file may have just profiled this process. If not, the first call starts a pause, and the second call
-  // measures it.
+  // Wait until the pause after the last profile is over, because another test file may have just profiled this process.
+  // If there is no pause, the first call's own aborted profile starts one, and the second call returns its length.
   const waitMs = (await untilNextMs()) || (await untilNextMs());
   // A timer can fire a little early.
   for (const atMs = performance.now() + waitMs; performance.now() < atMs; ) await sleep(atMs - performance.now());

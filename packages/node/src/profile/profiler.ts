@@ -99,7 +99,10 @@ function framesBetween(before: NodeStats["frames"], after: NodeStats["frames"]):
   );
 }
 
-/** Runs `work` while the sampler runs, so that the sampler's thread appears in both readings of the counters. */
+/**
+ * Runs `work` while the sampling profiler is on. `work` reads the threads' counters at its start and its end, so both
+ * readings include the profiler's own thread.
+ */
 async function whileSampling(
   work: () => Promise<ProfileWindow>,
 ): Promise<{ readonly window: ProfileWindow; readonly profile: CpuProfile }> {

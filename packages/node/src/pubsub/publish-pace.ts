@@ -6,7 +6,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { MeshError } from "@meshwork/protocol";
 
 const BYTES_PER_MS = 4_096;
-/** The allowed burst, as time at the normal rate. It amounts to a quarter of a connection's queue. */
+/**
+ * A publisher may send this many milliseconds' worth of bytes in one burst. That fills a quarter of a connection's send
+ * queue.
+ */
 const BURST_MS = 64;
 const MAX_WAIT_MS = 5_000;
 

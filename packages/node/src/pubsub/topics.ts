@@ -237,8 +237,8 @@ export class Topics {
   }
 
   /**
-   * Passes a message to the listeners. Returns false for duplicates and forgeries. `author` is the sender if it is
-   * already proven, which saves the signature check.
+   * Passes a message to the listeners. Returns false for duplicates and forgeries. If the publisher's id is already
+   * proven, e.g. by the connection, pass it as `author` to skip the signature check.
    */
   received(key: string, content: Uint8Array, author?: string): boolean {
     const published = readPublished(content);

@@ -95,7 +95,8 @@ export class RelayClients {
     if (standing !== "stranger") return this.#all.size < this.#limits.maxMembers;
     const strangers = [...this.#all].filter(({ id }) => this.#standingOf(id) === "stranger");
     if (strangers.length < this.#limits.maxStrangers) return true;
-    // Evict the oldest stranger, which has had the most time to redeem its ticket.
+    // Make room by evicting the oldest client that is not a member. Such clients connect only to redeem a ticket, and
+    // the oldest has had the most time to do so.
     strangers[0]?.socket.terminate();
     return true;
   }

@@ -77,8 +77,8 @@ export function provenId(message: Buffer, challenge: Uint8Array): string | undef
 
 /**
  * Rewrites a frame in place for its destination, by replacing the destination's id with the source's id. Returns the
- * destination and the frame. Returns undefined if the frame carries no datagrams, because a client that receives an
- * invalid frame disconnects from the relay.
+ * destination and the frame. Returns undefined if the frame carries no datagrams. Such a frame must not be forwarded,
+ * because its receiver would disconnect from the relay.
  */
 export function forward(message: Buffer, source: Uint8Array) {
   const type = message[0];

@@ -79,8 +79,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   const resolved = resolveOptions(options, env);
   checkLeafOptions(resolved);
   const { isLeaf, archive } = resolved;
-  // Only a keeper opens the bucket. Another node may have inherited a keeper's variables without the right to read its
-  // key file.
+  // Open the archive's bucket only if this node keeps topics. Other nodes may share a keeper's environment variables,
+  // but lack permission to read the bucket's key file.
   const bucket = archive && resolved.keep.size > 0 ? openBucket(archive, resolved.dataDir) : undefined;
   let identify: (self?: { readonly id: string; readonly name: string }) => void = () => {};
   const identified = new Promise<Parameters<typeof identify>[0]>((resolve) => {
@@ -112,7 +112,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   try {
     const keyPath = resolved.secretKeyFile ?? join(resolved.dataDir, "identity.json");
     const minted = resolved.secretKeyFile === undefined && !isReadable(keyPath);
-    // Read the sockets file before taking the lock, which may reuse that file on a full disk.
+    // Read `sockets.json` before taking the lock. If the disk is full, `takeLock` may turn that file into the lock
+    // file.
     const sockets = lastSockets(resolved.dataDir);
     const identity: Identity = await boot.step(
       minted ? SPAN.bootIdentityMinted : SPAN.bootIdentityLoaded,
@@ -138,8 +139,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
         hooks.bindEndpoint?.(identity.id) ??
         (await bindIrohEndpoint({
           secretKey: identity.secretKey,
-          // Accept these protocols from the start, because peers may already dial. A peer that was refused would
-          // conclude that this node runs plain iroh-gossip instead of meshwork.
+          // Accept meshwork's protocols (ALPNs) from the start, because peers may dial before the boot is complete. If
+          // a peer's dial were refused, the peer would conclude that this node runs plain iroh-gossip.
           alpns: [ALPN_MESHWORK, ALPN_LEAF],
           leafKeepAliveMs: isLeaf ? resolved.keepAliveMs : undefined,
           relays: usesRelays(resolved.bind, resolved.network),

@@ -87,7 +87,8 @@ function ownDescription(
       ...labels.current,
       readsIncrements: true,
       ...(credential !== undefined && (labels.current.keeps?.length ?? 0) > 0 && { takesLeaves: true }),
-      // Only a mesh with an authority can have links, and therefore guests.
+      // A node can admit guests only if its mesh has an authority, because only such a mesh can be linked to other
+      // meshes.
       ...(admissions.of(options.mesh) !== undefined && { admitsGuests: true }),
       ...(relayUrl !== undefined && options.network.relay !== undefined && { servesRelay: true }),
     };

@@ -36,7 +36,10 @@ const MAX_DISCOVERED = 4;
 /** How long after startup discovery may need to find the existing members. */
 const DISCOVERED_MS = 5_000;
 
-/** Sizes that earlier versions reported. Programs may read them, but these collections no longer exist. */
+/**
+ * Earlier versions reported the sizes of these collections, which no longer exist. They are still reported as 0,
+ * because programs may read them.
+ */
 const RETIRED_SIZES = {
   localHealth: 0,
   floodsUnheard: 0,

@@ -65,7 +65,8 @@ describe("A node that closes", () => {
     const { shop, reply, finish } = await startPacking();
     const timers = vi.spyOn(globalThis, "setTimeout");
     const closed = shop.close();
-    // Earlier steps of closing have already used a part of the hour.
+    // The node waits for its handlers for slightly less than `drainMs` (one hour), because earlier steps of closing
+    // count towards that time.
     const isAboutAnHour = (ms = 0) => ms > HOUR_MS - 60_000 && ms <= HOUR_MS;
     await expect.poll(() => timers.mock.calls.some(([, delayMs]) => isAboutAnHour(delayMs))).toBe(true);
     timers.mockRestore();

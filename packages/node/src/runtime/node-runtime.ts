@@ -347,8 +347,8 @@ export class NodeRuntime implements MeshNode {
   }
 
   /**
-   * Rejects an append. If the node is closing, the rejection waits until it has closed, because an unhandled rejection
-   * could end the process too early.
+   * Rejects an append. If the node is closing, the rejection is delayed until the node has closed. An unhandled
+   * rejection would otherwise end the process in the middle of the shutdown.
    */
   #appendFailed(error: unknown, reject: (error: unknown) => void): void {
     if (this.#isDrained) void this.closed.then(() => reject(error));
@@ -489,8 +489,8 @@ export class NodeRuntime implements MeshNode {
   async #close(reason: string, drainMs: number): Promise<void> {
     const { telemetry, transport, identity, spool } = this.#parts;
     const startedAtMs = performance.now();
-    // First drain the groups and the attached components, such as the HTTP server, which external clients need to
-    // finish their jobs.
+    // First let the groups and the attached components, such as the HTTP server, finish their work in progress. These
+    // components close only afterwards, because external clients need them to finish their jobs.
     if (this.#attached.length > 0)
       await allSettled([
         this.events.groups.close(drainMs),
@@ -529,7 +529,8 @@ export class NodeRuntime implements MeshNode {
     await attachedClosed;
     identity.release();
     this.#stopLog();
-    // End waiting calls last, because their rejection can end a program that awaits `joined` at its top level.
+    // Reject waiting calls such as `joined` only now, when all else is closed. An unhandled rejection ends the process,
+    // and would otherwise cut the shutdown short.
     for (const end of [...this.#onClosing]) end();
     this.#resolveClosed();
   }

@@ -11,7 +11,10 @@ const LIBRARY = pathToFileURL(join(fileURLToPath(import.meta.url), "../../../dis
 const directory = mkdtempSync(join(tmpdir(), "meshwork-several-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Reports each warning, and how each node has closed. The first node closes at once, and the second after its handler has ended. */
+/**
+ * A program that prints each warning, and how each of its two nodes has closed. The first node closes at once, and the
+ * second after its handler has ended.
+ */
 const PROGRAM = `
 import { startNode, stopOnSignals } from ${JSON.stringify(LIBRARY)};
 let count = 0;

@@ -53,10 +53,11 @@ export class LoopDelay {
     const { count } = histogram;
     const msOf = (ns: number) => (count === 0 ? 0 : ns / 1e6);
     if (count === 0 && passedMs < 3 * RESOLUTION_MS) return undefined;
-    // Estimate the time that the histogram has missed: the tick that is overdue now, and the first tick after a reset.
+    // The histogram records the intervals between the ticks of a timer. It misses the first interval after a reset, and
+    // the interval that is still running. Estimate that time, because a stall may be hidden in it.
     const openMs = passedMs - count * msOf(histogram.mean) - RESOLUTION_MS;
-    // A long stall is only one sample, but stands for many missed ticks. Their 99th percentile is the stall minus 1 %
-    // of the period.
+    // A long stall yields only one sample, so the histogram's 99th percentile can miss it. Had every missed tick been
+    // recorded, that percentile would be the stall's length minus 1 % of the measured time.
     const longestMs = Math.max(msOf(histogram.max), openMs) - passedMs / 100;
     // The histogram records the whole time between two ticks. Only the part above the resolution is delay.
     const p99Ms = Math.max(0, Math.max(msOf(histogram.percentile(99)), longestMs) - RESOLUTION_MS);

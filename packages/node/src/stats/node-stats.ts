@@ -63,8 +63,9 @@ export class NodeStatsSource {
   }
 
   /**
-   * Starts or stops measuring the delay for subscribers. Stopping is deferred, because a blocked node loses its
-   * subscribers, which should learn of the stall when they return.
+   * Starts or stops measuring the event loop's delay for stats subscribers. The measurement continues for
+   * `UNWATCHED_MS` after the last subscriber has gone. A long stall disconnects the subscribers, and they should still
+   * learn of that stall when they return.
    */
   watched(watched: boolean): void {
     clearTimeout(this.#unwatched);

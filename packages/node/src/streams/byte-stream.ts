@@ -31,8 +31,8 @@ export const BUFFER_BYTES = 512 * 1024;
  */
 const SHORT_BYTES = 4 * 1024;
 /**
- * Chunks below this size are joined if they arrive together. Their objects take more memory than their bytes, but
- * buffer limits count only bytes.
+ * Chunks below this size are joined if they arrive together. Each Buffer object takes more memory than such a chunk's
+ * data, so many tiny chunks would use far more memory than the buffer's limit, which counts only data.
  */
 const TINY_BYTES = 256;
 /**
@@ -40,7 +40,10 @@ const TINY_BYTES = 256;
  * peer stopped reading.
  */
 const REASON_MS = 1_000;
-/** After a caller has read the whole answer, it counts as done once it has written nothing for this long. */
+/**
+ * If the side that opened the stream has read the whole answer and then writes nothing for this long, its side of the
+ * stream is closed automatically.
+ */
 const QUIET_MS = 1_000;
 
 export interface ByteStreamOptions extends StreamEnd {
@@ -113,8 +116,8 @@ export class ByteStream extends Duplex {
       clearTimeout(quiet);
       quiet = setTimeout(end, QUIET_MS).unref();
     };
-    // A `drain` listener means that the program may still be writing, from a loop or from `pipeline` with a generator.
-    // In that case, wait until the writes stop.
+    // When the whole answer has been read, close this side. If there is a `drain` listener, the program may still be
+    // writing from a loop or a `pipeline`, so wait until the writes stop.
     this.once("end", () => {
       if (this.listenerCount("drain") > 0) this.#onWritten();
       else end();
@@ -124,8 +127,9 @@ export class ByteStream extends Duplex {
   }
 
   /**
-   * Ignores errors once the program has ended its side, and has read the whole answer or wants none. The peer can still
-   * fail then. `pipeline` and loops have removed their listeners, so the error would end the process.
+   * Ignores further errors once the program is done with the stream: it has ended its side, and has either read the
+   * whole answer or never started reading. By then, `pipeline` and `for await` have removed their error listeners, so a
+   * late failure of the peer would crash the process.
    */
   #ignoreLaterErrors(): void {
     const isUnread = this.readableFlowing === null && this.listenerCount("readable") === 0;
@@ -171,7 +175,8 @@ export class ByteStream extends Duplex {
       return undefined;
     }
     if (this.push(this.#tinyBytes === 0 ? chunk : this.#joined(chunk))) return undefined;
-    // Stop waiting for the peer's `received` frame, because it may be stuck behind data that the program never reads.
+    // The read buffer is full. If `finish` is waiting for the peer's `received` frame, emit it now, because that frame
+    // may be stuck behind data that the program never reads.
     this.#finished();
     return new Promise<void>((resolve) => (this.#wanted = resolve));
   }

@@ -157,7 +157,8 @@ export class ByteStreams {
 
   async #accept(stream: InboundStream, share: Share): Promise<void> {
     const opened = await this.#opened(stream);
-    // End a refused stream in both directions, or the peer could keep it open without using a slot.
+    // Also stop the receiving side of a refused stream. The peer could otherwise keep the stream open, although it
+    // counts towards none of the peer's limits.
     if (opened === undefined) return stream.recv.stop(0);
     const { handler, request, send } = opened;
     const { operation, body } = request;
@@ -177,7 +178,8 @@ export class ByteStreams {
       await this.#refuse(send, { outcome: "refused", message: "the node is closing" });
       return stream.recv.stop(0);
     }
-    // Nothing may be awaited between this answer and the handler, or a closing node would not wait for the stream.
+    // Do not await anything between this answer and the call of `#serve`, which registers the stream. If the node began
+    // to close in between, it would not wait for a stream that it has already accepted.
     send.tryWrite(encodeReply({ requestId: OPENING_ID, outcome: "ok" }));
     await this.#serve(handler, stream, request, send, share);
   }
@@ -243,7 +245,8 @@ export class ByteStreams {
       // A handler that gives up because its node closes has not failed.
       const { signal } = stream.interruption;
       if (signal.aborted && isAbort(error, signal)) stream.destroy(signal.reason);
-      // Do not report an error that the broken stream itself may have caused.
+      // Report the handler's error only if the stream is still intact. Otherwise the error is probably just a
+      // consequence of the broken stream.
       if (!stream.destroyed && !isRefusal(error)) onFailed(operation, from, error);
       stream.destroy(asError(error));
     };

@@ -33,8 +33,8 @@ export class OpenStreams {
   }
 
   /**
-   * Tracks a stream with a single listener, which also calls `onClosed`. Programs add their own listeners, and Node
-   * warns above ten.
+   * Tracks a stream, and calls `onClosed` when it closes. One `close` listener does both, because programs add
+   * listeners of their own and Node warns if there are more than ten.
    */
   add(stream: ByteStream, about: About, onClosed: () => void): void {
     const sinceMs = performance.now();

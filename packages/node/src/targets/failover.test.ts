@@ -83,7 +83,8 @@ test("A node that chose itself runs a slow request once", async () => {
   let runs = 0;
   const slow = async () => {
     runs++;
-    // The handler takes longer than a node may be silent.
+    // The handler takes longer than `SILENT_MS`, after which a silent node is replaced by another. A node that calls
+    // itself sends no packets, but must not be considered silent.
     await sleep(SILENT_MS + 500);
     return "done";
   };
@@ -179,7 +180,8 @@ test("A node that crashed while it ran a job is replaced once", async () => {
     liveness: livenessOf((id) => (id === "a" ? undefined : performance.now())),
   });
   await expect.poll(() => [...asked.keys()]).toEqual(["a", "b"]);
-  // The first node's death becomes known only now.
+  // Node `a` fell silent, so the request already went to `b`. When the attempt at `a` now fails, the request must not
+  // also go to `c`.
   asked.get("a")!.reject(new MeshError("MESH_E_UNREACHABLE", "gone", { mayHaveRun: true }));
   await sleep(50);
   expect([...asked.keys()]).toEqual(["a", "b"]);

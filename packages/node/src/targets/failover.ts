@@ -3,8 +3,8 @@
  *
  * - If a node has certainly not seen the request, the next one gets it. This applies if the node is not connected, has
  *   no handler, is overloaded or is closing.
- * - An idempotent request also goes to the next node if the last one may have run it and is gone, or falls silent. The
- *   first answer wins.
+ * - If a node dies or falls silent after receiving the request, it may already have run it. Only an idempotent request
+ *   then goes to the next node, and the first answer wins.
  *
  * Owner: the call. Bound: one attempt for each node.
  */
@@ -41,7 +41,10 @@ export function withFailover<T, N extends { readonly id: string }>(options: Fail
   const { first, next, ask, isIdempotent, liveness, signal } = options;
   const tried = new Set<string>();
   const running = new Set<AbortController>();
-  /** The newest attempt. Only its failure starts a further attempt, because older attempts already have a successor. */
+  /**
+   * The newest attempt. Only its failure makes the request go to a further node, because each older attempt has already
+   * been replaced by another.
+   */
   let newest: AbortController | undefined;
   return new Promise((resolve, reject) => {
     begin(first);

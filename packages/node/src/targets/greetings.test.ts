@@ -187,7 +187,7 @@ test("the others hear at once that a linked site has got another address", async
   callFrom(1, "10.0.0.1:1");
   callFrom(1, "10.0.0.9:1");
   expect(addresses()).toEqual(["10.0.0.1:1", "10.0.0.9:1"]);
-  // Calls that alternate between several nodes are not broadcast at once.
+  // A call from another node of the same mesh is not broadcast within 10 s of the last broadcast.
   callFrom(2, "10.0.0.8:1");
   expect(addresses()).toEqual([]);
   await vi.advanceTimersByTimeAsync(10_000);

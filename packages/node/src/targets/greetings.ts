@@ -28,8 +28,8 @@ import type { RemoteMeshes } from "./remote-meshes.js";
 const SOON_MS = 500;
 const EVERY_MS = 60_000;
 /**
- * A disconnected node of a linked mesh counts as gone after this time. If it were alive, it would have connected about
- * once a minute.
+ * A node of a linked mesh counts as gone if it is not connected and has not called for this long. A live node calls
+ * about once a minute to announce its address.
  */
 const GONE_MS = 4 * EVERY_MS;
 /** The minimum time between two broadcasts about a linked mesh whose nodes call from different hosts. */
@@ -111,7 +111,8 @@ export class Greetings {
     this.#isBusy = true;
     this.#serial = own?.document?.serial;
     for (const mesh of this.#callers.keys()) this.#tell(mesh);
-    // Links to a backbone, which have a `pass`, need no greeting, because a backbone never calls.
+    // Connect to each linked mesh that may call this node, so that it learns this node's address. Skip links to a
+    // backbone (those with a `pass`), because a backbone never calls.
     const isOffered = (offers: readonly string[]) =>
       offeredTypes(offers).includes(this.#type) ||
       offeredTopics(offers).some((topic) => keepsTopic(this.#keeps, topic));

@@ -48,7 +48,10 @@ import { RemoteAnswers, type RemoteNode } from "./remote-answers.js";
 
 /** How many nodes of a mesh are remembered for later searches, besides its contacts. */
 const MAX_HELPERS = 16;
-/** How many recent callers are asked before the contacts, whose addresses may be outdated. */
+/**
+ * A search in another mesh first queries up to this many nodes that have recently called from that mesh. The configured
+ * contacts come later, because their addresses may be outdated.
+ */
 const MAX_BEFORE_CONTACTS = 2;
 const MAX_MESHES = 1_000;
 /**
@@ -126,7 +129,8 @@ export class RemoteMeshes {
   callable(): readonly CallableMesh[] {
     const { topics, admissions } = this.#options;
     const contacts = this.#contacts();
-    // Only meshes with `homes` were found through the backbone. The other entries remain from links that have ended.
+    // `#known` has entries for meshes that were found through the backbone, which have `homes`, and leftovers from
+    // links that have ended. List only the former.
     const called = [...this.#known].filter(
       ([mesh, { calledAtMs, homes }]) => calledAtMs !== undefined && homes.length > 0 && !contacts.has(mesh),
     );
@@ -154,7 +158,7 @@ export class RemoteMeshes {
 
   /** Finds a matching node in another mesh, connects to it, and returns it. */
   async select(mesh: string, filter: MemberFilter): Promise<RemoteNode> {
-    // A link may have ended since the last answer.
+    // Check that the mesh can still be called before using a cached answer, because its link may have ended since.
     if (!this.#contacts().has(mesh) && this.#backbone === undefined) throw this.#unknownMesh(mesh);
     const remembered = this.#answers.get(questionOf(mesh, filter));
     if (remembered.length > 0) {
@@ -245,12 +249,14 @@ export class RemoteMeshes {
     hasOthers = false,
   ): Promise<void> {
     const { transport, liveness } = this.#options;
-    // Check the connection, because gossip does not report deaths in other meshes.
+    // Check that an existing connection is still alive. This node receives no gossip from the other mesh, so nobody
+    // tells it if the peer has died.
     const isAlive = transport.isConnected(id) && (await liveness.isAlive(id));
     if (!isAlive) {
       if (hasOthers && transport.isConnected(id)) throw new MeshError("MESH_E_UNREACHABLE", `${id} is silent`);
       transport.disconnect(id, CloseCode.probeTimeout);
-      // Dial the relay's node in parallel, because a direct path may work without the relay.
+      // The target's relay serves only clients that are connected to the member that runs it, so dial that member too.
+      // Do not wait for that dial, because a direct path may work without the relay.
       if (relayNode !== undefined && relayNode !== id && !transport.isConnected(relayNode))
         this.#addresses.connect(relayNode, { forCalls: true }).catch(() => {});
       await this.#addresses.connect(id, { forCalls: true, ...(hasOthers && { timeoutMs: SILENT_MS }) });
@@ -281,7 +287,8 @@ export class RemoteMeshes {
     const known = this.#knownOf(mesh);
     known.homes = this.#contacts().has(mesh) ? [] : seeds;
     const callers = known.callers.slice(0, seeds.length > 0 ? MAX_BEFORE_CONTACTS : MAX_HELPERS);
-    // Pass the callers' addresses to the transport only now, so that callers cannot fill its memory.
+    // The addresses of nodes that have called from the other mesh are passed to the transport only when a search needs
+    // them. Passing them on every call would let that mesh fill the transport's address table.
     for (const { id, address } of callers) transport.learnAddresses(id, address === undefined ? [] : [address]);
     // Ask recent callers first, because they are probably alive.
     const helpers = [...callers.map(({ id }) => id), ...known.helpers];

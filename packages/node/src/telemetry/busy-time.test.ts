@@ -33,7 +33,8 @@ function compute(durationMs: number): void {
 test("the spans of a slow call say for how long the event loop was busy", async () => {
   const shop = await nodes.start("shop", { telemetry });
   shop.handle("compute", () => compute(200));
-  // The wait is long because an overloaded machine could keep the event loop busy throughout a short one.
+  // The handler `wait` must show up as mostly idle. It waits a whole second, because an overloaded machine could keep
+  // the event loop busy throughout a shorter wait.
   shop.handle("wait", () => delay(1_000));
   shop.handle("both", () => delay(100).then(() => compute(200)));
   for (const operation of ["compute", "wait", "both"]) await shop.request(shop.id, operation);

@@ -152,7 +152,8 @@ export class NodeReports {
   reachableAt(bound: readonly string[], advertised: readonly string[], isOpen: boolean): void {
     const isLocal = bound.every(isLoopback);
     if (!isLocal && isOpen) warn(new MeshError("MESH_E_OPEN_MESH", this.#node));
-    // Without this warning, a container with a published port would start, and nobody could reach it.
+    // Warn if the node advertises an external address but listens only on loopback. This mistake is common in
+    // containers with a published port, and nobody could reach the node.
     const outward = advertised.find(
       (address) => address !== BOUND && !isLoopback(address) && !address.startsWith("localhost:"),
     );

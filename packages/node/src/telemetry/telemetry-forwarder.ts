@@ -124,7 +124,8 @@ export class TelemetryForwarder {
         recv.stop(0);
         send.reset(0);
       };
-      // Check again, because the peer's rights are known only now that its hello has arrived.
+      // Check that the peer may read this node's telemetry. If the peer was not connected before, its rights are known
+      // only now that its hello has arrived.
       if (!this.#mayRead(peer)) {
         end();
         return "no-intake";

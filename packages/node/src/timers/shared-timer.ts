@@ -145,7 +145,8 @@ export function promiseWithin<T>(
     const onTimeout = () =>
       fail(new MeshError("MESH_E_TIMEOUT", `${operation}: ${late} within ${Math.round(timeoutMs)} ms`, { mayHaveRun }));
     const limit = limits.startAt(atMs, onTimeout);
-    // Add the listener before calling `start`, which may fail at once.
+    // Add the abort listener before calling `start`. If `start` fails at once, the cleanup runs immediately, and a
+    // listener that was added later would never be removed.
     signal?.addEventListener("abort", onAbort, { once: true });
     start((value) => {
       end();

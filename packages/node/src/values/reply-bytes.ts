@@ -7,9 +7,9 @@ const EMPTY = new Uint8Array(0);
 const RETURNED_BY_ACCIDENT = /^\[object (Object|(Async)?Function|(Weak)?(Map|Set))\]$/;
 
 /**
- * Encodes a handler's return value, which is `{ body }` or the body itself. An object without fields that was probably
- * returned by accident, such as a Map, becomes an empty reply. If JSON would lose the content, this returns a string
- * that describes the problem, as `toBody` does.
+ * Encodes a handler's return value, which is `{ body }` or the body itself. An object without fields, such as a Map,
+ * was probably returned by accident and becomes an empty reply. For any other value that cannot be encoded as JSON
+ * without loss, the result is a string that describes the problem, as with `toBody`.
  */
 export function replyBytes(returned: unknown): Uint8Array | string {
   const itself = toBytes(returned);

@@ -6,7 +6,10 @@
  */
 import { isReservedOperation } from "@meshwork/protocol";
 
-/** The placeholder for a hidden message, because earlier versions require a message. */
+/**
+ * The text that a guest receives instead of an error message that it may not see. Nodes of earlier versions require
+ * every error to have a message.
+ */
 export const NOT_TOLD = "only nodes of its own mesh learn why";
 
 export function tellsGuests(operation: string, code: unknown): boolean {
