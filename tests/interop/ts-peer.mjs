@@ -84,7 +84,7 @@ function apply(outputs) {
         const final = output.message.kind === "disconnect";
         if (args.swallow === output.message.kind) break;
         const frame = encodeTopicMessage(output.message);
-        if (args.garble === output.message.kind) frame[2] ^= 0x7f; // Byte 2 belongs to the id of a Gossip, or to the option of a Join.
+        if (args.garble === output.message.kind) frame[2] ^= 0x7f; // This corrupts the id of a Gossip message, or the optional data of a Join.
         transport.sendGossip(output.to, topicBytes, frame, final);
         count(output.to, "sent", output.message.kind);
         break;

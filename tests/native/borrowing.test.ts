@@ -9,7 +9,10 @@ import { bindIrohEndpoint } from "@meshwork/transport";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { killOnExit } from "../kit/leftovers.mjs";
 
-/** Answer bytes of echo-peer.mjs: its JavaScript thread has received the message, or has also polled for it. */
+/**
+ * The bytes with which echo-peer.mjs reports how it received a message. `BORROWED` means that its JavaScript thread
+ * received the message in place of the network thread. `POLLED` means that this thread also polled while it waited.
+ */
 const [BORROWED, POLLED] = [1, 2];
 
 function startProcess(program = "echo-peer") {
@@ -82,7 +85,8 @@ describe("a thread that runs the network itself", () => {
       }
       return answers.filter((answer) => answer === POLLED).length / answers.length;
     };
-    // Retry the measurement, because late answers look quick to a peer that had to wait for a CPU.
+    // The peer should stop polling, because this test pauses between its messages. On a busy machine, the peer may be
+    // waiting for a CPU and not notice the pauses, so retry the measurement.
     await expect.poll(polledShare).toBeLessThan(0.2);
   });
 

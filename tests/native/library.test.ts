@@ -102,7 +102,7 @@ test("most messages arrive although their connection is closed right after them"
     const bytes = await bytesIn(await inbound?.acceptUni()).catch(() => 0);
     if (bytes === 1_000) arrived++;
   }
-  // Allow for some losses, because QUIC discards data that it has not sent yet.
+  // Allow for some losses. Closing a QUIC connection discards any data that has not been sent yet.
   expect(arrived).toBeGreaterThan(40);
 });
 
@@ -147,7 +147,8 @@ test("data that need not wake the program arrives nevertheless, in order, and be
     while (times.length < 5) times.push(await passedMs(text));
     return Math.min(...times);
   };
-  // Retry the measurements, because other events can flush batched data early, and a busy machine delays urgent data.
+  // Data that contains "now!" must be delivered at once, and other data only after a delay. Retry each measurement,
+  // because an unrelated event can end that delay early, and a busy machine can delay any delivery.
   await expect.poll(() => quickest("later")).toBeGreaterThan(20);
   await expect.poll(() => quickest("but now! please")).toBeLessThan(10);
   await expect.poll(() => quickest("w!")).toBeLessThan(10);

@@ -228,8 +228,8 @@ export const HTTP_ROWS: readonly Row[] = [
     (name) => ({ "new keys": (n) => [`DELETE /tables/greedy.${name}/${n}${"k".repeat(1_000)}`] }),
     { lasts: either(TABLES, TOPICS) },
   ),
-  // If a client calls a handler of its own node, the call is charged to the node itself. The flood tests for requests
-  // cover how much memory such calls can use.
+  // The large bodies and replies go to another node. A call to the client's own node is charged to that node instead of
+  // the client, and the flood tests for requests already cover that memory.
   route("POST /call/{target}/{operation}", "call", (_, node) => ({
     "slow handlers": [`POST /call/${node}/slow`, "{}"],
     "the largest bodies": ["POST /call/till/slow", Buffer.alloc(MIB)],

@@ -142,7 +142,8 @@ export const MQTT_ROWS: readonly Row[] = [
         "one session with 10,000 subscriptions": oneSession("same", (n) => `greedy/sensor/${n}/state`),
         "one session with 10,000 subscriptions with wildcards": oneSession("wild", (n) => `greedy/${n}/+/state`),
         "sessions with the largest will": (n) => bytesOf(connectOf(client, `w${n}`, { will, properties: LASTING })),
-        // Each login takes over the previous connection, so the hub cannot postpone that connection's pending messages.
+        // Each login takes over the session of the previous connection, which has just sent many messages. The takeover
+        // forces the hub to process these messages at once instead of gradually.
         "takeovers behind many messages": (n) =>
           n % 8 === 0 ? Buffer.concat([bytesOf(connectOf(client, `s${n}`)), matching]) : takeover,
         "wills that all its connections get": (n) =>

@@ -16,7 +16,8 @@ const RECORDS = "mesh.groups.history";
 const RECORDS_OF_A_KIND = 40;
 
 /**
- * A request for the topic's full status. If `starts` contained a position, it would ask only for the end of the log.
+ * A request for the topic's full status. The empty `starts` field selects the full status; with a position in it, the
+ * keeper would return only the end of its log.
  */
 const STATUS = encodeTopicGive({ topic: "history", starts: new Uint8Array(0) });
 const GIVE = encodeTopicGive({ topic: RECORDS, starts: encodePosition(new Position()) });

@@ -8,9 +8,9 @@
  * (Bonferroni correction). Otherwise a run with forty series would find two leaks by chance.
  *
  * Two kinds of growth do not count as a leak:
- * - A single jump, for example a new malloc arena, raises the slope of the whole series. Growth is therefore a leak
- *   only if it persists when the series is cut in two at any minute and the slopes are computed within each piece.
- *   Otherwise the series is `inconclusive` with `oneStep`.
+ * - A single jump, for example a new malloc arena, raises the slope of the whole series. To detect a jump, the series
+ *   is cut in two at each minute in turn, and the slopes are computed only within the pieces. If one of these cuts
+ *   removes the growth, the series is `inconclusive` with `oneStep`.
  * - Memory outside the heap rises to a high-water mark. A process that accepts unknown peers grows by 47 MB over 2,000
  *   connections, but has not grown further after 3,500 (`npm run bench -- strangers`). Before `HIGH_WATER_MINUTE` such
  *   a series is `inconclusive` with `rising`. Longer runs are judged from that minute on.
