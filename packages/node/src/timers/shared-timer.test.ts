@@ -45,6 +45,19 @@ test("a limit can stop others and start new ones at its end", () => {
   expect(timer.size).toBe(0);
 });
 
+test("many limits that end together leave time for other work", () => {
+  const timer = new SharedTimer();
+  const ended: number[] = [];
+  const now = vi.spyOn(performance, "now").mockReturnValue(0);
+  for (let index = 0; index < 30; index++) timer.start(5, () => now.mockReturnValue(ended.push(index)));
+  const otherWork = vi.fn(() => ended.length);
+  setTimeout(otherWork, 5);
+  vi.runAllTimers();
+  expect(otherWork).toHaveReturnedWith(11);
+  expect(ended).toEqual(Array.from({ length: 30 }, (_, index) => index));
+  now.mockRestore();
+});
+
 test("thousands of limits need one timer, which ends with its owner", () => {
   const timer = new SharedTimer();
   const limits = Array.from({ length: 5_000 }, (_, index) => timer.start(1_000 + index, () => {}));

@@ -11,6 +11,8 @@ import { type Linked, LinkedList } from "../limits/linked-list.js";
 
 /** A timeout counts as expired this much before its time, because Node's timers may fire early. */
 const EARLY_MS = 1;
+/** A peer can make thousands of timeouts expire together. After this time, the rest waits for the event loop's next turn. */
+const TURN_MS = 10;
 /** The longest delay that Node's timers support. A timer with a longer delay fires at once. */
 export const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
@@ -32,6 +34,7 @@ export class SharedTimer {
   #timer: NodeJS.Timeout | undefined;
   /** When the timer fires next. The timeout for which it was armed may have been cancelled since. */
   #firesAtMs = Number.POSITIVE_INFINITY;
+  #isClosed = false;
 
   /** With `keepsProcess`, a pending limit keeps the process alive. */
   constructor(keepsProcess = false) {
@@ -61,12 +64,17 @@ export class SharedTimer {
 
   /** Clears the timer, so that the remaining limits never expire. */
   close(): void {
+    this.#isClosed = true;
+    this.#disarm();
+  }
+
+  #disarm(): void {
     clearTimeout(this.#timer);
     this.#firesAtMs = Number.POSITIVE_INFINITY;
   }
 
   #fireAt(atMs: number): void {
-    this.close();
+    this.#disarm();
     this.#firesAtMs = atMs;
     const delayMs = Math.min(LONGEST_TIMER_MS, Math.max(0, atMs - performance.now()));
     this.#timer = this.#inOwnContext(() => setTimeout(() => this.#fire(), delayMs));
@@ -76,7 +84,7 @@ export class SharedTimer {
   #fire(): void {
     // A test may have advanced fake timers without advancing `performance.now()`.
     const nowMs = Math.max(performance.now(), this.#firesAtMs) + EARLY_MS;
-    this.close();
+    this.#disarm();
     const due: Limit[] = [];
     let nextMs = Number.POSITIVE_INFINITY;
     for (let limit = this.#limits.oldest; limit !== undefined; limit = limit.newer) {
@@ -84,8 +92,11 @@ export class SharedTimer {
       else nextMs = Math.min(nextMs, limit.atMs);
     }
     if (nextMs < Number.POSITIVE_INFINITY) this.#fireAt(nextMs);
-    for (const limit of due.sort((a, b) => a.atMs - b.atMs)) {
+    due.sort((a, b) => a.atMs - b.atMs);
+    const endMs = performance.now() + TURN_MS;
+    for (const limit of due) {
       if (limit.isOver) continue;
+      if (performance.now() > endMs && !this.#isClosed) return void this.#fireAt(limit.atMs);
       this.stop(limit);
       limit.onTime();
     }
