@@ -40,8 +40,9 @@ function defaultOf({ variable, type, default: preset = "none" }) {
   if (variable === undefined) return "";
   if (preset === "required")
     return ` Without a ticket, the first start needs this option or its variable. Default: ${variable}.`;
+  if (preset === "none") return ` Default: ${variable}, if that variable is set.`;
   const shown = type === "boolean" ? ["1", "true"].includes(preset) : preset.toLocaleString("en-US");
-  return ` Default: ${variable}, then ${shown}.`;
+  return ` Default: ${variable} if that variable is set, and otherwise ${shown}.`;
 }
 
 /** Formats a doc comment, on a single line if it fits. */

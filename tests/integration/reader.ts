@@ -33,7 +33,7 @@ const REPLACED: [example: RegExp, value: RegExp | string][] = [
   [/\[ID\]/, /\blab (\S+) is up/],
 ];
 
-/** Commands that run until Ctrl+C, and what they print when they are ready. Clusters and nodes run until the end of the page. */
+/** Commands that run until Ctrl+C, and what they print when they are ready. Clusters and nodes keep running until the last command of the manual's page has run. */
 const ENDLESS: [command: RegExp, ready: RegExp][] = [
   [/^npm start|mesh up/, /Ctrl\+C stops everything/],
   [/mesh node/, NODE_SEED],

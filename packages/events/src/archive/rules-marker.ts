@@ -20,7 +20,7 @@ export function rulesMarkerOf({ access }: EventsHost, key: string): string | und
 }
 
 /**
- * Returns the listed rules markers that have the same authority as `marker`. Serial numbers of different authorities
+ * Returns those markers in a listing of the bucket that have the same authority as `marker`. Serial numbers of different authorities
  * cannot be compared.
  */
 const markersLike = (marker: string, listed: readonly ListedObject[]): string[] =>

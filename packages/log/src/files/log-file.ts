@@ -178,7 +178,8 @@ async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums 
   let left = stored;
   try {
     const size = await file.size();
-    // A batch may also be unreadable because of damage. If many batches in a row are not found, drop all checksums.
+    // Drop checksums from the end until one matches its batch. A single mismatch may only be a damaged batch, so drop
+    // all checksums only after many mismatches in a row.
     for (let tried = 0; left.lastAt >= 0; left = left.withoutLast) {
       if (left.lastAt >= size) continue;
       const [batch] = (await readBatches(file, left.lastAt, size)).batches;
