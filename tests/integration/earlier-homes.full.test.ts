@@ -35,3 +35,21 @@ test("a leaf uses a keeper of an earlier version, and goes on when that keeper i
   expect(await upgraded.call("readTexts", { topic })).toEqual(["first", "second"]);
   expect(await upgraded.call("request", { target: truck.id, body: "tea" })).toBe("tea");
 }, 240_000);
+
+test("a leaf without topics moves from a seed of an earlier version to a keeper that takes leaves", async ({
+  skip,
+}) => {
+  if (!hasCommit(EARLIER)) skip(`commit ${EARLIER} is missing`);
+  const authority = Authority.create(join(temporaryDirectory(), "fleet.authority"), "fleet", "closed");
+  const host = await hosts.spawn({}, undefined, await hostOfCommit(EARLIER));
+  const old = await host.start({ mesh: "fleet", type: "desk", authority: authority.path });
+  const invite = (type: string) => old.call("invite", { options: { type } });
+  // This ticket names only the old node as a seed, because no other member exists yet.
+  const ticket = await invite("truck");
+  const first = await hosts.node({ ticket, type: "truck", leaf: true });
+  await first.host.kill();
+  const office = await hosts.node({ ticket: await invite("office"), type: "office", keep: ["*"] });
+  await listEachOther([old, office]);
+  const truck = await hosts.node({ mesh: "fleet", type: "truck", leaf: true, dataDir: first.dataDir });
+  await expect.poll(async () => (await truck.call("stats")).leaf.home, { timeout: 30_000 }).toBe(office.name);
+}, 240_000);

@@ -2,7 +2,7 @@
  * Lets a leaf use a keeper of an earlier version as a last resort. Such a keeper cannot answer the leaf's request for a
  * home (`mesh.leaf.visit`), so the leaf builds the answer itself from the keeper's directory.
  */
-import { LEAF_LIMITS, type LeafWelcome, type NodeRecord, stableRecord } from "@meshwork/protocol";
+import { LEAF_LIMITS, type LeafWelcome, type NodeRecord, SITES_TOPIC, stableRecord } from "@meshwork/protocol";
 import { decodeRemoteDirectory } from "../directory/remote-directory.js";
 import { DIRECTORY_OPERATION } from "../targets/directory-answers.js";
 import { ask, type LeafParts } from "./leaf-parts.js";
@@ -40,7 +40,8 @@ export async function welcomeOfEarlier(
     }
   };
   await add({ id: asked }, []);
-  for (const topic of topics) await add({ keeps: topic }, [topic]);
+  // A leaf that has used no topic yet would otherwise learn of no keeper, and stay with the node that it has asked.
+  for (const topic of [...topics, SITES_TOPIC]) await add({ keeps: topic }, [topic]);
   const listed = [...keepers.values()].slice(0, LEAF_LIMITS.keepers);
   return {
     isHome: keepers.has(asked),
