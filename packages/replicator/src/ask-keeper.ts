@@ -6,6 +6,7 @@ import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { encodeTopicGive, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { readHas } from "./channel.js";
 import { withChannel } from "./opening.js";
+import { refusalIn } from "./refusals.js";
 import type { Replicator } from "./replicator.js";
 import type { KeeperHas } from "./topic-core.js";
 
@@ -13,14 +14,14 @@ const ANSWER_MS = 5_000;
 
 /**
  * Asks a keeper which events it has. Asking about this node's own events needs the right to write, and asking about all
- * events needs the right to read. Resolves with undefined if the keeper refuses or does not answer, or if the
- * replicator stops.
+ * events needs the right to read. Resolves with "refused" if this node lacks that right. Resolves with undefined if
+ * the keeper does not answer, or if the replicator stops.
  */
 export async function askKeeper(
   { options, deadlines }: Replicator,
   keeper: string,
   about: "own events" | "all events",
-): Promise<KeeperHas | undefined> {
+): Promise<KeeperHas | "refused" | undefined> {
   const { topic, log, network } = options;
   const end = new AbortController();
   const cancel = deadlines.after(ANSWER_MS, () => end.abort());
@@ -37,8 +38,8 @@ export async function askKeeper(
     return await withChannel(opening, end.signal, (channel) =>
       readHas(channel, new Incarnations(log.seen.incarnations)),
     );
-  } catch {
-    return undefined;
+  } catch (error) {
+    return refusalIn(error) === undefined ? undefined : "refused";
   } finally {
     cancel();
   }

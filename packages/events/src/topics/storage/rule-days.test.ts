@@ -1,5 +1,6 @@
 /** Tests that both keepers and writers apply the retention (`days`) of a signed rule. */
-import { expect, test } from "vitest";
+import { TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { expect, test, vi } from "vitest";
 import { eventually, listEachOther, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
 import type { VirtualNode } from "../../testing/virtual-node.js";
@@ -74,4 +75,16 @@ test("a compacted topic keeps its newest values, and a named reader keeps its cu
     await goOn(mesh, till, 10);
     expect(await onDisk(office)).toContain("3");
     expect(await textsOf(till, "sales", { reader: "billing" })).not.toContain("3");
+  }));
+
+test("a leaf does not try to read the topic just because its keeper is slow to answer", () =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.signRules(RULES, "office");
+    const office = mesh.start("office", { keep: ["sales"] });
+    const truck = mesh.start("truck", { leaf: {} });
+    await truck.append("sales", "first", { copies: 1 });
+    const open = vi.spyOn(truck.network, "open");
+    office.freeze(MINUTE_MS);
+    await mesh.sleep(MINUTE_MS);
+    expect(new Set(open.mock.calls.map(([, operation]) => operation))).toEqual(new Set([TOPIC_OPERATIONS.give]));
   }));

@@ -98,15 +98,16 @@ export class RuleDays {
   }
 
   /**
-   * Asks a keeper which events it has, trying two kinds of query. The query for all events is needed if this node used
-   * to be a keeper and has other writers' events, or if it has lost the right to write.
+   * Asks a keeper which events it has, and tries the other kind of query if the keeper refuses the first. The query for
+   * all events is needed if this node used to be a keeper and has other writers' events, or if it has lost the right to
+   * write.
    */
   async #confirmedBy(keeper: string): Promise<KeeperHas[]> {
     const { replicator } = this.#options;
     const questions = ["own events", "all events"] as const;
     for (const about of this.#hasOthers(replicator.options.log.seen) ? questions.toReversed() : questions) {
       const has = this.#stop.signal.aborted ? undefined : await askKeeper(replicator, keeper, about);
-      if (has !== undefined) return [has];
+      if (has !== "refused") return has === undefined ? [] : [has];
     }
     return [];
   }
