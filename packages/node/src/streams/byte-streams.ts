@@ -173,6 +173,10 @@ export class ByteStreams {
       return stream.recv.stop(0);
     }
     await share.turn();
+    // The caller may have gone meanwhile. Only its connection tells a handler the caller's type, and whether it is a guest.
+    const { transport } = this.#options;
+    if (stream.peerId !== transport.id && !transport.isConnected(stream.peerId))
+      throw new MeshError("MESH_E_PEER_LOST", operation);
     if (this.#closing) {
       share.close();
       await this.#refuse(send, { outcome: "refused", message: "the node is closing" });

@@ -1,8 +1,8 @@
 /** Tests which error each end of a byte stream receives when the other end's program gives up, or its node closes. */
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MeshError } from "@meshwork/protocol";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { MeshError, Share } from "@meshwork/protocol";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { MeshNode, StreamHandler } from "../api/types.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 import { decodeReason, encodeReason } from "./byte-stream.js";
@@ -99,4 +99,19 @@ test("Reasons of any length and form can be read", () => {
   expect(decodeReason(encodeReason(Object.assign(long, { code: "no code" }), end), "log", true)).not.toHaveProperty(
     "handlerCode",
   );
+});
+
+test("no handler runs for a caller that has gone while its stream waited for CPU time", async () => {
+  let resume = () => {};
+  const turn = vi.spyOn(Share.prototype, "turn").mockReturnValue(new Promise((resolve) => (resume = resolve)));
+  onTestFinished(() => turn.mockRestore());
+  const handler = vi.fn();
+  const opening = open(handler).catch(() => {});
+  await expect.poll(() => turn).toHaveBeenCalled();
+  await caller.close({ drainMs: 0 });
+  await opening;
+  await expect.poll(() => server.stats().connections).toBe(0);
+  resume();
+  await sleep(0);
+  expect(handler).not.toHaveBeenCalled();
 });
