@@ -1,6 +1,15 @@
 /** The judges of "a week on trial" (tests/lab/week) must find planted faults. */
 import { expect, test } from "vitest";
-import { agree, atLeastOnce, exactlyOnce, neverGreen, newestWins, passes, type Write } from "../lab/week/judges.js";
+import {
+  agree,
+  atLeastOnce,
+  exactlyOnce,
+  neverGreen,
+  newestWins,
+  oftenGreen,
+  passes,
+  type Write,
+} from "../lab/week/judges.js";
 
 const WRITES: Write[] = [
   { id: "old", key: "tea", sentMs: 0, confirmedMs: 10 },
@@ -53,4 +62,10 @@ test("the console may be green only outside an outage", () => {
 
 test("a check that has judged nothing does not pass", () => {
   expect([exactlyOnce([], []), agree({}, {}), newestWins([], {}), neverGreen([], [])].some(passes)).toBe(false);
+});
+
+test("a console that is rarely green does not pass", () => {
+  const samples = [true, false, false, false].map((isGreen) => ({ isGreen }));
+  expect(passes(oftenGreen(samples, 1 / 4))).toBe(true);
+  expect(oftenGreen(samples, 1 / 2).problems).toEqual(["green only 1 of 4 times"]);
 });

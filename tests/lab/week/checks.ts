@@ -8,6 +8,7 @@ import {
   neverGreen,
   newestWins,
   type Outage,
+  oftenGreen,
   passes,
   type Verdict,
 } from "./judges.js";
@@ -16,7 +17,10 @@ import type { Site } from "./site.js";
 import { idsInDatabase } from "./stores.js";
 import { readIds } from "./watch.js";
 
-/** A leaf pauses for up to five minutes between two attempts to connect, and then sends within a minute. */
+/**
+ * The mesh gets this long to catch up after the last fault. A leaf may need five minutes to reconnect, and another
+ * minute to send its events.
+ */
 const CATCH_UP_MS = 400_000;
 const TOPICS = ["sales", "readings"] as const;
 const MINUTES_PER_YES = 2;
@@ -48,7 +52,8 @@ export async function finalChecks(running: Running, outages: readonly Outage[], 
   const rows = [...databaseRows(running), ...meshRows(running), ...deviceRows(running)];
   const live = (await Promise.all(rows.map((row) => check(row, limitMs)))).slice(TOPICS.length);
   await watch.stop();
-  // A keeper uploads its newest events when it stops. The database is judged again, because a duplicate can arrive late.
+  // Stop the keepers, so that they upload their newest events to the archive. Then check the database again, because a
+  // duplicate can have arrived after the first check.
   for (const keeper of chain.keepers) await keeper.node.stop("SIGTERM");
   const database = await Promise.all(databaseRows(running).map((row) => check(row)));
   return [
@@ -202,6 +207,12 @@ function historyRows({ chain, traffic, watch, journal }: Running, outages: reado
       "answers",
       () => neverGreen(outages, watch.samples),
     ],
+    [
+      "The console was green just before at least three quarters of those faults.",
+      "faults",
+      () => oftenGreen(watch.beforeFaults, 3 / 4),
+    ],
+    ["The console was green in at least a tenth of its answers.", "answers", () => oftenGreen(watch.samples, 1 / 10)],
     [
       "No node, console or worker ended by itself.",
       "services",

@@ -21,7 +21,7 @@ export interface ConsoleSample {
   readonly isGreen: boolean;
 }
 
-/** A time in which the console has to know that something is wrong. */
+/** A period in which the console has to know that something is wrong. */
 export interface Outage {
   readonly what: string;
   readonly fromMs: number;
@@ -63,7 +63,10 @@ export function agree(expected: Values, copies: Readonly<Record<string, Values>>
   return { judged: Object.keys(expected).length * Object.keys(copies).length, problems };
 }
 
-/** Each key must have the id of one of its writes, and no confirmed write may have begun after that write had ended. */
+/**
+ * Checks that the table has the newest value of each key. A value is the id of the write that has set it. The value is
+ * outdated if another confirmed write began after that write was confirmed.
+ */
 export function newestWins(writes: readonly Write[], table: Values): Verdict {
   const confirmed = writes.filter(({ confirmedMs }) => confirmedMs !== undefined);
   const keys = new Set([...confirmed.map(({ key }) => key), ...Object.keys(table)]);
@@ -86,5 +89,14 @@ export function neverGreen(outages: readonly Outage[], samples: readonly Console
   return {
     judged: during.length,
     problems: green.map(({ askedMs, what }) => `green at ${timeOf(askedMs)} during "${what}"`),
+  };
+}
+
+/** A console that always warns would pass `neverGreen`, so at least `share` of the samples must be green. */
+export function oftenGreen(samples: readonly Pick<ConsoleSample, "isGreen">[], share: number): Verdict {
+  const { length } = samples.filter(({ isGreen }) => isGreen);
+  return {
+    judged: samples.length,
+    problems: length >= share * samples.length ? [] : [`green only ${length} of ${samples.length} times`],
   };
 }

@@ -13,7 +13,7 @@ import type { Watch } from "./watch.js";
 
 const FAULT_MS = 45_000;
 const SHORTEST_FAULT_MS = 4_000;
-/** A fault of the list lasts this much longer than the console may take to notice it. */
+/** A fault of the fixed list outlasts its `noticeMs` by this time, during which the console must not be green. */
 const JUDGED_MS = 15_000;
 const PAUSE_MS = 15_000;
 const GREEN_WAIT_MS = 60_000;
@@ -96,24 +96,30 @@ export class Schedule {
   async #inflict(fault: Fault, lastsMs = this.#lengthOf(fault)): Promise<void> {
     const { journal, watch } = this.#running;
     const what = this.#count(fault.kind, fault.target);
+    const { noticeMs = Infinity } = fault;
+    const isJudged = lastsMs > noticeMs;
+    // An alert that is left from the previous fault would hide that the console misses this fault.
+    const limitMs = Date.now() + GREEN_WAIT_MS * (isJudged ? 1 : this.#scale);
+    while (!watch.isGreen && Date.now() < limitMs) await sleep(500);
+    if (isJudged) watch.beforeFaults.push({ isGreen: watch.isGreen });
     await journal.step(`${what}, for ${Math.round(lastsMs / 1_000)} s`, async () => {
       await fault.strike();
-      const fromMs = Date.now() + (fault.noticeMs ?? Infinity);
+      const fromMs = Date.now() + noticeMs;
       await sleep(lastsMs);
       this.outages.push({ what, fromMs, untilMs: Date.now() });
     });
     await journal.step(`  repair ${fault.target}`, async () => fault.repair());
     await sleep(PAUSE_MS * this.#scale);
-    // An alert that is left from this fault would hide that the console misses the next fault.
-    const limitMs = Date.now() + GREEN_WAIT_MS * this.#scale;
-    while (!watch.isGreen && Date.now() < limitMs) await sleep(500);
   }
 
   #lengthOf({ noticeMs }: Fault): number {
     return Math.max(SHORTEST_FAULT_MS, this.#scale * (noticeMs === undefined ? FAULT_MS : noticeMs + JUDGED_MS));
   }
 
-  /** Kills leaves and workers during the other faults. The first truck is left to the faults of the list. */
+  /**
+   * Kills leaves and workers during the other faults. The first truck is spared, because `#everyKind` cuts its uplink
+   * and fills its disk.
+   */
   async #restartNowAndThen(random: Random): Promise<void> {
     const { chain, traffic, journal } = this.#running;
     for (let round = 0; !this.#isOver; round++) {

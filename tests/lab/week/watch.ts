@@ -8,11 +8,17 @@ import { atLeastOnce, type ConsoleSample, timeOf } from "./judges.js";
 import type { Site } from "./site.js";
 import type { Topic, Traffic } from "./traffic.js";
 
-const CONSOLE_EVERY_MS = 3_000;
-const COMPLETE_EVERY_MS = 10_000;
-/** A first question often finds events on their way, so the same time is asked about again. */
+const CONSOLE_EVERY_MS = 5_000;
+const COMPLETE_EVERY_MS = 15_000;
+/**
+ * The trial asks up to this often whether a topic is complete until one fixed time, because events are often still in
+ * transit at the first attempt.
+ */
 const QUESTIONS_PER_TIME = 3;
-/** After a "yes", the read begins this long before the time of the previous "yes". */
+/**
+ * The trial verifies the answer "complete" by reading the recent events. Each such read overlaps the previous read by
+ * this time.
+ */
 const OVERLAP_MS = 120_000;
 
 /** Reads a topic through a site's node, and returns the trial's own id of each event. */
@@ -29,9 +35,14 @@ export async function readIds(site: Site, topic: Topic, sinceMs?: number): Promi
 
 export class Watch {
   readonly samples: ConsoleSample[] = [];
-  /** The console's latest state and sentence. */
+  /** The console's state just before each fault that it has to notice. */
+  readonly beforeFaults: Pick<ConsoleSample, "isGreen">[] = [];
+  /** The console's latest summary, such as "good: All 11 nodes are well". */
   sentence = "";
-  /** `unverified` counts each "yes" after which the keeper could not be read. */
+  /**
+   * Counts the answers to "is the topic complete?". A "yes" is counted under its topic, or under `unverified` if the
+   * following read has failed.
+   */
   readonly answers = { no: 0, unverified: 0, sales: 0, readings: 0 };
   readonly wrongAnswers: string[] = [];
   readonly #chain: Chain;
@@ -65,6 +76,8 @@ export class Watch {
         this.sentence = `${health.state}: ${health.text}`;
         this.samples.push({ askedMs, answeredMs: Date.now(), isGreen: this.isGreen });
         this.#journal.record("console", { at: timeOf(askedMs), ...health });
+        if (!this.isGreen && this.sentence !== before)
+          this.#journal.record("alerts", JSON.parse(await this.#chain.console.call("GET", "/api/alerts")));
       } catch (error) {
         this.sentence = `no answer: ${error}`;
       }
