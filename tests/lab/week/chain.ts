@@ -22,6 +22,7 @@ const TRUCKS_AT_ONCE = 7;
 
 type Settings = Readonly<Record<string, string>>;
 
+/** The network, servers and files on which the mesh is built. */
 export interface Ground {
   readonly lab: Lab;
   readonly network: Network;
@@ -79,6 +80,7 @@ export class Chain {
     await Promise.all(this.tills.map((till) => this.#joinEarlier(till, "till", {})));
     for (const [index, nat] of network.trucks.entries())
       this.trucks.push(this.#add(`truck${index + 1}`, lab.addHost(nat)));
+    for (const truck of this.trucks) truck.isBackground = true;
     const waiting = this.trucks.values();
     const joinTrucks = async (): Promise<void> => {
       for (const truck of waiting) await this.#join(truck, "truck", ["--leaf", "--send-every", "60s"], {});
@@ -90,10 +92,12 @@ export class Chain {
     this.console.token = await retry(async () => JSON.parse(readFileSync(join(dataDir, "console.json"), "utf8")).token);
   }
 
-  /** Follows docs/upgrade.md for one machine. */
+  /** Restarts a node with the current version, as docs/upgrade.md describes. */
   async upgrade(site: Site): Promise<void> {
     site.bin = MESH_BIN;
     if (site === this.depot) site.configure(this.#keeperSettings);
+    // By default, a hub with a full disk deletes messages that sleeping subscribers still need. A limit turns that off.
+    if (this.hubs.includes(site)) site.configure({ MESH_KEEP: "devices=30d" });
     await site.node.stop("SIGTERM");
     await site.start();
   }
@@ -111,7 +115,10 @@ export class Chain {
     this.depot = successor;
   }
 
-  /** The limit for sales is the smallest one, so that an hour's oldest sales are only in the bucket. */
+  /**
+   * Keepers hold only 8 MiB of sales, which is the lowest possible limit. After an hour, the oldest sales are therefore
+   * only in the bucket.
+   */
   get #keeperSettings(): Settings {
     const { database, bucket } = this.ground.stores;
     return {
@@ -137,7 +144,7 @@ export class Chain {
 
   async #join(site: Site, type: string, flags: readonly string[], settings: Settings): Promise<void> {
     writeFileSync(join(site.home, "ticket"), await this.#invite(site, type));
-    // On a line that loses packets, the command can fail, and then tells its user to repeat it.
+    // `mesh init` can fail on an uplink that loses packets. Its error then tells the user to run it again.
     await retry(() => site.mesh("init", "--ticket-file", "ticket", ...AS_SERVICE, ...flags));
     await this.#start(site, settings);
   }

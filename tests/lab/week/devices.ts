@@ -1,4 +1,4 @@
-/** The MQTT devices and subscribers of one shop. They keep their own ledgers. */
+/** The MQTT devices and subscribers of one shop. Their process records what they have sent and received. */
 import type { ChildProcess } from "node:child_process";
 import { on } from "node:events";
 import { join } from "node:path";

@@ -22,7 +22,7 @@ export class Disk {
     execFileSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_BYTES},mode=755`, "tmpfs", path]);
   }
 
-  /** Leaves no free byte. */
+  /** Fills the disk completely with one large file. */
   async fill(): Promise<void> {
     await writeFile(join(this.#path, "ballast"), Buffer.alloc(DISK_BYTES)).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== "ENOSPC") throw error;

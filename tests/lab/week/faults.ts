@@ -2,6 +2,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { renameSync } from "node:fs";
 import { join } from "node:path";
+import { sleep } from "../../kit/wait.mjs";
 import type { Chain } from "./chain.js";
 import { atLeastOnce } from "./judges.js";
 import { retry } from "./retry.js";
@@ -18,8 +19,10 @@ export interface Fault {
   repair(): unknown;
 }
 
-/** docs/soak.md derives these times from the manual. */
+/** The console may take this long to notice each kind of fault. docs/soak.md gives the reasons. */
 const NOTICE_MS = { member: 30_000, keeperDisk: 75_000, leaf: 210_000, sink: 375_000 };
+/** The thief gets this much extra time, so that the till has started and has tried to connect even in a short run. */
+const THEFT_MS = 10_000;
 
 export class Faults {
   readonly #chain: Chain;
@@ -136,11 +139,11 @@ export class Faults {
       strike: async () => {
         crashes = till.node.crashes.length;
         chain.tills = chain.tills.filter((other) => other !== till);
-        const [id] = (await till.ask("seed")).split("@");
         await this.#closeTill(till);
-        await chain.office.mesh("revoke", id!, "--yes");
+        await chain.office.mesh("revoke", till.name, "--yes");
         till.node.start();
         this.#traffic.resume(till, "sales", "stolen");
+        await sleep(THEFT_MS);
       },
       repair: async () => {
         await this.#traffic.pause(till);
@@ -151,7 +154,9 @@ export class Faults {
     };
   }
 
-  /** Stops a till once its sales have arrived, because no mesh can save an event whose only disk is taken away. */
+  /**
+   * Stops a till once its sales are in the database, because no mesh can save an event whose only disk is taken away.
+   */
   async #closeTill(till: Site): Promise<void> {
     await this.#traffic.pause(till);
     const sales = this.#traffic.ledgers.sales.filter(({ key }) => key === till.name);

@@ -1,4 +1,4 @@
-/** Prints the trial's progress, and records its steps, so that a step that fails does not end the trial. */
+/** Prints the trial's progress, and runs its steps. A step that fails is recorded, and does not end the trial. */
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { timeOf } from "./judges.js";
@@ -18,7 +18,7 @@ export class Journal {
     appendFileSync(join(this.#directory, "progress.log"), line);
   }
 
-  /** Adds a line to a ledger's file, for diagnosis. */
+  /** Appends an entry to the file `LEDGER.ndjson`, which helps to diagnose a failed run. */
   record(ledger: string, entry: object): void {
     appendFileSync(join(this.#directory, `${ledger}.ndjson`), `${JSON.stringify(entry)}\n`);
   }

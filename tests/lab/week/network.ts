@@ -1,4 +1,4 @@
-/** The hosts of the trial: two public servers, three shops behind NATs, and trucks on thin lines behind NATs. */
+/** The hosts of the trial: two public servers, three shops behind NATs, and trucks with slow uplinks behind NATs. */
 import type { Lab, LabHost, LinkShape, Nat } from "meshwork/chaos";
 
 const THIN: LinkShape = { delayMs: 300, lossPercent: 2, rateKbit: 128 };

@@ -1,7 +1,11 @@
-/** One machine of the trial. Its directory stands for `/`, and has the files that `mesh init --service` writes. */
+/**
+ * One machine of the trial. The directory `home` serves as the machine's root directory, and contains the files that
+ * `mesh init --service` writes.
+ */
 import type { ChildProcess, SpawnOptions } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { getPriority, setPriority } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { parseEnv } from "node:util";
@@ -27,6 +31,10 @@ export class Site {
   readonly http: HttpPort;
   /** The `mesh` command of the version that is installed on this machine. */
   bin: string = MESH_BIN;
+  /**
+   * Whether the machine's processes run at a lower priority, so that they do not take the CPU from the other machines.
+   */
+  isBackground = false;
   readonly #lab: Lab;
 
   constructor(lab: Lab, host: LabHost, directory: string, name: string) {
@@ -43,7 +51,15 @@ export class Site {
 
   spawn(program: string, args: readonly string[], options: SpawnOptions = {}): ChildProcess {
     const env = { PATH: process.env.PATH, TMPDIR: process.env.TMPDIR, HOME: this.home, ...options.env };
-    return startOnHost(this.#lab, this.host, args, { cwd: this.home, stdio: "ignore", ...options, env }, program);
+    const child = startOnHost(
+      this.#lab,
+      this.host,
+      args,
+      { cwd: this.home, stdio: "ignore", ...options, env },
+      program,
+    );
+    if (this.isBackground && child.pid !== undefined) setPriority(child.pid, Math.min(19, getPriority() + 5));
+    return child;
   }
 
   service(name: string, spawn: (output: number) => ChildProcess): Service {
@@ -78,13 +94,14 @@ export class Site {
     );
   }
 
+  /** Makes a loopback port of this machine reachable for the test. */
   reach(port: number): HttpPort {
     const socket = join(this.#lab.directory, `${this.name}-${port}`);
     this.spawn("socat", [`UNIX-LISTEN:${socket},fork`, `TCP:127.0.0.1:${port}`]);
     return new HttpPort(socket, port);
   }
 
-  /** Resolves when the node says that it is ready. */
+  /** Starts the node, and resolves when its log says that it is ready. */
   async start(): Promise<void> {
     const output = (): string => readFileSync(this.node.log, { encoding: "utf8", flag: "a+" });
     const before = output().length;

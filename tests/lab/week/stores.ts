@@ -24,13 +24,18 @@ export async function startStores(lab: Lab, hosts: readonly LabHost[]): Promise<
   return { database, bucket };
 }
 
-/** Returns the trial's own id of each row. An MQTT message consists of its id. */
+/**
+ * Returns the id that the trial has put into the body of each stored event. The body of an MQTT message is just that
+ * id.
+ */
 export async function idsInDatabase({ database }: Stores, table: string): Promise<string[]> {
   const rows = await database.sql(`SELECT coalesce(body->>'id', convert_from(body_bytes, 'UTF8')) AS id FROM ${table}`);
   return rows.map(({ id }) => id);
 }
 
-/** Stops both servers, and leaves a dump of the database and the bucket's files in `directory`, as far as that succeeds. */
+/**
+ * Stops both servers, and leaves a dump of the database and the bucket's files in `directory`, as far as that succeeds.
+ */
 export async function keepAndStop({ database, bucket }: Stores, directory: string): Promise<void> {
   spawnSync("pg_dump", ["--file", join(directory, "database.sql"), "shop"], { env: database.env });
   await Promise.all([database.stop(), bucket.kill()]);

@@ -1,4 +1,6 @@
-/** The programs that use the mesh, and the ledgers of what the nodes have confirmed to them. */
+/**
+ * Runs the programs that use the mesh. Each write and its confirmation is recorded in a list, which is called a ledger.
+ */
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,9 +13,12 @@ import type { Write } from "./judges.js";
 import type { Service } from "./service.js";
 import type { Site } from "./site.js";
 
-const MEAN_PAUSE_MS = { sales: 3_000, readings: 10_000 };
-const FILLER_CHARACTERS = { sales: 2_400, readings: 160 };
-/** The share of the sales after which a till changes a price, and of the readings after which a truck reads the prices. */
+const MEAN_PAUSE_MS = { sales: 5_000, readings: 10_000 };
+const FILLER_CHARACTERS = { sales: 4_000, readings: 160 };
+/**
+ * After each event, a site uses the table of prices with this probability. A till changes a price, and a truck reads
+ * the table.
+ */
 const TABLE_SHARE = 0.1;
 const PRODUCTS = 100;
 
@@ -61,12 +66,12 @@ export class Traffic {
     return Promise.all(this.devices.map((devices) => devices.ask<T>(action, argument)));
   }
 
-  /** Returns the sale of each job that a worker has run. */
+  /** Returns the ids of the sales that the workers have processed, including repetitions. */
   jobs(): string[] {
     return this.workers.flatMap(({ log }) => readFileSync(log, "utf8").match(/(?<=^ran )\S+/gm) ?? []);
   }
 
-  /** Resolves when the site's last write has ended. */
+  /** Stops the site's writes, and resolves when its last write has ended. */
   async pause(site: Site): Promise<void> {
     await this.#stops.get(site)?.();
   }
