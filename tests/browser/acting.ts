@@ -1,4 +1,4 @@
-/** Helpers that run node actions through the page's dialogs. */
+/** Helpers that run actions on nodes through the dialogs of the console's web page. */
 import type { Locator } from "playwright-core";
 import { expect } from "vitest";
 import { screenshot, show, type WatchedPage } from "./browser.js";

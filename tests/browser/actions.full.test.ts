@@ -1,6 +1,6 @@
 /**
- * Tests the page's slow actions on real processes: freeze and thaw, alerts, stopped runs, and consoles with other
- * options.
+ * Tests the slow actions of the console's web page on real processes: freeze and thaw, alerts, stopped runs, and
+ * consoles with other options.
  */
 import type {
   AlertList,
@@ -32,7 +32,7 @@ const brokerOf = async (mesh: string) =>
 /** Matches a result on which all nodes agree. */
 const byAll = (word: string) => new RegExp(`(\\d+) of \\1 report it as ${word} after [\\d.]+ s`);
 
-// This test comes first, because the faults of the others raise alerts.
+// This test must run first, because the other tests inject faults that raise alerts.
 test("alerts: neither the start of the cluster nor three new nodes raise any within a minute", async () => {
   const order = { mesh: "mesh1", type: "broker", count: 3 };
   const { spawned } = await cluster.api<SpawnResult>("/api/nodes", { method: "POST", body: JSON.stringify(order) });

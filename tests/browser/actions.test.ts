@@ -1,6 +1,6 @@
 /**
- * Tests the page's actions on real processes. The user confirms each action by the node's name, and the other nodes
- * report its result.
+ * Tests the actions of the console's web page on real processes. The user confirms each action with the node's name,
+ * and the other nodes report the action's result.
  */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
@@ -55,7 +55,7 @@ test("spawn: two nodes start, the other members list them, and the page shows th
   const rows = page.locator("[data-testid^='node-row-mesh2.compute.']");
   await expect.poll(() => rows.count()).toBe(2);
   for (const row of await rows.all()) await expect.poll(() => row.textContent()).toMatch(/\/ 1\.5.*\/ 700 MiB/);
-  // The page asks about new nodes before the console lists them, which gives a few 404s.
+  // The console's web page asks about new nodes before the API lists them, so a few 404 errors are expected.
   expect(page.faults.filter((fault) => !/status of 404/.test(fault))).toEqual([]);
 });
 

@@ -25,7 +25,10 @@ async function violationsOf(page: Page): Promise<string[]> {
   });
 }
 
-/** Expects that axe finds no violations. It polls, because the page turns grey for a moment when its stream is late. */
+/**
+ * Expects that axe finds no accessibility violations. It polls, because the console's web page turns grey for a moment
+ * when an update from the server is late.
+ */
 export async function expectAccessible(page: Page, what: string): Promise<void> {
   await expect.poll(() => violationsOf(page), { message: what }).toEqual([]);
 }

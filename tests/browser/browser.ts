@@ -76,7 +76,7 @@ export async function show(page: Page, tab: string, item?: string): Promise<void
     `location.hash = ${JSON.stringify(`#/${tab}${item === undefined ? "" : `/${encodeURIComponent(item)}`}`)}`,
   );
   await page.locator(`[data-testid=tab-${tab}][aria-current=page]`).waitFor();
-  // The page loads the code of a view when it is first shown.
+  // Wait for the view's code, which the browser loads when the view is first shown.
   await page.getByTestId("view-loading").waitFor({ state: "detached" });
 }
 

@@ -1,4 +1,4 @@
-/** Compares the page with the console's API on a running cluster. */
+/** Tests that the console's web page shows the same data as its API, on a running cluster. */
 import type { LinkList, NodeList, SendResult, ServiceGraph, TraceList } from "@meshwork/console/api-types";
 import { startNode } from "meshwork";
 import { expect, test } from "vitest";
@@ -22,7 +22,7 @@ test("topology: shows both meshes with all nodes, and the address no longer cont
 
 test("topology: shows exactly the links of GET /api/links, and which ends report them", async () => {
   const page = await openLive(shared);
-  // Active views change, so poll until page and API show the same moment.
+  // The nodes' gossip neighbours keep changing, so poll until the web page and the API show the same state.
   const isSame = async () => {
     const { links } = await shared.api<LinkList>("/api/links");
     const keys = await valuesOf(page, "link", "data-key");
@@ -153,7 +153,8 @@ test("topics: shows the API's subscribers, and each name leads to its node", asy
 
 test("byte streams: shows those of the demo, once each", async () => {
   const page = await openLive(shared, "messages");
-  // The demo's streams are open for a few seconds, so poll until page and API show the same moment.
+  // The demo's byte streams stay open for only a few seconds, so poll until the web page and the API show the same
+  // streams.
   const isSame = async () => {
     const said = (await nodesOf()).flatMap(({ name, streams }) =>
       (streams ?? [])
@@ -220,7 +221,7 @@ test("the number of a node's links is the same in the table, on its card and on 
   ];
   await show(map, "topology", node.name!);
   const onCard = cards.getByTestId(`node-tile-${node.name}`).locator("dl div", { hasText: "links" }).locator("dd");
-  // Links change, so poll until the table, the card and the map show the same moment.
+  // Gossip neighbours keep changing, so poll until the table of links, the node's card and the map agree.
   const shown = async () => {
     const own = (await linksNow()).filter(
       ({ a, b }) => (a === node.id && isMember(b)) || (b === node.id && isMember(a)),

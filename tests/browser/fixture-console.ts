@@ -1,6 +1,6 @@
 /**
- * A fake console for states that a healthy cluster does not show: stalled boots, one-sided links, shared processes, unknown ids, silent streams.
- * It serves the built page and speaks the console's API with invented data.
+ * A fake console for states that a healthy cluster does not show: stalled boots, one-sided links, shared processes,
+ * unknown ids, silent streams. It serves the console's real web page, and answers API requests with invented data.
  */
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -270,15 +270,15 @@ const STORE = {
 export interface FixtureConsole {
   readonly url: string;
   readonly token: string;
-  /** Sends a delta to all streams. It fills in `from` and `seq`. */
+  /** Sends an incremental update to all connected browsers. It fills in the update's fields `from` and `seq`. */
   send(parts: Partial<Delta>): void;
-  /** While silent, streams stay open but send nothing. */
+  /** If `silent` is true, the event streams to browsers stay open, but send nothing. */
   setSilent(silent: boolean): void;
   /** Sets the answer to GET requests of this path. */
   setAnswer(path: string, body: object): void;
-  /** The paths of all requests so far, except for the stream. */
+  /** The paths of all requests so far, except requests for the event stream. */
   readonly asked: readonly string[];
-  /** Ends all streams. The next one starts with a new snapshot. */
+  /** Ends all event streams. A browser that reconnects gets a new snapshot. */
   breakStreams(): void;
   /** The Last-Event-ID of each stream request so far. Null if there was none. */
   readonly resumed: readonly (string | null)[];

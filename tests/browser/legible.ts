@@ -1,4 +1,7 @@
-/** Checks that the page stays usable with 200 nodes in four meshes: the canvas map, the search, and tables that render only visible rows. */
+/**
+ * Checks that the console's web page stays usable with 200 nodes in four meshes. It covers the canvas map, the search,
+ * and tables that render only visible rows.
+ */
 import { expect } from "vitest";
 import { expectAccessible } from "./axe.js";
 import { expectNoOverflow, screenshot, show, textOf, type WatchedPage } from "./browser.js";
@@ -18,7 +21,7 @@ export async function expectLegible(page: WatchedPage, names: readonly string[],
   await expectAccessible(page, "the field");
   await screenshot(page, `${shots}-field`);
 
-  // An arrow key chooses a node, and the panel shows it.
+  // An arrow key selects a node on the map, and a panel then shows that node's details.
   await field.focus();
   await page.keyboard.press("ArrowRight");
   await expect.poll(() => page.url()).toMatch(/#\/topology\/mesh[1-4]\./);
@@ -27,7 +30,7 @@ export async function expectLegible(page: WatchedPage, names: readonly string[],
   expect(await page.getByTestId("panel-links").locator("li").count()).toBeGreaterThan(0);
   await screenshot(page, `${shots}-chosen`);
 
-  // The filter finds any node.
+  // Typing a node's name into the filter must find that node.
   const wanted = names.find((name) => name.startsWith("mesh2.registry."))!;
   await page.keyboard.press("/");
   await page.keyboard.type(wanted);

@@ -124,7 +124,7 @@ test.each([
     const close = page.getByLabel("Close the details");
     expect(await isInSight(close)).toBe(true);
     await expectNoOverflow(page, "the panel of a node");
-    // No part of the map covers the panel.
+    // No part of the map may cover the panel with the node's details.
     const isOnTop = `(() => {
     const panel = document.querySelector("[data-testid=node-panel]");
     const { left, right, top, bottom } = panel.getBoundingClientRect();
@@ -132,7 +132,7 @@ test.each([
     return steps(top, bottom).every((y) => steps(left, right).every((x) => panel.contains(document.elementFromPoint(x, y))));
   })()`;
     expect(await page.evaluate(isOnTop)).toBe(true);
-    // A silent console greys the page, but moves nothing.
+    // If the console stops sending updates, its web page turns grey, but no element may move.
     const place = await panel.boundingBox();
     fixture.setSilent(true);
     await untilState(page, "stale");

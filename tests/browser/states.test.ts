@@ -327,7 +327,10 @@ describe("topology", () => {
 });
 
 describe("members' states", () => {
-  /** The demo's nodes, with one member in each state. The console is the one that suspects. */
+  /**
+   * Returns the demo's nodes, changed so that each state of a member occurs. The suspected member is suspected by the
+   * console.
+   */
   function troubled() {
     const nodes = demoNodes();
     const of = (mesh: string, type: string, at: number) =>

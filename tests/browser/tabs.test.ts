@@ -176,7 +176,7 @@ test("timeline: the slider moves the map back and forth in time, and events can 
   await expect.poll(cards).toBe(LIVE);
   // Clicking a row selects its node at that past moment, and the page's URL then reproduces this view.
   await page.getByTestId("mark-table").getByRole("button").first().click();
-  // The address changes at once, so that a reload right after a click keeps the moment.
+  // The URL must change at once, so that a reload right after the click still shows the chosen time.
   expect(await search()).toMatch(/at=\d+/);
   await expect.poll(() => textOf(page, "moment")).toContain("The mesh as it was at");
   await expect.poll(cards).toBe(LIVE);

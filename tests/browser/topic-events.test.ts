@@ -1,4 +1,4 @@
-/** Tests searching, opening and following the events of a stored topic on the page. */
+/** Tests searching, opening and following the events of a stored topic on the console's web page. */
 import type {
   TopicActivity,
   TopicEventBody,

@@ -1,4 +1,4 @@
-/** Tests that an operator can find the cause of a slow call in at most four clicks from the first page. */
+/** Tests that an operator can find the cause of a slow call in at most four clicks from the console's start page. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type MeshNode, startNode } from "meshwork";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -51,7 +51,10 @@ async function openLine(page: WatchedPage, line: string): Promise<void> {
   await page.locator(`[data-testid=traffic-line][data-key="${line}"]`).press("Enter");
 }
 
-/** Clicks on the tab, the line, and its slowest call. */
+/**
+ * Opens the explanation of a slow call in three clicks: the tab Traffic, a line of its graph, and that line's slowest
+ * call.
+ */
 async function whySlow(page: WatchedPage, line: string) {
   await openLine(page, line);
   await page
@@ -80,7 +83,7 @@ test("three clicks lead to the node for which a handler waited, and to what that
   const why = await whySlow(page, "shop.customer>shop.till");
   await why.getByText(/^shop\.till\.\w+ waited \d+ ms for deliver/).waitFor();
   await why.getByText(/Deliver at shop\.store\.\w+ waited \d+ ms for something outside the mesh/).waitFor();
-  // The fourth click shows the span of that call.
+  // `whySlow` took three clicks. A fourth click opens the span of the call that caused the delay.
   await why.getByRole("link", { name: "show it" }).click();
   await page.getByRole("heading", { name: "Why deliver took" }).waitFor();
   expect(page.faults).toEqual([]);

@@ -1,4 +1,4 @@
-/** Compares what the page shows with what the processes and the nodes themselves report. */
+/** Compares what the console's web page shows with what the processes and the nodes themselves report. */
 import type {
   AlertList,
   ClusterSummary,

@@ -69,7 +69,7 @@ function isDue(player: Player, client: string, step: Step): boolean {
   return client === GROUP ? step.do === "compare group" : !player.isSlow(client);
 }
 
-/** Empties the inbox. */
+/** Removes all received packets from a client's inbox, and returns them for comparison. */
 function takeBatch(inbox: Inbox, step: Step, { isMosquitto }: Broker): Batch {
   const messages = inbox.messages.splice(0);
   // Do not merge duplicates after a SUBSCRIBE, because each of its filters correctly receives its own copy of a

@@ -10,9 +10,9 @@ export const WITNESS = "witness";
 export const GROUP_IDENTIFIER = 99;
 
 export interface Message {
-  /** The payload repeats this name, which is unique in the script. */
+  /** A name that is unique in the script. The message's payload consists of repetitions of this name. */
   readonly name: string;
-  /** The topic is relative to the script's prefix. */
+  /** The MQTT topic, without the prefix that all topics of the script share. */
   readonly topic: string;
   readonly bytes: number;
   readonly qos: QoS;
@@ -21,7 +21,7 @@ export interface Message {
 }
 
 export interface Subscription {
-  /** The filter is relative to the script's prefix. */
+  /** The topic filter, without the prefix that all topics of the script share. */
   readonly filter: string;
   readonly qos: QoS;
   readonly isShared?: boolean;

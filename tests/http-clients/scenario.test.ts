@@ -34,7 +34,7 @@ const DRAIN_MS = 4_000;
  * after that deadline, when the node may still be sending the last buffered bytes.
  */
 const AFTER_DRAIN_MS = 300;
-/** The job goes on for this long after the SIGTERM. */
+/** After the node's SIGTERM, the client waits this long before it finishes its paused job. */
 const REST_OF_JOB_MS = 500;
 /**
  * How long the export pauses before the SIGTERM. After 2 s, the node stops reading ahead for a slow client, so by then

@@ -17,7 +17,7 @@ const timeoutMs = 120_000;
 const FLAGS = ["--mesh", "shop", "--archive", "bucket"];
 
 let shop: ArchivedShop;
-/** Each test has a copy of the bucket in this directory. */
+/** The working directory of the running test. It holds that test's own copy of the archive. */
 let cwd: string;
 beforeAll(async () => {
   shop = await archivedShop();
@@ -115,7 +115,7 @@ test("a keeper without an archive serves what `restore` has written, also after 
   const io = { cwd, interactive: true, err: () => interrupt.abort(), untilInterrupted: () => interrupt.signal };
   expect((await mesh(["archive", "restore", "sales", "data", ...FLAGS], io)).exitCode).toBe(1);
   expect(readdirSync(join(cwd, "data/topics/shop"))).toEqual([]);
-  // A killed run leaves its files behind.
+  // Create the files that a killed `mesh archive restore` would leave behind.
   mkdirSync(join(cwd, "data/topics/shop/.restoring"));
   writeFileSync(join(cwd, "data/topics/shop/.restoring/0000000009.log"), "half a file");
 
@@ -172,7 +172,7 @@ test("`check` tells wrong signatures, expired objects, an unknown topic and an u
 test("the console shows a damaged archive, and a keeper without it", async () => {
   damage(pathOfObject(1));
   const office = await startKeeper();
-  // A keeper finds the damage when somebody reads the object.
+  // Read the topic, because a keeper notices a damaged archive object only when somebody reads its events.
   await office.read("sales", { live: false, timeoutMs }).next();
   const other = await start({ seeds: [office.seed], keep: ["sales"] });
   await other.append("sales", "milk");

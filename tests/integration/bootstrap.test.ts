@@ -99,7 +99,7 @@ test("the first run installs, whatever npm settings its parent has; later runs i
   writeFileSync(join(dir, "package.json"), JSON.stringify({ name: "x", type: "module", dependencies: { y: "1.0.0" } }));
   await bootstrap(dir, ["start"]).ended;
   expect(npmCalls(dir)).toHaveLength(2);
-  // An interrupted install leaves no record of the installed packages.
+  // Simulate an interrupted install, which leaves no record of the installed packages.
   rmSync(join(dir, "node_modules/.package-lock.json"));
   await bootstrap(dir, ["start"]).ended;
   expect(npmCalls(dir)).toHaveLength(3);

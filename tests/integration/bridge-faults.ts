@@ -17,7 +17,7 @@ export const problem = existsSync(NATS_SERVER)
   ? undefined
   : "nats-server is missing; `node scripts/lib/nats-server.mjs` builds it with Go";
 
-/** The arguments of the bridges. */
+/** The command-line arguments of `examples/bridge.mjs` for each direction. */
 const DIRECTIONS = { out: ["to-stream", "sales", "SALES"], in: ["to-topic", "orders", "ORDERS"] };
 export type Direction = keyof typeof DIRECTIONS;
 

@@ -41,7 +41,7 @@ export const isHeld = ({ current }: ChaosRun) => current?.phase === "holding";
 export const LONG_MS = 600_000;
 
 /**
- * Returns the reasons for which a fault's checks have failed, without missed time limits. A busy test machine can miss
+ * Returns the reasons why a fault's checks have failed, except for missed time limits. A busy test machine can miss
  * those limits even if the mesh works.
  */
 export const failuresExceptTiming = ({ reasons }: Pick<ChaosVerdict, "reasons">) =>

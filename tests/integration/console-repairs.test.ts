@@ -43,7 +43,8 @@ async function retainedOf(clientId: string, filter: string): Promise<string[]> {
   const [device, names] = [await shop.device(clientId), [] as string[]];
   device.on("message", (name) => names.push(name));
   await device.subscribeAsync([filter, "end"], { qos: 1 });
-  // The hub sends the retained messages before a message that comes later.
+  // Publish a final message. The hub sends all retained messages first, so they have all arrived when this message
+  // does.
   await device.publishAsync("end", "", { qos: 1 });
   await eventually("the last message has arrived", () => names.includes("end"));
   await device.endAsync();

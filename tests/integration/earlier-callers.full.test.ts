@@ -27,7 +27,7 @@ test.for(RELEASED_COMMITS)(
     const [oldShop, newShop] = await pairOf("shop");
     await listEachOther([oldShop, newShop]);
 
-    // The contact is an old node, and then a new one.
+    // Call the mesh `shop` twice: first with an old node as the contact, and then with a current node.
     for (const contact of [oldShop, newShop]) {
       const desk = await start(false, { mesh: "office", type: "desk", contacts: { shop: [contact.seed] } });
       for (const target of [{ mesh: "shop", type: "old" }, { mesh: "shop", type: "new" }, oldShop.name, newShop.id])

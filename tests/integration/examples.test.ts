@@ -128,7 +128,7 @@ test("`mesh subscribe` prints what `mesh publish` sends, and both say what is wr
   const seed = await seedOf(chat);
   const mesh = (...args: string[]) => run([MESH_BIN, ...args, "--mesh", "chat", "--seed", seed], temporaryDirectory());
   const subscriber = mesh("subscribe", "headlines", "--count", "1");
-  // The first messages may come before the subscriber is connected to the others.
+  // Publish repeatedly, because messages are lost until the subscriber has connected to the other nodes.
   await eventually("the subscriber prints a message", async () => {
     const published = mesh("publish", "headlines", "--data", "hello");
     expect(await published.exited, published.output()).toBe(0);

@@ -62,7 +62,7 @@ test("three commands and one ticket make a closed mesh with a keeper, a till and
   await eventually("the office has the event", async () => (await office.run("read", "sales")).includes("tea"));
   expect(JSON.parse(await office.run("authority", "status", "--json")).mode).toBe("closed");
   expect(JSON.parse(await office.run("rules", "sales", "--days", "30", "--json"))).toMatchObject({ delivered: true });
-  // The command can also be repeated while the services run.
+  // Repeating `mesh init` while the services run must succeed, and must create nothing.
   expect(await office.run("init", "shop", "--service", "--root", office.root)).not.toContain("created");
 
   const ofConsole = ["--data-dir", join(office.root, "var/lib/meshwork/shop.console"), "--json"];

@@ -53,7 +53,8 @@ test("operators link two meshes, change what one offers, and end the link", asyn
   expect(readFileSync(join(lima.home, "lima.links"), "utf8")).toBe(links);
   expect(JSON.parse(await lima.run("link", "--json"))).toMatchObject({ serial: 2, links: [{ name: "berlin" }] });
 
-  // A revoked node also loses access to the other mesh, because `mesh revoke` notifies that mesh.
+  // A revoked node must lose access to the linked mesh as well as to its own, because `mesh revoke` notifies the linked
+  // mesh.
   const other = await berlin.node("desk");
   const ask = () => codeOf(other.request(target, "produce", "tea", call));
   await eventually("the other node gets through", async () => (await ask()) === "ok");

@@ -5,11 +5,14 @@
 import { commandsOf, PROGRAM } from "../kit/manual.js";
 
 interface Notes {
-  /** Commands that run before the page's own commands. */
+  /** Commands that run before those on the manual's page. */
   readonly before?: readonly string[];
   /** A pattern for commands that wait for an event, and a command that runs first to cause that event. */
   readonly meanwhile?: readonly [waiting: RegExp, typed: string];
-  /** Code that is put before each program of the page. It defines the variables that the page leaves undefined. */
+  /**
+   * Code that is put before each example program on the manual's page. It defines the variables that the examples leave
+   * undefined.
+   */
   readonly given?: string;
   readonly skipped?: readonly (readonly [reason: string, ...commands: string[]])[];
 }

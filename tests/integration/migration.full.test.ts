@@ -35,7 +35,7 @@ test.skipIf(!hasCommit(RELEASED_COMMIT))("an open mesh is closed without downtim
   fresh.push(again);
   await listEachOther([...old, ...fresh]);
   for (const node of fresh) expect(await node.admission()).toEqual({ mode: "ask", serial: 2 });
-  // Old nodes can also send requests to the new nodes.
+  // An old node must be able to send requests to a new node.
   expect(await first.request(again.name, "hello")).toBe("hello");
 
   const links = () => Promise.all(fresh.map(async (node) => (await node.neighbors()).filter(isFresh).sort()));

@@ -29,7 +29,7 @@ async function device(port, clientId, { lasting = false, ...options } = {}) {
   return client;
 }
 
-/** Collects what a client gets, also before it has subscribed. */
+/** Collects all messages that a client receives, including those that arrive before it has subscribed. */
 function messagesOf(client) {
   const messages = [];
   client.on("message", (topic, payload, { retain }) =>

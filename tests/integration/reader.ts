@@ -62,24 +62,24 @@ export class Reader {
   readonly #transcript: string;
   #printed = "";
 
-  /** `out/manual` keeps what the commands of each page have printed. */
+  /** Writes the output of the commands to a file in `out/manual`, which is named after the manual's page. */
   constructor(page: string) {
     this.#transcript = join(ROOT, "out", "manual", `${page.replaceAll("/", "-")}.txt`);
     mkdirSync(dirname(this.#transcript), { recursive: true });
     writeFileSync(this.#transcript, "");
     const own = temporaryDirectory();
     symlinkSync(MESH_BIN, join(own, "mesh"));
-    // The page's programs import "meshwork" from here.
+    // Link node_modules, so that the manual's example programs can import "meshwork".
     symlinkSync(join(ROOT, "node_modules"), join(this.#home, "node_modules"));
-    // Other clusters may run on this machine. The page's cluster gets a free port, and the commands find only its
-    // nodes.
+    // Isolate this test from other clusters on the machine. Its console gets a free port, and its commands find only
+    // its own nodes.
     const separate = { XDG_CACHE_HOME: own, TMPDIR: own, MESH_CONSOLE_PORT: "0" };
     // Pass on only these two variables, because the test runner has set variables that a reader does not have.
     const { HOME, PATH } = process.env;
     this.#env = { HOME, PATH: `${own}:${PATH}`, ...separate, CHECKOUT: ROOT, NO_COLOR: "1" };
   }
 
-  /** Runs a command until it ends, or until an endless one is ready. */
+  /** Runs a command and waits until it ends. If the command runs until Ctrl+C, waits only until it is ready. */
   async type(command: Command): Promise<void> {
     const text = this.#fillIn(command.text);
     const running = this.#start(text, command.machine, this.#fillIn(command.input));

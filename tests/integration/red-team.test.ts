@@ -74,7 +74,7 @@ test("parallel spawn requests stop at the node limit, and each refusal says so",
     return up.length === 6 && up;
   });
   expect(nodes.length).toBeLessThanOrEqual(CAP);
-  // The other three are the console, the launcher and the watchdog.
+  // Besides its nodes, a cluster has three processes: the console, the launcher and the watchdog.
   expect(processesOf(cluster.dataDir).length).toBeLessThanOrEqual(CAP + 3);
   for (const { name } of nodes.filter((node: any) => node.type === "compute")) {
     expect((await call("DELETE", `/api/nodes/${name}`)).status).toBe(200);
@@ -108,7 +108,7 @@ test("path traversal in names reaches no file, and invalid names start nothing",
       const { status, body } = await call(method, path);
       expect([method, path, status >= 500]).toEqual([method, path, false]);
       expect(JSON.stringify(body)).not.toContain("alive");
-      // An unknown GET may return a file of the page.
+      // Skip GET requests, because the console may answer an unknown path with a file of its web page.
       if (status === 200 && method !== "GET") expect(body.result).toBe("already");
     }
   }

@@ -83,7 +83,8 @@ const WRITING = `
 
 function usersOf(shop: Shop): Record<string, Ways> {
   const node = (name: NodeName) => waysOfNode(shop, shop[name], name);
-  // These clients are at the keeper, whose type has every right. So only their tokens limit them.
+  // These HTTP clients connect to the keeper, whose node type has every right. Only their tokens can therefore restrict
+  // them.
   const client = (name: ClientName) => waysOverHttp(shop.officeUrl, shop.tokens[name]);
   return {
     writer: node("till"),

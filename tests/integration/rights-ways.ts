@@ -54,7 +54,10 @@ const plainWays = (
   return ways;
 };
 
-/** Returns the answer's text as soon as it contains the secret, because the streams of groups never end. */
+/**
+ * Sends an HTTP request, and returns the response's text. It returns as soon as the text contains the test's secret
+ * string, because the response to a worker of a group never ends.
+ */
 async function ask(url: string, token: string, init: RequestInit = {}): Promise<string> {
   const answer = await fetch(url, { ...init, headers: { authorization: `Bearer ${token}` } });
   if (!answer.ok) {
@@ -106,7 +109,7 @@ function untilRefused(node: MeshNode, to: string): Promise<never> {
 export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: string): Ways {
   const mesh = "shop";
   const isGuest = node.mesh !== mesh;
-  // Only other nodes count as copies, and the office is the only keeper.
+  // The office waits for no copy of its own events. It is the only keeper, and only other nodes count as copies.
   const copies = node === office ? 0 : 1;
   const append = (topic: string, { mark, shouldWork }: Attempt) =>
     isGuest

@@ -34,7 +34,10 @@ describe.for(readdirSync(STORED).filter((name) => name.endsWith(".tgz")))("the d
   const http = (path: string, init: RequestInit = {}) =>
     fetch(`${shop.httpUrl}${path}`, { ...init, headers: { authorization: `Bearer ${facts.token}`, ...init.headers } });
 
-  /** Connects a device. The list receives its messages, also those that arrive before it has subscribed. */
+  /**
+   * Connects a device, and collects its messages in a list. That includes messages that arrive before the device has
+   * subscribed.
+   */
   async function device(options: mqtt.IClientOptions) {
     const client = mqtt.connect(shop.mqttUrl, options);
     onTestFinished(() => client.endAsync(true));

@@ -29,7 +29,7 @@ test("a node whose HTTP endpoint is dead or silent still gets its boot trace int
   try {
     const joined = await Promise.all([
       joinCluster(cluster, "mesh1", "walled", { ...NOBODY, MESH_TELEMETRY_URL: silent.url }),
-      // The directories of the other mesh's nodes do not contain the console.
+      // These two nodes belong to mesh2. The console is a member of mesh1, so their directories do not list it.
       joinCluster(cluster, "mesh2", "beyond", NOBODY),
       joinCluster(cluster, "mesh2", "without", { MESH_TELEMETRY_MESH: "always" }),
     ]);

@@ -28,7 +28,7 @@ export class TinyDisk {
     return bavail * bsize;
   }
 
-  /** Acts as another program that takes all free bytes, except `leftBytes`. */
+  /** Fills the disk except for `leftBytes`, as another program might. */
   takeBytes(leftBytes = 0): void {
     appendFileSync(join(this.path, "other"), Buffer.alloc(Math.max(0, this.freeBytes - leftBytes)));
   }
@@ -37,7 +37,7 @@ export class TinyDisk {
     for (let n = 0; statfsSync(this.path).ffree > 0; n++) appendFileSync(join(this.path, `other-${n}`), "");
   }
 
-  /** Removes what the other program has written. */
+  /** Frees the disk again, by removing the files with which the test has filled it. */
   giveBack(): void {
     for (const name of readdirSync(this.path)) if (name.startsWith("other")) rmSync(join(this.path, name));
   }

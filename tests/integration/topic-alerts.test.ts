@@ -20,7 +20,7 @@ test("the first answer of a console names the failed event of its own keeper", a
     await running.close();
     return health.text;
   };
-  // The group counts the event a moment after it is stored.
+  // Poll, because the group's count of failed events rises only a moment after the failed event is stored.
   await expect.poll(firstAnswer, { timeout: 30_000 }).toBe("1 event of sales has failed in the group fraud");
 });
 

@@ -31,7 +31,7 @@ test("the tour works as it stands there", async ({ skip }) => {
   let printed = "";
 
   const type = async (text: string) => {
-    // Each command has its own shell, which takes over the variables of the ones before.
+    // Each command runs in its own shell, which inherits the variables that earlier commands have exported.
     const keep = STAYS.test(text) ? "" : "code=$?; export -p > .shell; exit $code";
     const child = spawn("bash", ["-c", `[ -e .shell ] && . ./.shell\nset -a\n${here(text)}\n${keep}`], {
       cwd: home,

@@ -48,7 +48,7 @@ test("connections of a restarted Rust peer do not accumulate", async () => {
   const topic = newTopic();
   const secret = newTopic();
   const ours = await startPeer("ts", { topic, idleMs: 2_000 });
-  // Each process is killed, so it closes nothing. The next one dials with the same key.
+  // Each Rust peer is killed, so it cannot close its connection. Its successor dials with the same key.
   let theirs = await startPeer("rust", { topic, secret, bootstrap: [ours] });
   await untilNeighbor(ours, theirs);
   for (let life = 0; life < 5; life++) {
@@ -117,8 +117,8 @@ test("we refuse to send an oversized broadcast, and one from a Rust peer harms o
   ours.command(`broadcast ${"00".repeat(4_057)}`);
   const refused = await ours.waitFor("the refusal", ({ event }) => event === "error");
   expect(refused.message).toContain("4056");
-  // The Rust peer's own limit also rejects a frame with 4,090 bytes. Its send loops then end, and it sends nothing more
-  // to anybody.
+  // A broadcast of 4,090 bytes exceeds the Rust peer's own frame limit. The error ends that peer's send loops, so it
+  // sends nothing more to anybody.
   rust.command(`broadcast ${"11".repeat(4_090)}`);
   rust.command(`broadcast ${hex("unheard, perhaps")}`);
   for (const peer of [other, ours, more])

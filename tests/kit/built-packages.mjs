@@ -16,14 +16,14 @@ const SOURCE = /\/packages\/(?!meshwork\/|dashboard\/)([^/]+)\/src\/(.*)\.[jt]s$
 /** Returns the built file of a source file, or undefined if there is none. @param {string} path */
 function builtFileOf(path) {
   const built = path.replace(SOURCE, "/packages/$1/dist/$2.js");
-  // Check that the source exists too, because the compiler keeps the built file of a deleted source.
+  // Require both the built file and its source, because the compiler keeps the built file of a deleted source.
   return built !== path && existsSync(built) && existsSync(path.replace(/\.js$/, ".ts")) ? built : undefined;
 }
 
 /**
- * A Vite plugin that makes each test import the built files of its own package too. `npm test` updates that build
- * first. A test that mocks a module still imports the sources, because mocks work only in files that Vitest has
- * rewritten.
+ * A Vite plugin that makes a test import the built files of its own package, as it does for other packages. `npm test`
+ * updates that build first. A test that mocks a module still imports the sources, because mocks work only in files that
+ * Vitest has rewritten.
  */
 export const ownBuild = {
   name: "own-build",

@@ -23,7 +23,7 @@ export interface Command {
   /** The machine on which the command is typed, which is the name before the `$`. */
   readonly machine: string;
   readonly text: string;
-  /** The output that the page shows below the command. */
+  /** The output that the manual shows below the command. */
   readonly output: readonly string[];
   /** The command's standard input. */
   readonly input: string;

@@ -99,7 +99,7 @@ export const MESSAGE_WORK = {
     return answer;
   },
   poured: () => poured,
-  /** Answers `work` with its name, after 20 ms. */
+  /** Registers a handler for `work`, which replies with the node's name after 20 ms. */
   work(node) {
     node.handle("work", async () => {
       await new Promise((resolve) => setTimeout(resolve, 20));

@@ -72,7 +72,10 @@ export async function startPostgres({ isDurable = false } = {}) {
     start: async () => {
       stop = await serve("postgres", args, port);
     },
-    /** Starts PgBouncer in transaction mode, without TLS. It wipes a server's state after each transaction. */
+    /**
+     * Starts PgBouncer in transaction mode, without TLS. PgBouncer resets the session state of a database connection
+     * after each transaction.
+     */
     startPooler: async () => {
       const at = await freePort();
       write("users", `"mesh" "${PASSWORD}"\n`);

@@ -30,7 +30,7 @@ type Dialled = { readonly tookMs: number } | { readonly code: string };
 async function transportsOn(lab: Lab, host: LabHost, count: number) {
   const child = startOnHost(lab, host, [PROGRAM], {
     stdio: ["ignore", "inherit", "inherit", "ipc"],
-    // The supervisor gives its nodes the same setting.
+    // Give the QUIC library one worker thread, as `mesh up` does for its nodes.
     env: { ...process.env, TOKIO_WORKER_THREADS: "1" },
   });
   await once(child, "message");
@@ -38,7 +38,7 @@ async function transportsOn(lab: Lab, host: LabHost, count: number) {
   return { peers, dial: (whom: readonly Peer[]) => order<Dialled[]>(child, "dial", { peers: whom }) };
 }
 
-/** Sends a single order and waits for its answer. */
+/** Sends one command to the child process, and waits for its answer. */
 async function order<T>(child: ChildProcess, name: string, input: object): Promise<T> {
   const answer = once(child, "message");
   child.send({ order: name, input });

@@ -29,7 +29,8 @@ test("a blocked host forgets earlier flows and accepts only answers to packets t
       await call(`${round} call`);
       await knock(`${round} answer`);
       await inside.receives(`${round} answer`);
-      // The firewall has dropped one packet from the hub and one from the peer.
+      // The result is the number of packets that the firewall has dropped: one from the lab's central bridge (`hub`)
+      // and one from the peer.
       expect(await cluster.injector?.unblockInboundUdp(home.name)).toBe(2);
     }
     expect(inside.texts).toEqual(["first before", "first answer", "second before", "second answer"]);

@@ -128,7 +128,7 @@ test("both collectors are away", async () => {
 
 test("in the end, nobody has more than was written", async () => {
   await expectEverything();
-  // A sensor that stops may keep its last readings for the next start.
+  // A sensor that stops may not have sent its last readings yet. They stay on its disk until its next start.
   await Promise.all(SENSORS.map((name) => fleet.kill(name, "SIGTERM")));
   for (const sensor of SENSORS) {
     const written = await fleet.written(sensor);

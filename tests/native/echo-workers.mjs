@@ -1,4 +1,7 @@
-/** Runs echo-peer.mjs in a new worker for each message `start`, and ends the newest one for any other. */
+/**
+ * Runs echo-peer.mjs in worker threads. The IPC message `start` starts a new worker, and any other message terminates
+ * the newest worker.
+ */
 import { Worker } from "node:worker_threads";
 
 let worker;

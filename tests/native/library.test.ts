@@ -219,7 +219,7 @@ test("a worker that ends while it binds frees its port", async () => {
 test("handshakes that nobody goes on with do not keep newcomers out", async () => {
   const [dialler, server, newcomer] = [await bind(), await bind(), await bind()];
   const port = Number(server.boundAddresses()[0]?.split(":").at(-1));
-  // Passes on what it receives, and drops every answer.
+  // This UDP proxy forwards datagrams only to the server. The dialler gets no answers, so its handshakes never finish.
   const oneWay = createSocket("udp4", (datagram) => oneWay.send(datagram, port, "127.0.0.1"));
   await new Promise<void>((resolve) => oneWay.bind(0, "127.0.0.1", resolve));
   const address = `127.0.0.1:${oneWay.address().port}`;

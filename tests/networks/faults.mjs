@@ -46,7 +46,8 @@ async function relayDies(nat, kind) {
   return withPair(nat, async (mesh, one, two) => {
     await untilPath(one, two, kind);
     const before = (await reach(one, two)).path;
-    // The relay that the pair uses, or else the one through which the two have found each other.
+    // Choose the gateway to kill. It serves the relay that the two nodes use. If they have a direct path, it serves the
+    // relay through which they found each other.
     const [first, second] = mesh.gateways;
     const dies = before.address.includes(first.labHost.address) ? first : second;
     const judge = watch(mesh, [one, two], { killed: dies });

@@ -77,7 +77,7 @@ class Flood {
     return this.#input.unit(this.#counts.units++);
   }
 
-  /** Sends inputs until the connection ends, or has got this many. */
+  /** Sends up to `most` inputs on the connection. It stops early if the connection closes or the flood ends. */
   async repeat(wire: Wire, most: number): Promise<void> {
     for (let left = this.#input.isSingle ? 1 : most; left > 0 && this.#goesOn && !wire.isClosed; ) {
       const units: Uint8Array[] = [];

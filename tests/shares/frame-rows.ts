@@ -12,7 +12,10 @@ import { stream, TOPICS } from "./peer-rows.js";
 const GIVE = encodeTopicGive({ topic: "greedy.a", starts: encodePosition(new Position()), frames: FRAMES.wanted });
 const CHUNK_BYTES = 60_000;
 
-/** Fills a chunk with copies of the frames. The first frame needs no dictionary, so each copy is valid. */
+/**
+ * Compresses `plain` into frames, and fills a chunk with copies of these frames. Each copy is valid, because its first
+ * frame does not depend on earlier data.
+ */
 function chunkOf(plain: Uint8Array): Buffer {
   const frames = new FrameEncoder({ plainBytes: 0, framedBytes: 0 }).encode(plain);
   return Buffer.alloc(CHUNK_BYTES - (CHUNK_BYTES % frames.length), frames);

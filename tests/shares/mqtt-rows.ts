@@ -52,7 +52,7 @@ const MILLION_FILTERS = Buffer.concat([
 interface Sending {
   readonly unit: (n: number) => Packet | Uint8Array;
   readonly connect?: Partial<Connect>;
-  /** These packets follow the login. */
+  /** The packets that a client sends once, right after it has logged in. */
   readonly first?: readonly Packet[];
 }
 

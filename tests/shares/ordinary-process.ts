@@ -37,7 +37,10 @@ export async function startOrdinaryProcess(doors: Doors) {
   const answer = async () => (await once(child, "message", { signal: ended.signal }))[0];
   await answer();
   return {
-    /** Makes one round of requests after the other for this long. */
+    /**
+     * Repeats the well-behaved user's requests for `runMs`. Resolves with the refusals, and with the duration of each
+     * round.
+     */
     run(runMs: number): Promise<{ refusals: string[]; roundsMs: number[] }> {
       child.send(runMs);
       return answer().finally(() => child.kill());

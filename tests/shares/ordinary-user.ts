@@ -111,7 +111,10 @@ export class OrdinaryUser {
     return (await this.#node.sites.list()).sites.some((site) => site.id === id);
   }
 
-  /** Like `refusals`, for the list of sites. */
+  /**
+   * Requests the roster's list of sites. Resolves with an empty array on success, and otherwise with a description of
+   * the error.
+   */
   rosterRefusals(): Promise<string[]> {
     return this.#node.sites.list().then(
       () => [],
@@ -200,7 +203,7 @@ export class OrdinaryUser {
     await device.end();
   }
 
-  /** Only this user's node keeps the topic `elsewhere`. */
+  /** Fills the topic `elsewhere`, which only the well-behaved user's node keeps. */
   async fillElsewhere(): Promise<void> {
     await this.#node.appendAll("elsewhere", Array(20_000).fill("x".repeat(400)));
   }

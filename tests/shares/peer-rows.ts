@@ -143,7 +143,10 @@ const recordOf = ({ id, pass, sign }: GreedyPeer, n: number, keeps: string[] = [
   ).bytes;
 const accusationOf = (n: number) => ({ mesh: "m", accused: hexOf(32), generation: 1, sequence: n + 1 });
 
-/** Returns the end of a log of the peer, as a string. */
+/**
+ * Returns an invented position, as a string, which says that the peer's log ends at event 7,000 and has `gapCount`
+ * gaps.
+ */
 function endOf({ id }: GreedyPeer, gapCount: number): string {
   const [writer, incarnation] = [writerOf(id), "000000000001"];
   const gaps = Gaps.of(Array.from({ length: gapCount }, (_, at) => [2 * at + 2, 2 * at + 2] as [number, number]));

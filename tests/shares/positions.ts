@@ -3,7 +3,10 @@ import { encodePosition, Gaps, Position } from "@meshwork/log";
 
 const hex = (n: number, digits: number) => n.toString(16).padStart(digits, "0");
 
-/** `seed` makes the names of one position differ from those of another. */
+/**
+ * Builds an encoded position of the given size. Positions with different values of `seed` have different incarnation
+ * ids.
+ */
 function positionOf(writers: number, branches: number, gaps: number, lineage: number, seed = 0): Uint8Array {
   const ranges = Gaps.of(Array.from({ length: gaps }, (_, at) => [2 * at + 2, 2 * at + 2]));
   const ends = Array.from({ length: writers }, (_, writer) => {

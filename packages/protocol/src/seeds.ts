@@ -13,7 +13,7 @@ export interface Seed {
   readonly id: string;
   /** The node's address, as `ip:port`, `[ip]:port` or `name:port`. */
   readonly address: string;
-  /** URL of a relay through which the node can be reached, too. */
+  /** The URL of a relay through which the node can be reached, as an alternative to its address. */
   readonly relay?: string | undefined;
 }
 

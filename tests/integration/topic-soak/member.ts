@@ -45,7 +45,7 @@ export class Member {
   readonly #onEnded: (name: string, how: string) => void;
   #host: Host | undefined;
   lives = 0;
-  /** Copies of its data directory, the oldest first. */
+  /** Copies of the member's data directory, the oldest first. */
   readonly backups: string[] = [];
   /** The seed of the member's latest process. */
   seed: string | undefined;

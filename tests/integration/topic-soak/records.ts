@@ -32,7 +32,10 @@ export interface Appended {
   readonly n: number;
   readonly askedAtMs: number;
   readonly atMs: number;
-  /** How many keepers have confirmed it. Undefined if `append` has failed, so that nothing is promised. */
+  /**
+   * How many keepers have confirmed the event. Undefined if `append` has failed, in which case the event may or may not
+   * be stored.
+   */
   readonly copies?: number;
   readonly error?: string;
 }

@@ -166,7 +166,8 @@ export class Soak implements Ground {
   async loseEvents(): Promise<void> {
     const [first, ...others] = this.#members.filter(({ work }) => work.keeps);
     for (const keeper of others) await this.kill(keeper);
-    // Meanwhile, only the first keeper gets events.
+    // Let the writers append for five seconds. The other keepers are down, so only the first keeper stores these
+    // events.
     await sleep(5_000);
     const writers = this.#members.filter(({ work }) => work.appendEveryMs !== undefined);
     const struck = [...new Set([first!, ...writers])];

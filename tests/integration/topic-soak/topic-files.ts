@@ -1,6 +1,6 @@
 /**
- * Finds out which events a disk really has, without asking its node: it reads the files of the topic's log, and counts only batches that are whole and that
- * their writer has signed. The files of a running node may be read, too.
+ * Finds out which events a disk really has, without asking its node. It reads the files of the topic's log, and counts
+ * only batches that are complete and that their writer has signed. This works even while the node runs.
  */
 import { createPublicKey, verify } from "node:crypto";
 import { open, readdir } from "node:fs/promises";

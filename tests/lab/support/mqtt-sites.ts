@@ -78,7 +78,7 @@ export class MqttSite {
     return JSON.parse(execFileSync("ip", args, { encoding: "utf8" }))[0].stats64.tx.bytes;
   }
 
-  /** How many events its hub has of each topic. */
+  /** Returns how many events of each topic this site's hub has. */
   async events(): Promise<Record<string, number>> {
     const counts: Record<string, number> = {};
     for (const topic of ["devices", "devices.retained", "devices.sessions"])

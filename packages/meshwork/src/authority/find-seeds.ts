@@ -18,7 +18,7 @@ export async function findSeeds(io: Io, mesh: string, given: readonly string[] |
   if (given !== undefined) return parseSeedList(given.join(",")).map(formatSeed);
   // Damaged directories are skipped silently. Their own nodes report the damage.
   const nodes = dataDirectories(io).flatMap((directory) => nodesNear(directory, io));
-  // Compare the authority too, because another mesh of this user can have the same name.
+  // Compare the authority as well as the mesh's name, because another mesh of this user can have the same name.
   const root = findAuthority(io, mesh)?.root;
   const members = nodes.filter(({ membership }) => root === undefined || membership.meshes.get(mesh)?.root === root);
   return [...new Set([...(await seedsOfConsole(io, mesh).catch(() => [])), ...localSeeds(members, mesh)])].slice(

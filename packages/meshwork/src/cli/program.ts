@@ -172,7 +172,7 @@ export async function runCommand(
     if (error instanceof AnsweredByNode) return error.exitCode;
     if (!(error instanceof CommanderError))
       return printFailure(io, beside?.isReplaced ? asReplaced(error) : error, json);
-    // Commander also throws after it has printed the output of `--help` or `--version`.
+    // Commander throws even after a successful `--help` or `--version`, with the exit code 0.
     if (error.exitCode === 0) return EXIT.ok;
     if (error.code === "commander.help") return EXIT.usage;
     return printFailure(io, usage(ownLines(error.message.replace(/^error: /, ""))), json);

@@ -44,8 +44,8 @@ export const DEFAULT_DATA_DIR = ".mesh";
 const CALL_TIMEOUT_MS = 10_000;
 
 /**
- * Returns the console's address. `wanted` selects which token is taken from the file. Throws MESH_E_NO_CONSOLE if no
- * option, variable or file names a console.
+ * Returns the console's address. `wanted` selects which token is taken from `console.json`. Throws MESH_E_NO_CONSOLE if
+ * no option, variable or file names a console.
  */
 export function findConsole(
   io: Io,

@@ -110,8 +110,8 @@ export class ConsoleService {
       authorities: authorityFiles(env.MESH_AUTHORITY),
       ...defined({ synthetic: synthetic?.view, chaos, tests, jaegerUrl }),
       ...(webhook === undefined ? {} : { alertWebhook: { url: webhook } }),
-      // The built page is next to this package, both in a checkout and in an installation. If the page is missing, the
-      // console serves only its API.
+      // The console's built web page is next to this package, both in a checkout and in an installation. If the web
+      // page is missing, the console serves only its API.
       ...(existsSync(staticDir) && { staticDir }),
     });
     this.#running = running;

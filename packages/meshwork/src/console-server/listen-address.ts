@@ -77,8 +77,9 @@ export function inUrl(host: string): string {
 }
 
 /**
- * Returns the address of the page, including its token. If the output goes to a file, other users may be able to read
- * it. The result then leaves out the token, and names `consoleFile`, which contains it.
+ * Returns the URL of the console's web page, including the token. If the command's output goes to a file, other users
+ * may be able to read that file. The result then leaves out the token, and names `consoleFile`, which contains the
+ * token.
  */
 export function pageAddress({ goesToFile }: Io, url: string, token: string, consoleFile: string): string {
   return goesToFile === true ? `${url}/ (token in ${consoleFile})` : `${url}/#token=${encodeURIComponent(token)}`;

@@ -1,7 +1,7 @@
 /**
- * `mesh console` serves the page and the API for the meshes of one node. That node either already runs on this machine,
- * or the console starts it. The console starts no other processes. Its data directory keeps the port and the tokens for
- * the next start.
+ * `mesh console` serves a web page and an API that show the meshes of one node. That node either already runs on this
+ * machine, or the console starts it. The console starts no other processes. It saves its port and tokens in its data
+ * directory for the next start.
  */
 
 import { join } from "node:path";
@@ -111,7 +111,7 @@ function variablesOf(
     ...(authorities !== "" && { MESH_AUTHORITY: authorities }),
     MESH_DATA_DIR: nodeDir,
     ...(bind !== undefined && { MESH_BIND_ADDR: bind }),
-    // The console stores its own telemetry too.
+    // The console sends its own telemetry to itself.
     MESH_TELEMETRY_URL: url,
     MESH_TELEMETRY_TOKEN: tokens.telemetryToken,
   };

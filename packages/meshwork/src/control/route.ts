@@ -29,7 +29,7 @@ const ONLY_READS = ["members", "meshes", "events", "describe", "status", "seed",
 const CHANGING = ["append", "publish"];
 /** Flags with which `mesh table` and `mesh topics` change data. */
 const CHANGING_FLAGS = ["set", "delete", "retry", "discard", "rewind", "forget"];
-/** The commands that can also use the topics of a linked mesh. */
+/** The commands that accept a topic of a linked mesh, in addition to the topics of the node's own mesh. */
 const OF_TOPICS = ["read", "append", "table", "sink"];
 
 /**

@@ -22,8 +22,8 @@ const entryOf = (list: string, dataDir: string) =>
   join(list, createHash("sha256").update(resolve(dataDir)).digest("hex").slice(0, 32));
 
 /**
- * Adds the node to the list, unless it is already there. Without a home directory there is no list, and commands can
- * still find the node by its directory.
+ * Adds the node to the list of this user's running nodes, unless it is already there. Without a home directory there is
+ * no list, but commands can still find the node by its data directory.
  */
 export function listNode(dataDir: string, env: Env): void {
   const list = listOf(env);

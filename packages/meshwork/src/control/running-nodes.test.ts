@@ -214,7 +214,7 @@ test.skipIf(process.getuid?.() !== 0)(
     process.seteuid!(65_534);
     try {
       expect((await mesh(["members"], { cwd })).out).toBe("ran by shop.open.aaaaaa");
-      // Commands that join the mesh by themselves look for nodes, too.
+      // Commands that join the mesh with a temporary node search for local nodes through `nodesNear`.
       expect(nodesNear(join(cwd, "elsewhere"), { env: { XDG_CACHE_HOME: join(cwd, "cache") }, cwd })).toEqual([]);
       expect((await mesh(["members", "--node", closed], { cwd })).err).toContain("belongs to another user");
       expect((await mesh(["members"], { cwd, env: { MESH_DATA_DIR: closed } })).err).toContain(

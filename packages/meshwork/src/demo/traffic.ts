@@ -68,7 +68,7 @@ export class Traffic {
   }
 
   async #tick(signal: AbortSignal): Promise<void> {
-    // Skips operations without a target, so that they do not delay the others.
+    // Skip operations that have no node to send to, so that they do not delay the remaining operations.
     for (let tried = 0; tried < this.#operations.length && !signal.aborted; tried++) {
       const operation = this.#operations[this.#turn++ % this.#operations.length];
       try {

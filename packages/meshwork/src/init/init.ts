@@ -48,7 +48,7 @@ export interface InitResult {
   readonly dataDir: string;
   /** The topics that the node keeps. */
   readonly keep: readonly string[];
-  /** True if the node replaces an office whose data directory is lost. */
+  /** True if the node replaces the mesh's first node, whose data directory is lost. */
   readonly isReplacement: boolean;
   readonly isLeaf: boolean;
   readonly files: readonly WrittenFile[];

@@ -26,7 +26,7 @@ export interface OfficeOrder {
 
 export interface Office {
   readonly files: WrittenFile[];
-  /** True if the mesh had an office before, whose identity is lost. */
+  /** True if this node replaces an earlier first node of the mesh, whose identity is lost. */
   readonly isReplacement: boolean;
 }
 

@@ -1,4 +1,7 @@
-/** `mesh node --check`: checks the settings of a plan, and prints each value with its source. It opens no port and writes no file. */
+/**
+ * `mesh node --check`: checks the settings with which the node would start, and prints each value with its source. It
+ * opens no port and writes no file.
+ */
 import { accessSync, constants, statSync } from "node:fs";
 import { httpAddress, localPrograms } from "@meshwork/clients";
 import { readMembership } from "@meshwork/node";

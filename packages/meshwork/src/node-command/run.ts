@@ -1,4 +1,7 @@
-/** Runs the node of a plan in this process until a signal arrives. */
+/**
+ * Runs the node of `mesh node` in this process until a signal arrives. A `Plan` says which node to run, and with which
+ * settings.
+ */
 import { awaitHandover, type MeshNode } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
 import { startNodeWith } from "../control/start-node.js";
@@ -26,7 +29,8 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   const startSinks = await prepareSinks(io);
   for (const { variable, value } of plan.settings) if (OF_PROCESS.includes(variable)) process.env[variable] = value;
   startLog({}, io.env, io.err);
-  // Wait until the previous process has exited, because it also holds the port for health probes.
+  // Wait until the node's previous process has exited. It is not enough that the data directory is free, because that
+  // process still holds the port for health probes.
   if (choice.dataDir !== undefined) await awaitHandover(choice.dataDir, { untilExit: true });
   const watchers = await watchOver(io);
   const node = await startNodeWith(settings.options, io.env).catch((error: unknown) => {

@@ -9,8 +9,9 @@ import type { Io } from "../terminal/io.js";
 import { attempt } from "../terminal/optional.js";
 
 /**
- * Throws MESH_E_USAGE if the settings would start a different node than the file describes. A file that names a data
- * directory describes one node. A node of another mesh or type would take over that node's key, ports and events.
+ * Throws MESH_E_USAGE if the merged settings would start a different node than the settings file describes. A file that
+ * names a data directory describes one node. A node of another mesh or type would take over that node's key, ports and
+ * events.
  */
 export function checkSameNode(file: ConfigFile | undefined, settings: readonly Setting[]): void {
   const inFile = (variable: string) => file?.lines.find(({ name }) => name === variable)?.value || undefined;

@@ -13,7 +13,10 @@ const VARIABLE_OF_CODE: Values = {
   MESH_E_TICKET: "MESH_TICKET",
 };
 
-/** Returns the error unchanged unless it is about a setting from the file or from the last start. */
+/**
+ * If the error is about a setting from the settings file or from the node's last start, adds that origin to it. Any
+ * other error is returned unchanged.
+ */
 export function withOrigin(error: unknown, settings: readonly Setting[]): unknown {
   const { code, message, hint } = describeFailure(error);
   if (code === "MESH_E_INTERNAL") return error;

@@ -47,8 +47,9 @@ export async function openSession(database: Database, signal: AbortSignal): Prom
   const query: Query = (text, values) => (lost === undefined ? client.query(text, values) : Promise.reject(lost));
   return {
     async transaction(timeoutMs, work) {
-      // Set timeouts on the server too. Otherwise each retry against a locked table would leave another server process
-      // waiting. A sink that has lost its connection would also keep its locks, and block a standby sink.
+      // Set timeouts on the server, in addition to the sink's own timeout. Otherwise each retry against a locked table
+      // would leave another server process waiting. A sink that has lost its connection would also keep its locks, and
+      // block a standby sink.
       await query(`BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${timeoutMs};
         SET LOCAL idle_in_transaction_session_timeout = ${timeoutMs}`);
       try {
@@ -81,7 +82,8 @@ async function connect(database: Database, hasTls: boolean, signal: AbortSignal)
   catchParserErrors(socket);
   client.connection.once("sslconnect", () => catchParserErrors(client.connection.stream));
   const close = () => {
-    // Destroy the socket too. `end` sends the Terminate message, but would wait forever on a half-open connection.
+    // Destroy the socket after calling `end`. `end` sends the Terminate message, but would wait forever on a half-open
+    // connection.
     client.end().catch(() => {});
     socket.destroy();
   };

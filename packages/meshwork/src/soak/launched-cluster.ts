@@ -67,7 +67,8 @@ export async function launchCluster(options: {
   });
   const close = async () => {
     launcher.kill("SIGTERM");
-    // Kill the launcher if it does not stop in time. The watchdog then ends the other processes.
+    // Kill the launcher if it does not stop in time. The supervisor's watchdog process then ends the cluster's other
+    // processes.
     const timer = setTimeout(() => launcher.kill("SIGKILL"), CLOSE_TIMEOUT_MS);
     await ended;
     clearTimeout(timer);

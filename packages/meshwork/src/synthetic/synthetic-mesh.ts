@@ -47,7 +47,7 @@ const AWAY_MAX_MS = 20_000;
 
 export interface SyntheticMeshOptions {
   readonly mesh: Swarm;
-  /** Number of members, including the carriers. */
+  /** The number of members, including the real nodes that gossip on behalf of the made-up members. */
   readonly nodes: number;
   readonly typeOf: (index: number) => string;
   readonly seed: number;
@@ -102,7 +102,7 @@ export class SyntheticMesh {
     });
   }
 
-  /** Resolves with the seeds of the carriers. */
+  /** Starts the mesh's few real nodes (the carriers), and resolves with their seeds. */
   async start(): Promise<readonly string[]> {
     const { mesh, network, dataDir, typeOf } = this.#options;
     for (let index = 0; index < CARRIERS; index++) {
@@ -152,7 +152,7 @@ export class SyntheticMesh {
     await Promise.allSettled(this.#members.map((member) => member.end("closing")));
     await Promise.allSettled(this.#carriers.map((node) => node.close("shutdown")));
     await this.#publisher.close("shutdown");
-    // Delete the directory, because it contains the private keys of the carriers.
+    // Delete the data directory, because it contains the private keys of the mesh's real nodes.
     rmSync(this.#options.dataDir, { recursive: true, force: true });
   }
 

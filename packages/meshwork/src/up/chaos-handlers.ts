@@ -23,7 +23,10 @@ export function createLauncherChaos(
 ): LauncherChaos {
   const pendingUndos = new Map<string, UndoAction>();
   const undoneNames: string[] = [];
-  /** The lab accepts one fault at a time, so the next injection and `undoAll` wait for this one. */
+  /**
+   * The most recent fault injection. The lab accepts one fault at a time, so the next injection and `undoAll` wait for
+   * this promise.
+   */
   let lastInjection: Promise<unknown> = Promise.resolve();
   /** How many console processes have ended. */
   let endedConsoles = 0;

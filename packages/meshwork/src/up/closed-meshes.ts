@@ -32,7 +32,7 @@ export class ClosedMeshes {
     this.consoleVariables = { MESH_AUTHORITY: paths.join(","), MESH_SECRET_KEY_FILE: keyFile };
   }
 
-  /** From now on, this console issues the tickets. */
+  /** Sets the console process that issues the nodes' tickets from now on. */
   attach(console: ConsoleProcess): void {
     this.#console = console;
   }
@@ -55,7 +55,10 @@ function closedMesh(path: string, mesh: string): Authority {
   return authority;
 }
 
-/** Adds the links that are missing, and keeps those of the user. The supervisor tells the gateways where the other meshes are. */
+/**
+ * Links each mesh with every other mesh, and keeps the links that the user has added. The supervisor tells the gateways
+ * where the other meshes are.
+ */
 function linkAll(authorities: readonly Authority[]): void {
   for (const own of authorities) {
     const file = new LinksFile(own);

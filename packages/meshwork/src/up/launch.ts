@@ -100,7 +100,8 @@ export async function launch(input: LaunchInput): Promise<number> {
     removeConsoleFile(options.consoleFile, access.token);
     await supervisor?.close();
     await chaos?.close();
-    // The console has ended, but a collector of the user can still receive the last spans.
+    // Export the launcher's last spans. The console has ended, but the user's own OpenTelemetry collector can still
+    // receive them.
     await telemetry.shutdown(TELEMETRY_SHUTDOWN_MS);
     stopRequest.remove();
     soak?.close();
@@ -138,7 +139,8 @@ function supervise(
     // Nodes use different directories with and without `--closed`. Events of a closed mesh must not end up in an open
     // mesh, and a node with a stored pass could not join an open mesh.
     directoryName: ({ mesh, type }) => `${mesh}.${type}${options.closed ? ".closed" : ""}`,
-    // The console's directory is kept too, because it holds the last day's history for the page.
+    // Keep the directories of nodes that store events. Keep the console's directory as well, because it holds the
+    // mesh's history of the last day.
     directoryLasts: ({ type }) => storesEvents(type) || type === CONSOLE_TYPE,
     ...(options.inline ? { inlineEntry: programPath(bundleUrl, "inline-process") } : {}),
     ...defined({ bind, ticketsFor: closed?.ticketsFor }),

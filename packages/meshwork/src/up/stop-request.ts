@@ -1,6 +1,6 @@
 /**
- * Waits for the first reason to stop: a signal, or the end of an ancestor process. Another signal more than a second later ends the
- * launcher at once. The watchdog then ends the other processes.
+ * Waits for the first reason to stop: a signal, or the end of an ancestor process. Another signal more than a second
+ * later ends the launcher at once. The supervisor's watchdog process then ends the cluster's other processes.
  */
 import { onStopSignals, watchAncestors } from "@meshwork/supervisor";
 

@@ -16,7 +16,7 @@ export class LateIssuer {
   readonly #parts: AdmissionParts;
   readonly #publish: (page: Uint8Array) => void;
   readonly #files: readonly string[];
-  /** The files whose last use failed. Each failure is reported only once. */
+  /** The authority files that this node could not use at its last attempt. Each failure is reported only once. */
   readonly #failed = new Set<string>();
   /** The newest charter of each mesh. A mesh has an entry only after this node has had a neighbour there. */
   readonly #newest = new Map<string, SignedCharter>();
@@ -65,7 +65,8 @@ export class LateIssuer {
         if (inForce !== undefined) authority.adopt(inForce.bytes);
         const isFull = authority.charter.issuers.length >= MAX_ISSUERS;
         admissions.learnCharter((isFull ? authority.charter : authority.addIssuer(identity.id)).bytes);
-        // Publish the newest pages, which hold any revocations that did not fit into the merged charter.
+        // Publish the last two pages of the revocation list. They hold any revocations that did not fit into the merged
+        // charter.
         for (const { bytes } of authority.revocations.pages.slice(-2)) this.#publish(bytes);
         this.#failed.delete(path);
       } catch (error) {

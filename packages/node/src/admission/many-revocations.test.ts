@@ -90,7 +90,7 @@ test("a mesh with 10,000 revocations admits a new node as fast as one without", 
     const mesh = meshWith(count);
     sides.push({ mesh, issuer: await mesh.issuer(), count, timesMs: [] as number[] });
   }
-  // The two meshes take turns, so that a busy machine slows both alike.
+  // Alternate between the two meshes, so that a busy machine slows both measurements equally.
   for (let round = 0; round < 21; round++) {
     for (const { mesh, issuer, count, timesMs } of sides) {
       const ticket = issuer.admission.invite();

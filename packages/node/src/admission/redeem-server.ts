@@ -50,7 +50,7 @@ function answer(
   { mesh, type, secret }: RedeemRequest,
 ): RedeemAnswer {
   const { dataDir } = options;
-  // Check the secret first, so that a guest without a valid ticket learns nothing about this node.
+  // Check the ticket's secret first, so that a caller without a valid ticket learns nothing about this node.
   if (findInvitation(dataDir, secret, mesh) === undefined) return { kind: "refused", why: UNKNOWN_TICKET };
   const admission = admissions.of(mesh);
   const charter = admission?.charter;

@@ -52,7 +52,7 @@ export class RevocationsFile {
     return this.#list.has(id);
   }
 
-  /** Loads the pages that other processes have written to the file since it was opened. */
+  /** Loads the revocations that other processes have written to the file since it was opened. */
   refresh(): void {
     readPrivateJson(this.path, (json) => {
       for (const text of listField(json, "pages")) {
@@ -84,7 +84,10 @@ export class RevocationsFile {
     this.#save();
   }
 
-  /** Adopts pages that were signed with another copy of the authority's file. Ignores all other documents. */
+  /**
+   * Adopts pages of the revocation list that were signed with another copy of the authority's file. Ignores all other
+   * documents.
+   */
   adopt(documents: readonly Uint8Array[]): void {
     if (documents.map((document) => this.#list.offer(document)).includes("applied")) this.#save();
   }

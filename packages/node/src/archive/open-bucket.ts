@@ -14,9 +14,10 @@ export interface BucketOptions {
 }
 
 /**
- * Sends no request and writes nothing, so a keeper also starts while its bucket is unreachable. Throws
- * MESH_E_BAD_OPTION if the address or the key file is not valid. With `dataDir`, the bucket of a directory remembers
- * across restarts that the directory held an archive.
+ * Opens the bucket without sending a request or writing anything, so a keeper can start while its bucket is
+ * unreachable. Throws MESH_E_BAD_OPTION if the address or the key file is not valid. If the archive is a directory, the
+ * node records in `dataDir` that it has seen the archive there. It can then recognise an unmounted disk after a
+ * restart.
  */
 export function openBucket({ url, keyFile }: BucketOptions, dataDir?: string): OpenedBucket {
   const directory = directoryOf(url.trim());

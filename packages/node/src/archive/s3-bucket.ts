@@ -94,7 +94,7 @@ export class S3Bucket implements OpenedBucket {
    * listings.
    */
   #nameAfter(last: string, prefix: string, key: string): string {
-    // Copy the name, because a slice would keep the XML of the whole page in memory.
+    // Copy the name, because V8 would keep the response's whole XML in memory for a slice of it.
     const name = Buffer.from(key.slice(prefix.length)).toString();
     if (key.startsWith(prefix) && compareNames(name, last) > 0) return name;
     throw archiveError(
@@ -131,7 +131,8 @@ export class S3Bucket implements OpenedBucket {
 }
 
 /**
- * Checks that a response really confirms an upload. Status 200 is not enough, because a proxy's login page has it too.
+ * Checks that a response really confirms an upload. Status 200 is not enough, because a proxy can answer with a login
+ * page that has the same status.
  */
 function checkStored({ headers, body }: Answer): void {
   if (headers.etag === undefined || body.length > 0) throw new DecodeError("it does not confirm the upload");

@@ -9,7 +9,7 @@ interface Element {
 }
 
 export interface Page {
-  /** The page's objects. Their names are full keys, including the folder. */
+  /** The objects in this page of the listing. Their names are full keys, including the folder. */
   readonly objects: readonly ListedObject[];
   readonly isTruncated: boolean;
   readonly nextToken: string | undefined;
@@ -34,7 +34,10 @@ export function parsePage(xml: string): Page {
   };
 }
 
-/** Returns the fields of an error, such as `Code`. The map is empty for anything else, such as the page of a proxy. */
+/**
+ * Returns the fields of an S3 error, such as `Code`. The map is empty for any other response, such as an HTML page from
+ * a proxy.
+ */
 export function parseError(xml: string): ReadonlyMap<string, string> {
   try {
     const root = parseXml(xml);

@@ -18,7 +18,7 @@ import { CharterNews } from "./charter-news.js";
 
 const CHECK_MS = 500;
 const RETRY_MS = 10_000;
-/** The environment variables that the second node inherits from the home node. */
+/** The environment variables that the speaker's node in the backbone inherits from the user's node. */
 const SHARED_VARIABLES = ["MESH_RELAY_URLS", "MESH_RELAY_CA_FILE", "MESH_ALLOW_OPEN"] as const;
 
 export interface SpeakerOptions {
@@ -39,8 +39,8 @@ export class Speaker {
   #hasFailed = false;
   #news: CharterNews | undefined;
   /**
-   * The serial of the home mesh's charter at startup. Only newer charters are sent, so that a restart does not call all
-   * meshes.
+   * The serial that the charter of the user's mesh had at startup. Only newer charters are sent to other meshes, so
+   * that a restart does not call all of them.
    */
   readonly #homeSerial: number;
 
@@ -57,7 +57,10 @@ export class Speaker {
     await this.#second?.close();
   }
 
-  /** Starts the second node in the background, so that the home node also starts while the backbone is unreachable. */
+  /**
+   * Starts the speaker's node in the backbone in the background, so that the user's node can start while the backbone
+   * is unreachable.
+   */
   #begin(): void {
     this.#starting = this.#start().then(
       () => this.#check(),

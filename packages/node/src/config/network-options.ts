@@ -123,7 +123,10 @@ export function isLocalNode(bind: string | undefined): boolean {
 /** The first byte of each certificate in DER. */
 const DER_SEQUENCE = 0x30;
 
-/** Returns the user's own CA certificates as PEM. The file may also be binary (DER), as Windows exports it. */
+/**
+ * Returns the user's own CA certificates as PEM. Their file may be in PEM format, or in the binary DER format that
+ * Windows exports.
+ */
 export function relayCertificates(env: Environment): readonly string[] {
   const path = readVariable(env, "MESH_RELAY_CA_FILE");
   if (path === undefined) return [];

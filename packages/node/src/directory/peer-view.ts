@@ -32,7 +32,8 @@ export class PeerViews {
       /** Whether this node knows the node `id` from a mesh that the peer may use. */
       hasNode: (id: string) => {
         if (id === peerId) return true;
-        // Directories do not list observers, so check the meshes in the node's hello too.
+        // Check both the directories and the meshes that the node has named in its hello, because directories do not
+        // list observers.
         const connectedIn = transport.peer(id)?.hello?.topics ?? [];
         return visible.some(
           ({ mesh, topic }) => directories.of(mesh)?.get(id) !== undefined || connectedIn.includes(topic),

@@ -144,7 +144,10 @@ export class MdnsDiscovery implements Discovery {
     this.#askMs = Math.min(2 * this.#askMs, MAX_ASK_MS);
   }
 
-  /** Schedules an announcement. If one is already scheduled, it also answers the new question. */
+  /**
+   * Schedules an announcement of this node in answer to an mDNS query. If an announcement is already scheduled, no
+   * second one is needed.
+   */
   #answer(delayMs: number): void {
     if (this.#isClosed || this.#own === undefined || this.#answerTimer !== undefined) return;
     const pauseMs = this.#answeredAtMs + ANSWER_MS - performance.now();

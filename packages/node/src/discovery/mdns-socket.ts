@@ -64,7 +64,7 @@ export class MdnsSocket {
       port,
       ip: GROUP,
       bind,
-      // The option `interface` also accepts a list, although the library's types do not say so.
+      // The library accepts a list for its option `interface`, although its types allow only one string.
       ...(interfaces === undefined ? {} : { interface: interfaces as unknown as string }),
     });
     const isLocal = interfaces?.every((address) => address === LOOPBACK) === true;
@@ -74,8 +74,8 @@ export class MdnsSocket {
     this.#mdns.on("networkInterface", onInterface);
     let isDeaf = false;
     this.#mdns.on("warning", (error: NodeJS.ErrnoException) => {
-      // Report only the first failure to join the group, which the library retries every five seconds. Its other
-      // warnings are about packets that are not DNS messages.
+      // Report only the first failure to join the multicast group, because `multicast-dns` retries every five seconds.
+      // The library's other warnings are about packets that are not DNS messages.
       if (error.syscall !== "addMembership" || isDeaf) return;
       isDeaf = true;
       onFailed(`an interface cannot receive: ${textOf(error)}`);

@@ -41,7 +41,8 @@ test("only the named types write and read", async () => {
   await expect(till.table("sales")).rejects.toMatchObject(refused());
   expect(await textsOf(keeper, "sales")).toEqual(["tea", "milk"]);
   expect(await textsOf(keeper, "sales")).toEqual(["tea", "milk"]);
-  // The restriction also applies when a member without a disk asks the keeper to append for it.
+  // A member without a disk can ask the keeper to append for it. That request must not bypass the restriction on
+  // writers.
   const event = encodeTopicGive({ topic: "sales", starts: encodeEvent({ body: Buffer.from("x") }) });
   await expect(office.request(keeper.id, TOPIC_OPERATIONS.append, event)).rejects.toMatchObject(refused("writers"));
   await till.request(keeper.id, TOPIC_OPERATIONS.append, event);

@@ -27,7 +27,7 @@ export function takeLock(dataDir: string) {
   const path = pathOf(dataDir);
   // The nonce distinguishes this lock from a later lock of the same process.
   const text = `${JSON.stringify({ ...ownMark(), nonce: randomBytes(8).toString("hex") })}\n`;
-  /** Whether the file is still there. Somebody may have removed or replaced the directory. */
+  /** Whether this lock's file is still there. Somebody may have removed or replaced the data directory. */
   const isHeld = () => readIfThere(path) === text;
   /** Releases the lock, unless another lock has replaced it. */
   const release = () => (isHeld() ? retire(dataDir) : undefined);
@@ -103,7 +103,7 @@ function retire(dataDir: string): void {
   try {
     if (readIfThere(path)) return void renameSync(path, join(dataDir, SPARE_FILE));
   } catch {
-    // The lock must be removed even if it cannot become the spare file.
+    // The lock must be removed even if it cannot be renamed to `lock.spare`.
   }
   rmSync(path, { force: true });
 }

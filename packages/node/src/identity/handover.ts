@@ -12,7 +12,10 @@ import { inUse, lockOwner } from "./directory-lock.js";
 const POLL_MS = 100;
 
 export interface HandoverOptions {
-  /** Whether to also wait until the old process has exited, because it holds other resources such as an HTTP port. */
+  /**
+   * If true, the wait lasts until the old process has exited, and not only until it has released the directory. That
+   * process may hold other resources, such as an HTTP port.
+   */
   readonly untilExit?: boolean;
   readonly limitMs?: number;
 }

@@ -97,8 +97,8 @@ export class LeafDialer {
 }
 
 /**
- * Wraps `ask` so that it tries direct addresses before relays. The issuer often becomes the leaf's home, and a relay
- * would add traffic to that connection.
+ * Wraps `ask`, which redeems a ticket at an issuer, so that it tries direct addresses before relays. The issuer often
+ * becomes the leaf's home, and a relay would add traffic to that connection.
  */
 export const directFirst =
   (ask: AskIssuer): AskIssuer =>

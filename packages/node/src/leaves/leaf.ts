@@ -256,8 +256,8 @@ export class Leaf {
   }
 
   /**
-   * Turns errors of `homes.json` into a warning, because a leaf must also run on a full or damaged disk. The write is
-   * retried after the next answer from a home.
+   * Turns errors of `homes.json` into a warning, because a leaf must keep running on a full or damaged disk. The write
+   * is retried after the next answer from a home.
    */
   #withFile(work: () => void): void {
     try {

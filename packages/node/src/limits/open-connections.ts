@@ -16,7 +16,7 @@ export interface ConnectionLimits {
 export class OpenConnections {
   readonly #limits: Required<ConnectionLimits>;
   readonly #all = new Set<Socket>();
-  /** The unauthenticated connections with their clients, in order of arrival. */
+  /** Maps each unauthenticated connection to its client's address, in order of arrival. */
   readonly #strangers = new Map<Socket, string>();
   readonly #onDrop: (socket: Socket) => void;
 
@@ -67,8 +67,8 @@ export class OpenConnections {
 }
 
 /**
- * The client to which an IP address belongs, for limits. An IPv4 address is one client, also if it is mapped into IPv6. Of an IPv6 address only the
- * first four groups count, because one host can choose the rest freely.
+ * Returns the key under which limits count an IP address as one client. An IPv4 address is one client, even if it is
+ * mapped into IPv6. For an IPv6 address, only the first four groups count, because one host can choose the rest freely.
  */
 export function clientOfAddress(address: string | undefined): string {
   if (address === undefined) return "";

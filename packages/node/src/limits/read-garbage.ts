@@ -23,7 +23,7 @@ const MAX_HEAP_BYTES = 64 * MIB;
 export class ReadGarbage {
   #bytes = 0;
 
-  /** Counts bytes that a table has copied out of the read's buffers. */
+  /** Counts the bytes that a table has copied out of the network's receive buffers. */
   readonly add = (bytes: number): void => {
     this.#bytes += bytes;
     if (this.#bytes < COLLECT_AFTER_BYTES) return;

@@ -203,8 +203,8 @@ class IncomingCall implements IncomingRequest {
 }
 
 /**
- * Describes a caller from a linked mesh. The result has no `type`. Handlers use that field for access checks, and the
- * linked mesh's authority can give its nodes any type.
+ * Describes a caller from a linked mesh. The result has no `type`, because handlers use that field for access checks,
+ * and the linked mesh's authority can give its nodes any type.
  */
 function guestCaller(id: string, guest: LinkedPeer, hello: Hello | undefined): IncomingRequest["from"] {
   const { mesh } = guest;

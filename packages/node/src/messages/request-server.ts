@@ -128,8 +128,8 @@ export class RequestServer {
   }
 
   /**
-   * Sends a reply that is long or has found the stream's queue full. If the peer's memory share has no room for it,
-   * calls `instead` with an error.
+   * Sends a reply that is long, or that did not fit into the stream's queue. If the peer's memory share has no room for
+   * the reply, calls `instead` with an error.
    */
   async #replyLater(
     { peer: { share }, send }: Served,

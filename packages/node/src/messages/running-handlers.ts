@@ -72,7 +72,8 @@ export class RunningHandlers {
     while (!this.#closing && !this.hasPlace(peer, bodyBytes)) {
       await new Promise<void>((resolve) => {
         this.#waiting.add(resolve);
-        // Also poll, because other parts of the node free memory without waking this queue.
+        // Poll in addition to waiting for a handler to end, because other parts of the node free memory without waking
+        // this queue.
         this.#retry ??= setTimeout(() => this.#wake(), RETRY_MS).unref();
       });
     }
@@ -82,8 +83,8 @@ export class RunningHandlers {
   }
 
   /**
-   * Call this only if the peer has a free slot. `deadlineMs` is how long the caller waits, or undefined if it does not
-   * wait.
+   * Registers a running handler. Call this only if the peer has a free slot. `deadlineMs` is how long the peer waits
+   * for the reply, or undefined if it does not wait.
    */
   start(peer: Share, deadlineMs: number | undefined, bodyBytes = 0): HandlerRun {
     // Charge the slot to the peer as a whole (`account`) instead of the stream, because a handler can outlive its

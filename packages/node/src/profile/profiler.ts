@@ -115,12 +115,12 @@ async function whileSampling(
     const { profile } = await session.post("Profiler.stop");
     return { window, profile: withoutLineTicks(profile) };
   } finally {
-    // Also stops the sampler if it is still running.
+    // Disconnecting the session stops V8's sampler if it is still running.
     session.disconnect();
   }
 }
 
-/** Leaves out the ticks per line, which would double the size. */
+/** Removes V8's sample counts for each source line, which would double the profile's size. */
 function withoutLineTicks({ nodes, startTime, endTime, samples = [], timeDeltas = [] }: Profiler.Profile): CpuProfile {
   const sites = nodes.map(({ id, callFrame, hitCount = 0, children = [] }) => ({ id, callFrame, hitCount, children }));
   return { nodes: sites, startTime, endTime, samples, timeDeltas };

@@ -221,8 +221,8 @@ export class NodeNetwork {
   #leaveRelays(urls: ReadonlySet<string>): void {
     const { transport, liveness } = this.#parts;
     for (const { id, path } of transport.peers()) {
-      // Close the connection only if the peer is silent too. A relay that has missed a ping may just be slow, and still
-      // forward datagrams.
+      // Close the connection only if both the relay and the peer are silent. A relay that has missed a ping may just be
+      // slow, and still forward datagrams.
       if (path?.kind === "relay" && urls.has(path.address) && liveness.isSilent(id))
         transport.disconnect(id, CloseCode.superseded);
     }

@@ -1,7 +1,7 @@
 /**
- * A node's figures, read directly from the counters. The dashboard, `mesh describe` and the benchmarks all get their
- * figures from here. The event-loop delay is measured separately for stats subscribers and for metrics, because their
- * intervals differ. Each measurement runs only while it has a reader.
+ * Collects a node's statistics directly from its counters. The console, `mesh describe` and the benchmarks all get
+ * their figures from here. The event-loop delay is measured separately for stats subscribers and for metrics, because
+ * their intervals differ. Each measurement runs only while it has a reader.
  */
 import type { Telemetry } from "@meshwork/telemetry";
 import type { Transport, TransportCounters } from "@meshwork/transport";

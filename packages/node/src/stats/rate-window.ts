@@ -1,7 +1,7 @@
 /**
- * Frames per minute, computed from totals: the growth over the last 60 s, or over the uptime if that is shorter.
- * A sample is taken only when the figures are read, and at most 13 are kept. If
- * nobody read them for more than a minute, the rate covers that longer time.
+ * Computes frames per minute from a growing total. The rate covers the last 60 s, or the uptime if that is shorter. The
+ * total is sampled only when somebody reads the node's statistics, and at most 13 samples are kept. If nobody has read
+ * them for more than a minute, the rate covers that longer time.
  */
 export class RateWindow {
   readonly #windowMs: number;

@@ -1,8 +1,9 @@
 /**
- * The frames of a stats stream (tag 0x04), all in JSON. The subscriber sends the interval and whether it accepts patches.
- * The first frame holds all figures. If patches are accepted, later frames hold only the changes, which
- * takes a seventh of the bytes. Figures make up most of what an observer of many nodes receives.
- * Whole figures contain an `id` and patches never do, because the id does not change.
+ * Encodes the JSON frames of a stats stream (tag 0x04). The subscriber says how often it wants the node's statistics,
+ * and whether it accepts patches. The node's first frame holds all statistics. If the subscriber accepts patches, later
+ * frames hold only the changes, which takes a seventh of the bytes. That matters, because statistics are most of what
+ * an observer of many nodes receives. A full frame contains the node's `id`. A patch never does, because the id does
+ * not change.
  */
 
 import type { NodeStats } from "../api/types.js";
@@ -12,8 +13,9 @@ const MIN_INTERVAL_MS = 250;
 const MAX_INTERVAL_MS = 60_000;
 const MAX_SUBSCRIPTION_BYTES = 256;
 /**
- * Largest total size of the patches between two whole frames. Above it, the sender sends whole figures again.
- * The reader rejects further patches, because they could make the figures grow without limit.
+ * The maximum total size of the patches that may follow a frame with all statistics. At this limit, the sender sends
+ * all statistics again. The reader rejects patches beyond the limit, because they could make its copy of the statistics
+ * grow for ever.
  */
 const MAX_PATCHED_BYTES = 64 * 1024;
 

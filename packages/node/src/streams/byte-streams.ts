@@ -38,7 +38,10 @@ const OPENING_ID = 1;
  * slower.
  */
 const SMALL_BUFFER_BYTES = 32 * 1024;
-/** An opening body of up to this size does not count towards the peer's memory share. */
+/**
+ * If the request that opens a stream has a body of up to this size, the body does not count towards the peer's memory
+ * share.
+ */
 const SHORT_BODY_BYTES = 1024;
 const OPENING_MS = 10_000;
 /**
@@ -157,7 +160,7 @@ export class ByteStreams {
 
   async #accept(stream: InboundStream, share: Share): Promise<void> {
     const opened = await this.#opened(stream);
-    // Also stop the receiving side of a refused stream. The peer could otherwise keep the stream open, although it
+    // If the stream was refused, stop its receiving side. The peer could otherwise keep the stream open, although it
     // counts towards none of the peer's limits.
     if (opened === undefined) return stream.recv.stop(0);
     const { handler, request, send } = opened;
@@ -165,7 +168,7 @@ export class ByteStreams {
     try {
       // Built-in streams have their own pool, so that they do not take the slots of programs' streams.
       share.hold(isReservedOperation(operation) ? "topicStreams" : "byteStreams");
-      // The opening body stays in memory for as long as the stream is open.
+      // The body of the request that opened the stream stays in memory for as long as the stream is open.
       if (body.byteLength > SHORT_BODY_BYTES) share.hold("memory", body.byteLength);
     } catch (error) {
       share.close();
@@ -173,7 +176,8 @@ export class ByteStreams {
       return stream.recv.stop(0);
     }
     await share.turn();
-    // The caller may have gone meanwhile. Only its connection tells a handler the caller's type, and whether it is a guest.
+    // Check that the caller is still connected. Without the connection, a handler could not learn the caller's type, or
+    // whether the caller is a guest.
     const { transport } = this.#options;
     if (stream.peerId !== transport.id && !transport.isConnected(stream.peerId))
       throw new MeshError("MESH_E_PEER_LOST", operation);

@@ -43,7 +43,7 @@ export class Greetings {
   readonly #transport: Transport;
   readonly #remote: RemoteMeshes;
   readonly #broadcast: (content: Uint8Array) => void;
-  /** The last node that has called this one, by the name of its link. */
+  /** For each linked mesh, by name, the last of its nodes that has called this node. */
   readonly #callers = new Map<string, { readonly seed: Seed; readonly atMs: number; toldMs: number }>();
   #timer: NodeJS.Timeout | undefined;
   #isBusy = false;

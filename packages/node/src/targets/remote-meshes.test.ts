@@ -27,7 +27,7 @@ const entryOf = (number: number, more: Partial<RemoteDirectoryEntry> = {}): Remo
 
 const seedOf = (number: number): Seed => ({ id: idOf(number), address: `10.0.0.${number}:4000` });
 
-/** A mesh that calls itself "market". This node knows it as "shop". */
+/** Creates a fake mesh that calls itself "market". The node under test knows that mesh as "shop". */
 function shop(members: readonly RemoteDirectoryEntry[], contacts: readonly number[] = [1], backbone?: string) {
   /** The ids of the members that were queried. */
   const asked: string[] = [];

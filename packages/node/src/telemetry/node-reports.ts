@@ -175,7 +175,7 @@ export class NodeReports {
 
 /**
  * Limits how many log lines other nodes can cause. A hostile member can invent 50 members a second, and each would be
- * logged. The first line after a pause says how many lines were dropped.
+ * logged. When logging resumes, the first line says how many lines were dropped.
  */
 const MINUTE_MS = 60_000;
 /** This limit is high enough to log every join when a mesh of 300 nodes starts at once. */

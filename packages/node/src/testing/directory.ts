@@ -1,5 +1,6 @@
 /**
- * Real `Directory` machines for tests, filled with fake signatures. A directory does not check signatures, because they are verified before.
+ * Builds real `Directory` state machines for tests. Their records have fake signatures, which works because a directory
+ * leaves it to its caller to verify signatures.
  */
 import { Directory, type NodeRecord, type SignedRecord, signObituary, signRecord } from "@meshwork/protocol";
 

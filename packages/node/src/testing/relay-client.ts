@@ -16,7 +16,10 @@ export function newRelayKey(): RelayKey {
   return { privateKey, id: Buffer.from(privateKey.export({ format: "jwk" }).x as string, "base64url") };
 }
 
-/** Connects and proves the id. `answer` says whether the relay admits the client. Another `signer` makes the proof wrong. */
+/**
+ * Connects to the relay and proves the client's id. In the result, `answer` says whether the relay admits the client.
+ * To send an invalid proof, pass a different key as `signer`.
+ */
 export async function connectToRelay(
   port: number,
   { id, privateKey }: RelayKey,

@@ -11,7 +11,10 @@ import { type Linked, LinkedList } from "../limits/linked-list.js";
 
 /** A timeout counts as expired this much before its time, because Node's timers may fire early. */
 const EARLY_MS = 1;
-/** A peer can make thousands of timeouts expire together. After this time, the rest waits for the event loop's next turn. */
+/**
+ * The longest time that one turn of the event loop spends on expired timeouts. A peer can make thousands of them expire
+ * together, and the remaining ones then wait for the next turn.
+ */
 const TURN_MS = 10;
 /** The longest delay that Node's timers support. A timer with a longer delay fires at once. */
 export const LONGEST_TIMER_MS = 2 ** 31 - 1;
@@ -26,8 +29,8 @@ export interface Limit extends Linked<Limit> {
 export class SharedTimer {
   readonly #limits = new LinkedList<Limit>();
   /**
-   * The timer runs in this context. Otherwise all limits would expire in the AsyncLocalStorage context of the call that
-   * armed it.
+   * The timer runs in this async context. Otherwise all timeouts would expire in the AsyncLocalStorage context of the
+   * call that happened to arm the timer.
    */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   readonly #keepsProcess: boolean;
@@ -36,7 +39,7 @@ export class SharedTimer {
   #firesAtMs = Number.POSITIVE_INFINITY;
   #isClosed = false;
 
-  /** With `keepsProcess`, a pending limit keeps the process alive. */
+  /** If `keepsProcess` is true, a pending timeout keeps the process alive. */
   constructor(keepsProcess = false) {
     this.#keepsProcess = keepsProcess;
   }
@@ -62,7 +65,7 @@ export class SharedTimer {
     this.#limits.remove(limit);
   }
 
-  /** Clears the timer, so that the remaining limits never expire. */
+  /** Clears the timer, so that the remaining timeouts never expire. */
   close(): void {
     this.#isClosed = true;
     this.#disarm();

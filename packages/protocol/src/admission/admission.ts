@@ -44,7 +44,7 @@ const REFUSAL_CODES: ReadonlySet<string> = new Set(Object.values(REFUSAL_CODE));
 export const isRefusalCode = (code: string): boolean => REFUSAL_CODES.has(code);
 
 export type Standing =
-  /** `pass` is absent if the mesh also admits nodes without one. */
+  /** `pass` is absent if the node has none, which is allowed unless the mesh is closed. */
   { readonly admitted: true; readonly pass?: SignedPass } | { readonly admitted: false; readonly why: Refusal };
 
 /** The identity, role and pass that a node presents in order to be admitted. */
@@ -116,7 +116,10 @@ export class Admission {
     return this.#rules;
   }
 
-  /** The number of revoked nodes, counting both the charter and the pages of revocations. */
+  /**
+   * The number of revoked nodes. It counts those in the charter, and those in the separate signed list that continues
+   * the charter's list.
+   */
   get revokedCount(): number {
     return this.revocations.size + [...this.#revoked].filter((id) => !this.revocations.has(id)).length;
   }

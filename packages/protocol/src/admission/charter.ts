@@ -51,7 +51,10 @@ export interface Charter {
 
 export interface SignedCharter extends Charter, SignedBytes {}
 
-/** Whether the charter itself lists the node as revoked. `Admission.isRevoked` also checks the pages of revocations. */
+/**
+ * Whether the charter itself lists the node as revoked. Revocations that do not fit into the charter are in a separate
+ * list. `Admission.isRevoked` checks both.
+ */
 export function isRevokedBy({ revoked }: Pick<Charter, "revoked">, id: string): boolean {
   return revoked.includes(id.slice(0, REVOKED_DIGITS));
 }

@@ -41,9 +41,9 @@ export type RedeemAnswer =
       /** Members through which the node can join later, if the issuer is offline. */
       readonly seeds: readonly string[];
     }
-  /** The address at which the member sees the guest. Empty if there is no direct path. */
+  /** The address at which the member sees the node that asks. Empty if there is no direct path. */
   | { readonly kind: "seen"; readonly address: string }
-  /** `why` gives the reason for the refusal, as one sentence for the operator of the guest. */
+  /** `why` gives the reason for the refusal, as one sentence for the operator of the refused node. */
   | { readonly kind: "refused"; readonly why: string };
 
 const MAX_SEEDS = 16;

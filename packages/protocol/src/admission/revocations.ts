@@ -28,11 +28,11 @@ const ID_BYTES = REVOKED_DIGITS / 2;
 
 export interface RevocationPage {
   readonly mesh: string;
-  /** The index of the page in the list, counted from 0. */
+  /** The list of revoked nodes is signed in pages. This is the index of this page, counted from 0. */
   readonly index: number;
   /** The first 32 digits of the removed nodes' ids. */
   readonly revoked: readonly string[];
-  /** The public key of the authority, which signs the page. */
+  /** The public key of the authority, which signs this page of the revocation list. */
   readonly root: string;
 }
 
@@ -75,7 +75,10 @@ export function signRevocationPage(given: RevocationPage, sign: Sign): SignedRev
 export const isRevocationPage = (content: Uint8Array): boolean =>
   content[0] === RULES_LEAD && content[1] === REVOCATIONS_KIND;
 
-/** Decodes a page with its leading bytes, without verifying it. Throws only `DecodeError`. The result is a copy. */
+/**
+ * Decodes a signed page of the revocation list, including its leading bytes, without verifying it. Throws only
+ * `DecodeError`. The result is a copy.
+ */
 export function decodeRevocationPage(content: Uint8Array): SignedRevocationPage {
   const signed = openSigned(KIND, content);
   return { ...PAGE.decode(signed.payload, MAX_DOCUMENT_BYTES, KIND.what), ...signed };
@@ -103,7 +106,7 @@ export class Revocations {
     this.#verify = verify;
   }
 
-  /** The pages, ordered by their index. */
+  /** The signed pages of the revocation list, ordered by their index. */
   get pages(): readonly SignedRevocationPage[] {
     return this.#pages;
   }

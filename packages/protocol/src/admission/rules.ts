@@ -38,7 +38,7 @@ export interface Rule {
   readonly topic: string;
   readonly writers?: readonly string[] | undefined;
   readonly readers?: readonly string[] | undefined;
-  /** The node types that may keep the topic. They may also write and read it. */
+  /** The node types that may keep the topic. The right to keep includes the rights to write and read. */
   readonly keepers?: readonly string[] | undefined;
   /** The node types that used to be writers. Their events stay readable, but keepers accept no new events from them. */
   readonly formerWriters?: readonly string[] | undefined;

@@ -114,7 +114,10 @@ export class GossipRouter {
     this.#peerTopics.delete(peer);
   }
 
-  /** Sets the PeerData that the next Join, Neighbor and Shuffle carry, also in topics joined later. */
+  /**
+   * Sets this node's PeerData, which its next Join, Neighbor and Shuffle messages carry. The data applies to all gossip
+   * topics, including those that the node joins later.
+   */
   setOwnData(data: Uint8Array | undefined, nowMs: number): RoutedOutput[] {
     this.#ownData = data;
     const routed: RoutedOutput[] = [];

@@ -194,8 +194,8 @@ export class Directory {
 
   /**
    * Remembers for ten minutes how many members a sync partner has. A directory caps the lifetime of records according
-   * to the size of the mesh, because members of a larger mesh refresh their records less often. Without this hint, a
-   * new node with a nearly empty directory would assume a small mesh, and let members expire too early.
+   * to the size of the mesh, because members of a larger mesh refresh their records less often. Without the partner's
+   * count, a new node with a nearly empty directory would assume a small mesh, and let members expire too early.
    */
   expectMembers(live: number, nowMs: number): void {
     this.#expectedMembers = Math.max(this.#expectedMembers, Math.min(live, this.#maxMembers));
@@ -229,7 +229,8 @@ export class Directory {
     const { deliveredBy, viaSync } = source;
     if (viaSync === true || deliveredBy === undefined || record.id === this.self) return true;
     if (this.#members.get(record.id) !== undefined) return true;
-    // The leave of an unknown node is rate-limited too, because it creates a tombstone.
+    // Both the record and the leave of an unknown node count towards the rate limit. A leave adds no member, but it
+    // creates a tombstone.
     const tombstone = this.#tombstones.get(record.id);
     if (tombstone !== undefined && (record.status === "leaving" || buries(tombstone, record))) return true;
     return this.#newcomers.take(deliveredBy, nowMs);

@@ -23,7 +23,7 @@ type Of<Kind, Output = ExaminationOutput> = Output extends { readonly kind: infe
 interface Setup {
   readonly role?: "member" | "observer";
   readonly members?: readonly string[];
-  /** The reply that every helper sends. */
+  /** The reply of every member that is asked to probe the suspect. */
   readonly reply?: IndirectReply;
   readonly neighbors?: readonly string[];
 }

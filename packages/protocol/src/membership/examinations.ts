@@ -246,7 +246,7 @@ export class Examinations {
     const accusation = { mesh: members.mesh, accused: peer, generation, sequence };
     const wasAsked = (id: string) => asked.has(id);
     const helpers = pickHelpers(members, peer, HELPERS_PER_ROUND, random, { neighbors, wasAsked });
-    // If every possible helper has been asked, the next round may ask them again.
+    // If every suitable member has already been asked to probe the suspect, the next round may ask them again.
     if (helpers.length === 0) asked.clear();
     for (const helper of helpers) {
       asked.add(helper);

@@ -51,7 +51,7 @@ test("above the bound the expired go first, then the oldest left, the dead last"
   graves.bury(grave(5_001, "left"), 0);
   expect(graves.get(testId(1))).toBeUndefined();
   expect(graves.get(testId(0))?.state).toBe("dead");
-  // The bound grows with the mesh.
+  // The maximum number of tombstones grows with the number of live members.
   graves.bury(grave(5_002, "left"), 2_000);
   expect(graves.size).toBe(4_097);
 });

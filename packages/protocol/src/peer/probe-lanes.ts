@@ -44,7 +44,7 @@ export class ProbeLanes {
     };
   }
 
-  /** Asks the helper whether it can reach the accused. */
+  /** Asks the member `helper` whether it can reach the node that is suspected of being dead. */
   ask(helper: string, accusation: Accusation, budgetMs: number): void {
     if (this.#out.size >= MAX_OUTBOUND) {
       this.#refused++;

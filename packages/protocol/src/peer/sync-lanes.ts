@@ -205,7 +205,7 @@ export class SyncLanes {
     const pausedAtMs = port.now();
     running.isWaiting = true;
     port.timer(0, () => {
-      // Add the pause to the age of the records that have waited.
+      // The remaining records have waited for this turn of the event loop, so add that time to their age.
       const pauseMs = port.now() - pausedAtMs;
       const rest = records.slice(maxAtOnce).map(({ signed, ageMs }) => ({ signed, ageMs: ageMs + pauseMs }));
       running.waiting.unshift({ kind: "verify", records: rest });

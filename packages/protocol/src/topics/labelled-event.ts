@@ -54,7 +54,10 @@ const EVENT = new Message({
   hasOwnRequestName: optional(flag(9)),
 });
 
-/** Returns the bytes that a log stores. A plain event stays as it is, unless it happens to begin with the marker. */
+/**
+ * Returns the bytes that a log stores for an event. An event without labels is stored as its plain body, unless that
+ * body happens to begin with `MARKER`, the prefix of labelled events.
+ */
 export function encodeEvent(event: LabelledEvent): Uint8Array {
   const { body, key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor } = event;
   if ((isOfProgram ?? appendedFor) !== undefined) return encodeByTable(event);
@@ -69,8 +72,8 @@ export function encodeByTable(event: LabelledEvent): Uint8Array {
 }
 
 /**
- * Decodes an event. If the marker is not followed by a valid message, all bytes count as a plain event, so that nothing
- * appended is ever hidden. The result shares memory with `bytes`.
+ * Decodes an event. If the bytes begin with `MARKER` but no valid labelled event follows, they are all returned as a
+ * plain body, so that nothing appended is ever hidden. The result shares memory with `bytes`.
  */
 export function decodeEvent(bytes: Uint8Array): LabelledEvent {
   if (!isLabelled(bytes)) return { body: bytes };

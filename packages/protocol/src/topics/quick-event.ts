@@ -196,7 +196,8 @@ export function quickKey(bytes: Uint8Array, from: number): string | undefined {
   const keyAt = reader.at;
   const key = reader.text();
   if (!reader.isBroken) return key;
-  // Decode long and non-ASCII keys here too, because the index of a log needs the key of every event.
+  // Unlike the rest of this fast codec, this function handles long and non-ASCII keys itself, because the index of a
+  // log needs the key of every event.
   const again = new Reader(bytes, keyAt);
   const end = again.end();
   return again.isBroken ? undefined : UTF8.decode(bytes.subarray(again.at, end));

@@ -284,7 +284,7 @@ export interface TopicGive {
 export interface TopicRead {
   readonly topic: string;
   readonly after: Uint8Array;
-  /** Whether events that arrive later are wanted, too. */
+  /** If true, the read continues after the stored events, and delivers new events as they arrive. */
   readonly live: boolean;
   /** True if the caller keeps the topic itself. */
   readonly isKeeper: boolean;

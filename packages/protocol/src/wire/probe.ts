@@ -81,7 +81,10 @@ export function encodeProbeFrame(frame: ProbeFrame): Uint8Array {
   }
 }
 
-/** Decodes a frame of kind 2, 3 or 4. Throws only `DecodeError`, also for pings and pongs. */
+/**
+ * Decodes an indirect probe, its reply or an obituary (kinds 2, 3 and 4). Any other frame, including a ping or a pong,
+ * causes a `DecodeError`. No other error is thrown.
+ */
 export function decodeProbeFrame(bytes: Uint8Array): ProbeFrame {
   if (bytes.length > MAX_PROBE_FRAME_BYTES) throw new DecodeError(`a probe frame of ${bytes.length} bytes`);
   if (bytes[0] !== PROBE_LEAD) throw new DecodeError("not a probe frame", 0);

@@ -67,8 +67,8 @@ export interface NodeRecord {
   /** The topics whose events the node keeps. */
   readonly keeps?: readonly string[];
   /**
-   * True if the node also keeps the companions of its topics (companions.ts), and can assign events to groups. Earlier
-   * versions can do neither.
+   * True if the node can assign events to groups, and keeps the companions (companions.ts) of each topic that it keeps.
+   * Earlier versions do neither.
    */
   readonly servesGroups?: boolean;
   /**

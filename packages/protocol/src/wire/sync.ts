@@ -26,7 +26,10 @@ import type { RecordVersion } from "./version-order.js";
 export const MAX_SYNC_FRAME_BYTES = 65_536;
 /** The most entries per frame, so that no frame exceeds 64 KiB. A version takes up to 50 bytes plus its field headers, an id takes 34. */
 export const MAX_IDS_PER_FRAME = 1_024;
-/** One serial for the links, one for each of up to 16 linked meshes, and one digest of a backbone's meshes. */
+/**
+ * The maximum length of `linkSerials`. It holds the serial of the list of links, the charter serials of up to 16 linked
+ * meshes, and one digest of the meshes for which a backbone vouches.
+ */
 const MAX_LINK_SERIALS = 18;
 
 /** The length of one digest of a directory (membership/directory-digest.ts). */

@@ -35,8 +35,8 @@ const STOP_TIMEOUT_MS = 60_000;
 export function attachedClient({ io }: CommandContext, { attach = "", token }: AttachFlags): ConsoleClient {
   const given = token === undefined ? {} : { token };
   if (!/^https?:/.test(attach)) {
-    // Read the console's address from the file and ignore the environment variables. They may name a different console,
-    // and the faults would then hit the wrong cluster.
+    // Read the console's address from `console.json`, and ignore the environment variables. They may name a different
+    // console, and the faults would then hit the wrong cluster.
     const path = join(resolve(io.cwd, attach), "console.json");
     const file = readConsoleFile(path);
     if (file === undefined) throw new MeshError("MESH_E_NO_CONSOLE", `${path} does not exist`);

@@ -30,7 +30,7 @@ export function printFaults<
     { title: "fault", cell: ({ name }: T) => name },
     { title: "available", cell: isAvailable },
     { title: "within", cell: ({ withinMs }: T) => duration(withinMs) },
-    // If the fault is not possible, the obstacle says why.
+    // If the fault cannot be injected, show the reason (`obstacle`) instead.
     { title: "every other node must detect", cell: ({ expects, obstacle }: T) => obstacle ?? expects },
   ];
   context.io.out(table(columns, faults, context.io.columns));

@@ -152,7 +152,7 @@ export function addClient(program: Command, context: CommandContext): void {
       client.expiresAtMs === undefined
         ? "never"
         : `${minuteOf(client.expiresAtMs)}${hasExpired(client) ? " (expired)" : ""}`;
-    // The column comes second, because a narrow terminal cuts the last ones off.
+    // Insert `expires` as the second column, because a narrow terminal cuts off the last columns.
     if (clients.some(({ expiresAtMs }) => expiresAtMs !== undefined))
       columns.splice(1, 0, { title: "expires", cell: expiryIn });
     context.io.out(clients.length > 0 ? table(columns, clients, context.io.columns) : "no clients yet\n");

@@ -132,8 +132,8 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
   const authority = openAuthority(io, flags);
   const { mesh } = authority;
   const own = new RulesFile(authority).signed;
-  // `survey` also synchronises the rules: it sends the file's rules to the mesh, and stores newer rules from the mesh
-  // in the file.
+  // Besides querying the mesh, `survey` synchronises the rules. It sends the rules in the operator's file to the mesh,
+  // and stores newer rules from the mesh in that file.
   const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), async (node) =>
     topic === undefined || change === undefined
       ? { lacking: await membersLackingRules(node, authority), use: UNKNOWN_USE }
