@@ -107,7 +107,10 @@ export class Events {
     return this.#topics.removals;
   }
 
-  /** Adds figures to those that the console shows for each topic. Returns a function that removes the source. */
+  /**
+   * Registers a function that supplies further figures for the console to show for each topic. Returns a function that
+   * unregisters it.
+   */
   addStatus(source: StatusSource): () => void {
     return this.#status.add(source);
   }
@@ -141,7 +144,10 @@ export class Events {
     return readTopic(this.#topics, topic, rest, client);
   }
 
-  /** With `share`, a table that this call opens counts against that share, and fails if it does not fit. */
+  /**
+   * Opens a table. If `share` is set and the table is not open yet, its memory is charged to that share, and the table
+   * fails if it does not fit.
+   */
   table<T>(topic: string, options?: TableOptions, share?: Share): Promise<TopicTable<T>> {
     return this.#tables.open(topic, options, share);
   }

@@ -2,7 +2,7 @@
 import type { Clock } from "@meshwork/log";
 import type { HostClock } from "./host.js";
 
-/** Resolves after the time, or as soon as the signal aborts. */
+/** Resolves after `ms`, or as soon as the signal aborts. */
 export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted) return resolve();
@@ -26,7 +26,7 @@ export function every(clock: HostClock, intervalMs: number, run: () => void): ()
   return () => cancel();
 }
 
-/** Resolves when the work has ended in any way, after the time, or when the signal aborts. The work may go on. */
+/** Resolves when `work` has succeeded or failed, after `ms`, or when the signal aborts. It does not cancel `work`. */
 export async function within(clock: Clock, ms: number, work: Promise<unknown>, signal?: AbortSignal): Promise<void> {
   const ended = new AbortController();
   const end = () => ended.abort();
@@ -45,7 +45,7 @@ export async function unlessAborted<T>(work: PromiseLike<T>, signal: AbortSignal
     if (signal.aborted) onAbort();
   });
   try {
-    // The race also handles a later failure of the work, which would otherwise end the process.
+    // If `work` rejects after the abort, `Promise.race` still handles that rejection, so it does not end the process.
     return await Promise.race([aborted, work]);
   } finally {
     signal.removeEventListener("abort", onAbort);

@@ -1,5 +1,5 @@
 /**
- * Tests a real hub that also has an HTTP port: which event headers programs can set, how clients expire, and how
+ * Tests a real hub that serves both MQTT and HTTP: which event headers programs can set, how clients expire, and how
  * refusals are logged.
  */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
@@ -143,7 +143,8 @@ test("a client that expires is warned of, cut off, refused and logged", { timeou
   const expiresAtMs = Date.now() + 3_600_000;
   const rights = { append: ["devices"], read: ["devices"], mqtt: ["#"] };
   const brief = addClient(dataDir, "brief", rights, { expiresAtMs, password: "secret" });
-  // An earlier version would read the prefix as part of the digest or hash, and so refuse every token and password.
+  // An expiring client's token and password are stored with the prefix `until:<time>:`. An earlier version, which knows
+  // no expiry, reads that prefix as part of the hash, and so refuses this client.
   const stored = JSON.parse(readFileSync(join(dataDir, "clients.json"), "utf8")).clients.at(-1);
   for (const text of [stored.token, stored.password]) expect(text).toMatch(`until:${expiresAtMs}:`);
   await vi.waitFor(async () => expect((await post("a", {}, brief)).status).toBe(201), { ...WAIT, interval: 300 });

@@ -22,7 +22,7 @@ export interface MqttSettings {
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
   readonly tls: TlsFiles | undefined;
-  /** Whether programs on the hub's own machine have to log in too. */
+  /** Whether even programs on the hub's own machine have to log in. */
   readonly needsLogin: boolean;
   readonly limits: HubLimits;
   /** The topic in which the mesh stores the messages. `valueTopicsOf` names its two companion topics. */

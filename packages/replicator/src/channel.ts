@@ -312,7 +312,7 @@ export class Outbox {
   }
 }
 
-/** Up to this many bytes of further batches can arrive while the program works. */
+/** The most bytes of batches that are buffered while the reading program processes earlier events. */
 const WINDOW_BYTES = 2 * 2 ** 20;
 /**
  * If this many bytes are waiting, the stream is probably delivering a long history. The program then waits until

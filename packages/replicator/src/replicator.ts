@@ -596,7 +596,8 @@ export class Replicator {
           if (why === undefined) steps.onStored(admitted);
         }),
     });
-    // The refusal is thrown only at the end, so that the batches after a refused batch are still stored.
+    // If the log has refused a batch, throw that error only now, so that the later batches of the pull were still
+    // stored.
     if (refusal !== undefined) throw refusal;
     if (archive !== undefined && !log.seen.contains(offered)) await archive.catchUp();
     if (hasRefused || log.seen.contains(offered)) this.#withholding.delete(keeper);
@@ -664,7 +665,8 @@ export class Replicator {
   }
 
   #hurryLeaf(keepers: LeafKeepers, wait: Wait): void {
-    // A wait for copies needs no flush. Its event is written next, and the gathered events are sent together with it.
+    // An append that waits for copies needs no flush here. Its event is written next, and the leaf's buffered events
+    // are sent together with that event.
     if (wait.kind === "copies") keepers.wantCopies(wait.count);
     else if (wait.kind === "handed-over" || this.#waits.has(wait))
       for (const { outbox } of this.#lanes.values()) void outbox?.flush()?.catch(() => {});
@@ -694,7 +696,8 @@ export class Replicator {
     const { log, keeps, maxOwnBytes } = this.options;
     const hasSpace = keeps || log.bytes <= TRIMMED_SHARE * maxOwnBytes;
     const isRefused = !keeps && this.refusals.ofAll("push", this.#keepers) !== undefined;
-    // Events must stay in order, so an append also waits if earlier appends are still in `#prepare`.
+    // Store the events at once only if no earlier append is still waiting in `#prepare`, because events must stay in
+    // order.
     if (log.hasWritten && hasSpace && !isRefused && this.#preparing === 0) return void this.#store(events, how, done);
     this.#preparing++;
     this.#prepare(how.timeoutMs)

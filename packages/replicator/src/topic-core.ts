@@ -121,7 +121,10 @@ export type CoreEvent =
 export interface OpenLane {
   readonly kind: LaneKind;
   readonly keeper: string;
-  /** The events that the keeper has seen. If this is set, the node also pushes events that other nodes wrote. */
+  /**
+   * The events that the keeper has seen. If this is set, the node pushes the events of all writers, rather than only
+   * its own events.
+   */
   readonly has: Position | undefined;
   /** The keeper has already sent a digest that differs, so a pull skips the comparison. */
   readonly isMismatchKnown: boolean;
@@ -187,7 +190,7 @@ interface View {
   lastReported: Position | undefined;
   /** Whether `has` covers all writers. If false, `has` covers only this node's events. */
   knowsAll: boolean;
-  /** Whether the open push stream also sends events that other nodes wrote. */
+  /** Whether the open push stream sends the events of all writers, rather than only this node's events. */
   pushesAll: boolean;
   /** This node has pulled from the keeper or is pulling now, and nothing has changed since that pull began. */
   isInSync: boolean;
@@ -342,7 +345,8 @@ export class TopicCore {
 
   #changed(nowMs: number): void {
     for (const view of this.#views.values()) compareAt(view, nowMs + COMPARE_MS);
-    // Other nodes of the linked mesh may keep the topic by now.
+    // If the keepers are in a linked mesh, search for them again, because other nodes of that mesh may keep the topic
+    // by now.
     if (this.#options.isRemote) this.#searchAtMs = Math.min(this.#searchAtMs, this.#searchedAtMs + SEARCH_AGAIN_MS);
   }
 
@@ -467,8 +471,8 @@ export class TopicCore {
     const lane = view.lanes[kind];
     lane.isOpen = false;
     if (kind === "push") view.holdBack.ended();
-    // This push also sent events of other writers, but the keeper confirms only this node's own events on a push
-    // stream. A new query has to find out which of the other events it has stored.
+    // A push with `pushesAll` sends the events of all writers, but the keeper confirms only this node's own events on a
+    // push stream. A new query has to find out which events of other writers the keeper has stored.
     if (kind === "push" && view.pushesAll) view.knowsAll = false;
     // A keeper leaves out events that it does not accept. Pushing them again at once would not help, so such a push
     // counts as failed.

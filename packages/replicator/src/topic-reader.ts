@@ -87,7 +87,7 @@ export interface Reading extends Pacing {
   readonly client?: string | undefined;
   /** The offset on the local disk at which an earlier read of the program ended. */
   readonly offset?: ReadOffset | undefined;
-  /** If true, the read also returns events that have expired. */
+  /** If true, the read returns expired events instead of skipping them. */
   readonly includeExpired?: boolean | undefined;
   /** Collects the events that keepers could not prove authentic. `read` sets this field if the read is not live. */
   readonly unproven?: Unproven;
@@ -485,7 +485,8 @@ export class TopicReader<T> {
       const why = `a keeper may have events of ${topic} that others lack, but does not send them: ${(error as Error)?.message ?? error}`;
       return new MeshError("MESH_E_TIMEOUT", `${why}; ${hint}`);
     }
-    // A leaf's list may also be empty because the leaf omits a keeper for a while after a failed dial.
+    // An empty list of keepers normally means that no node keeps the topic. On a leaf it can mean that the keepers are
+    // unreachable, because a leaf omits a keeper for a while after a failed dial.
     const orPaused = this.#replicator.leafKeepers === undefined ? "" : ", or this leaf cannot reach its keepers";
     if (isKnown) return new MeshError("MESH_E_NO_CANDIDATE", `no node keeps the topic ${topic}${orPaused}; ${hint}`);
     const why = `no other node has answered for ${timeoutMs} ms, so nobody knows all events of ${topic}`;
@@ -603,7 +604,8 @@ export class TopicReader<T> {
       cancel();
       report();
       channel.end();
-      // The keeper normally ends its half of the stream, too. The timer covers a keeper that is gone.
+      // The keeper normally responds by ending its half of the stream. If the keeper is gone, this timer destroys the
+      // stream.
       this.#replicator.deadlines.after(PAUSE_MS, () => channel.destroy());
     };
   }
@@ -740,7 +742,8 @@ async function answerOf(channel: Channel, { position, key, share }: Reading, { o
     // Count the bytes twice, because the parts of a batch stay in memory while they are copied into the whole batch.
     unfinished: (bytes) => unfinished?.set(2 * bytes),
     leftOut: (events) => {
-      // Without a key filter the message is ignored, because a malicious keeper could use it to hide everything.
+      // Ignore the keeper's list of left-out events unless the read has a key filter. A malicious keeper could
+      // otherwise use that list to hide all events.
       if (key === undefined) return;
       position.merge(events);
       if (position.writerCount > MAX_WRITERS) throw new Error("the keeper names too many writers");

@@ -146,7 +146,8 @@ export class TopicServer {
    */
   readLive(): () => void {
     this.#liveReaders++;
-    // The new reader wants the events that writers are still gathering.
+    // Writers may buffer their events while nobody reads live. Tell them to send those events now that there is a live
+    // reader.
     if (this.#liveReaders === 1) for (const { hurry } of this.#writers) hurry();
     this.#replicator.options.log.hurry();
     return () => {
@@ -231,7 +232,7 @@ export class TopicServer {
         hasFinished = channel.finish !== undefined;
         return channel.finish?.();
       });
-      // A failure is thrown where the stream awaits `storing`.
+      // Ignore the error here. It is thrown where the stream awaits `storing`.
       return finishing.catch(() => {});
     };
     const stream = { hurry: isLeaf ? () => {} : hurry, finish };
@@ -397,8 +398,8 @@ export class TopicServer {
     // With a key filter, the keeper parses the batches itself, and so has to check their hashes.
     const unchecked = isUnchecked === true && key === undefined;
     const options = { live, signal, clarify, onFile, share, key, onSkipped, unchecked, beginning };
-    // Requests with `isKeeper` do not read the archive. Writers set that flag in their queries too, and each query
-    // would otherwise download an archived object.
+    // Requests with `isKeeper` do not read the archive. Both a keeper's pulls and a writer's queries set that flag, and
+    // each query would otherwise download an archived object.
     for await (const found of isKeeper ? log.read(position, options) : log.readHistory(position, options)) {
       if (isWanted !== undefined) await sendWanted(found, isWanted);
       else if (found.length > 0) {

@@ -20,7 +20,7 @@ export interface ReadSource {
    * set.
    */
   prepare(needsView: boolean, signal: AbortSignal | undefined): Promise<void>;
-  /** Throws the error, or resolves when the reader should try again. */
+  /** Handles a failed read from the bucket. It rethrows the error, or resolves when the reader should try again. */
   afterFailure(error: unknown, options: HistoryOptions): Promise<void>;
   checkFetched(position: Position): void;
 }

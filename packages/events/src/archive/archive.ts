@@ -65,7 +65,10 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
    * log has not seen.
    */
   #doubts: number;
-  /** Resolves when the wanted catch-up has ended, or after `PATIENCE_MS`. */
+  /**
+   * Resolves when the log has caught up with the bucket or that attempt has failed, and at the latest after
+   * `PATIENCE_MS`.
+   */
   #catchingUp: Promise<void> | undefined;
   #round: Promise<void> | undefined;
   #wantsRound = false;
@@ -202,8 +205,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     // A lost object is back. Block readers until the log has caught up with it, or a read could end without its events.
     if (isRepaired) this.#fallBehind();
     this.#storeState();
-    // Check each new view for events to upload, because a twin (another object with the same number) may have replaced
-    // this keeper's last object.
+    // After each listing of the bucket, check for events to upload, because another object with the same number may
+    // have replaced this keeper's last object.
     this.#wantsRound ||= !view!.uploaded.contains(log.held) || this.#rescue.isDue();
     if (!this.#isClosing) onSettled();
     this.schedule();

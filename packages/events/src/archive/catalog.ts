@@ -56,7 +56,7 @@ export interface View {
 export class Catalog {
   readonly chain: Chain;
   readonly downloads: Downloads;
-  /** The keeper's own downloads count against the node itself. */
+  /** The `Requester` for downloads that the keeper makes for itself. They are charged to the node's own share. */
   readonly own: Requester;
   /** The latest snapshot of the bucket. Undefined until the bucket has answered. */
   view: View | undefined;
@@ -184,8 +184,8 @@ export class Catalog {
   }
 
   /**
-   * Resolves with the newest event time in the hole's damaged objects. Objects whose events are on the disk or in later
-   * objects are ignored.
+   * Resolves with the newest event time in the damaged objects of the range `hole`. Objects whose events are on the
+   * disk or in later objects are ignored.
    */
   async #newestUnrepeated(
     hole: Hole,

@@ -56,7 +56,8 @@ export class Chain {
       ({ number }, at, all) => at + 1 < all.length && (all[at + 1]!.parent === NO_PARENT || afterTwins.has(number)),
     );
     this.strays = this.#losers.concat(bypassed).sort((one, other) => one.number - other.number);
-    // The object after the expired ones is settled, because only objects before a settled object expire.
+    // The first object after the expired objects is final ("settled"), because keepers let an object expire only if a
+    // final object follows it.
     this.settled = Math.max(this.settled, this.settledIn(listed), this.expired && this.expired + 1);
     this.highest = Math.max(this.highest, this.expired, this.objects.at(-1)?.number ?? 0);
   }

@@ -28,7 +28,7 @@ interface CheckOptions extends ArchivePlace {
 }
 
 export interface RestoredObject {
-  /** Events are missing between the previous object and this one. */
+  /** Whether events are missing between the previous object and this object. */
   readonly followsGap: boolean;
   /** A log file with those batches of the object whose signatures are right. */
   readonly file: Uint8Array;

@@ -108,7 +108,8 @@ export class ObjectStream implements Requester {
     this.release();
     this.#current = ready ?? this.#load(object, await roomFor(this, memoryFor(object)));
     if (this.signal.aborted) return this.release();
-    // Reading ahead must leave room for the object of another reader.
+    // Download the following object ahead of time only if there is room for twice its memory, so that another reader
+    // can still load an object.
     if (following !== undefined && this.share.hasRoom("archiveObjects", 2 * memoryFor(following)))
       this.#ahead = this.#load(following, this.share.count("archiveObjects", memoryFor(following)));
   }
@@ -120,7 +121,7 @@ export class ObjectStream implements Requester {
       if (!end.signal.aborted) hold.set(batches.length + passes.length);
       return { batches, passes: linesByWriter(passes) };
     });
-    // Avoid an unhandled rejection. The reader sees the error when it awaits the object.
+    // Avoid an unhandled rejection. The error is thrown later, when the read awaits `content`.
     content.catch(() => {});
     const release = () => {
       end.abort(this.signal.reason);

@@ -25,7 +25,10 @@ export interface Packer {
 
 const QUALITY = 2;
 const MAX_CHUNK_BYTES = 2 ** 20;
-/** A chunk of a log compresses to about this size. */
+/**
+ * The size of the pieces in which `compressAll` returns its output. One chunk read from a log compresses to about this
+ * size.
+ */
 const PIECE_BYTES = 2 ** 17;
 
 const compressing = ({ length }: { readonly length: number }) => ({
@@ -39,7 +42,7 @@ const expanding = (maxBytes: number) => ({
   maxOutputLength: Math.max(1, maxBytes),
 });
 
-/** Works in Node's thread pool, so that appends do not wait for an object. */
+/** Compresses and hashes in Node's thread pool, so that packing a large archive object does not delay appends. */
 export const THREAD_PACKER: Packer = {
   compress: (bytes) => promisify(brotliCompress)(bytes, compressing(bytes)),
   compressAll: (pieces) =>

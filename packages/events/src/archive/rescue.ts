@@ -20,8 +20,8 @@ export class Rescue {
   /** The names of the stray objects that have already been checked or rescued. */
   #done = new Set<string>();
   /**
-   * The value of `Catalog.repairs` when the last run began. After another repair, objects are checked again, because a
-   * damaged object may now be intact.
+   * The value of `Catalog.repairs` when the last run began. If that counter has grown since, the objects in `#done` are
+   * checked again, because a damaged object may now be intact.
    */
   #repairs = 0;
 

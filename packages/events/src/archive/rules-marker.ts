@@ -13,7 +13,10 @@ const MARKER = /^rules-([0-9a-f]{16})-\d{10}$/;
 
 export const isRulesMarker = (name: string): boolean => MARKER.test(name);
 
-/** Returns the name of the marker for this node's rules, or undefined if the topic's mesh has no rules. */
+/**
+ * Returns the name of the empty bucket object (the "marker") that identifies the version of this node's rules. Returns
+ * undefined if the topic's mesh has no rules.
+ */
 export function rulesMarkerOf({ access }: EventsHost, key: string): string | undefined {
   const rules = access.rulesOf(parseTopicKey(key).mesh);
   return rules && `rules-${rules.root.slice(0, HASH_CHARS)}-${numberText(rules.serial)}`;
@@ -28,7 +31,10 @@ const markersLike = (marker: string, listed: readonly ListedObject[]): string[] 
     isRulesMarker(name) && MARKER.exec(name)?.[1] === MARKER.exec(marker)?.[1] ? name : [],
   );
 
-/** Whether a keeper has uploaded under later rules than those of the marker. */
+/**
+ * Whether the bucket's listing shows that some keeper has uploaded under newer rules than the rules that `marker`
+ * identifies.
+ */
 export const isOutdated = (marker: string | undefined, listed: readonly ListedObject[]): boolean =>
   marker !== undefined && markersLike(marker, listed).some((name) => name > marker);
 

@@ -37,7 +37,7 @@ interface Packed {
 export class Uploader {
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;
-  /** An estimate of how many of the log's `writtenBytes` are already uploaded. */
+  /** An estimate of how many of the log's `writtenBytes` are already in the bucket. */
   #uploadedBytes = 0;
   /** The time since which the oldest event has been waiting for its upload. */
   #waitingSinceMs = NEVER;

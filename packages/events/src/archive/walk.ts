@@ -49,7 +49,8 @@ export async function* walk(context: ArchiveContext, catalog: Catalog, options: 
         number = object.number;
         continue;
       }
-      // Refresh the view. The new view omits the unreadable object, unless that object has returned meanwhile.
+      // The object could not be read, so list the bucket again. `catalog.view` then omits the object, unless it has
+      // been restored meanwhile.
       stream.release();
       await unlessAborted(catalog.look(), stream.signal);
     }

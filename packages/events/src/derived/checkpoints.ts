@@ -14,7 +14,10 @@ import type { Progress } from "./progress.js";
  * sensible retention limit is this short.
  */
 const INTERVAL_MS = 1_000;
-/** Limits checkpoints to 86 MB a day. A checkpoint is large if the source has many writers. */
+/**
+ * Limits the rate at which checkpoints are written, to 86 MB a day. A checkpoint is large if the source topic has many
+ * writers.
+ */
 const MAX_BYTES_PER_MS = 1;
 
 export interface CheckpointsOptions {
@@ -53,7 +56,8 @@ export class Checkpoints {
     const settled = progress.settled.copy();
     await outbox.drained();
     const last = outbox.stored?.last;
-    // Events without a result need no checkpoint. After a restart, the function merely runs for them again.
+    // Write no checkpoint unless a new result was stored. Source events that produced no result are simply processed
+    // again after a restart.
     if (lease.aborted || last === undefined || this.#covered === `${last.incarnation}/${last.n}`) return 0;
     const checkpoint = progress.settlingEvent(await progress.withOwnResults(new Position(), last.n, last), settled);
     await appendTo(progress.checkpoints, checkpoint);

@@ -152,8 +152,8 @@ export class Derivation {
     };
     signal.addEventListener("abort", closeSoon);
     try {
-      // `claimed` also resolves if a keeper is unreachable. That failure is checked only after `load`, because `load`
-      // waits for such a keeper and fails with a clearer error.
+      // `claimed` resolves even if a keeper is unreachable. `writer.check` reports that failure, but is called only
+      // after `load`, because `load` waits for an unreachable keeper and fails with a clearer error.
       await unlessAborted(writer.claimed(), ended);
       const progress = new Progress(topics, from, to);
       await progress.load(ended);
@@ -207,8 +207,8 @@ export class Derivation {
   }
 
   /**
-   * Resolves with the bytes to store, or with undefined if the event has no result. An error must not leave an event
-   * out, so the function is retried until the signal aborts.
+   * Resolves with the bytes to store, or with undefined if the event has no result. If the callback of `derive` throws,
+   * it is retried until the signal aborts, so that no event is skipped.
    */
   async #resultOf(event: ReadEvent, progress: Progress, signal: AbortSignal): Promise<Uint8Array | undefined> {
     for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {

@@ -27,7 +27,10 @@ import { ResultStream } from "./result-stream.js";
 
 /** Once one keeper has the results, the writer waits this long for the other keepers. */
 const SLOW_MS = 2_000;
-/** The writer waits this long for the first keeper. A full batch takes this time at 70 kbit/s. */
+/**
+ * How long a `ResultWriter` waits if no keeper has answered yet. Sending a full batch of results takes this long at 70
+ * kbit/s.
+ */
 const SILENT_MS = 60_000;
 const LEFT_OUT_MS = 10_000;
 const TOO_SLOW = new MeshError("MESH_E_OVERLOADED", "a keeper has not confirmed the results in time");

@@ -40,7 +40,10 @@ export interface CoreMember {
 export type GroupEvent<J extends CoreJob> =
   /** The leader has read an event that the group has not done yet. */
   | { readonly kind: "found"; readonly job: J }
-  /** A worker has joined or rejoined. `running` and `finished` hold job ids, including jobs from earlier leaders. */
+  /**
+   * A worker has joined or rejoined. `running` and `finished` hold job ids, including the ids of jobs that earlier
+   * leaders handed out.
+   */
   | {
       readonly kind: "joined";
       readonly member: CoreMember;
@@ -116,8 +119,8 @@ const MAX_FINISHED_IDS = 100_000;
 /** A job is suspected of causing crashes after this many workers have died while running it. */
 const SUSPECT_AFTER_CRASHES = 3;
 /**
- * The most jobs that are watched at a time. A watched job's attempt is stored before it runs, in case it crashes the
- * leader.
+ * The maximum number of "watched" jobs. The leader stores the attempt count of a watched job before the job runs, in
+ * case the job crashes the leader.
  */
 const MAX_WATCHED = 1_000;
 const CRASH_ERROR = "the program ended while it ran this event";

@@ -51,7 +51,7 @@ export class GroupMember {
   #results: GroupResult[] = [];
   #channel: Channel | undefined;
   #isFlushScheduled = false;
-  /** A job has ended, and its result has not been sent to a leader yet. */
+  /** Whether a job has ended whose result has not been sent to a leader yet. */
   #hasUnreportedResults = false;
   #isLeaving = false;
   #hasLeft = false;

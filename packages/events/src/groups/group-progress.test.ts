@@ -43,7 +43,8 @@ test("a keeper reads its log only once for all callers that ask how long the eve
       }
     const read = vi.spyOn(Log.prototype, "read");
     onTestFinished(() => read.mockRestore());
-    // The keeper also reads the log of the readers' records, which has only three events.
+    // Count only the reads of `sales`, which has 30 events. Ignore the reads of the topic that stores the cursors,
+    // which has three events.
     const readsOfSales = () => read.mock.contexts.filter((log) => (log as Log).seen.count === 30);
     const [figures] = await Promise.all([office.events.figures(), office.events.figures()]);
     expect(figures[0]!.groups!.map(({ waiting, oldestMs }) => [waiting, oldestMs! > 0])).toEqual(

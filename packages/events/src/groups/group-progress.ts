@@ -186,7 +186,7 @@ export class GroupProgress {
     return {
       name,
       kind,
-      // This count includes events that were deleted since, so it only grows.
+      // `done` includes finished events that the log has since deleted, so the count never falls.
       done: Math.max(0, done - position.behind),
       running,
       waiting: open - running,

@@ -15,7 +15,7 @@ export function jobOf(event: ReadEvent): LeaderJob {
     id,
     key,
     body,
-    // This estimate is never below the size of the message that carries the job.
+    // This estimate of the job's memory is never below the size of the message that carries the job to a worker.
     bytes: pairs.reduce(
       (sum, [name, value]) => sum + 3 * (name.length + value.length) + 8,
       OBJECT_BYTES + body.length + 3 * (key?.length ?? 0),

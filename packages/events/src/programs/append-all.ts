@@ -40,7 +40,8 @@ export async function appendAll(
   checkWritable(topic);
   const packer = new EventPacker();
   const window = new Window();
-  // An event that this disk refuses must not reach a keeper, or the count in the error would be wrong.
+  // Push events to keepers only after they are stored locally. A failed `appendAll` reports how many events were
+  // stored, and that number would be wrong if a keeper had further events.
   const how = { ...copies, series: window, hooks: { staysUntilStored: true } };
   const send = (part: Uint8Array | PackedEvents, count: number, bytes: number) => {
     if (window.error === undefined) topics.programs.append(topic, part, how, window.add(count, bytes));

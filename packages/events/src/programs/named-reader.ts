@@ -148,7 +148,8 @@ async function openCursor(read: NamedRead): Promise<Opened> {
   const cursor = new Cursor({ save: (done) => save(read, store, done), remove: () => store.remove() }, known?.done);
   if (known !== undefined || query.last !== 0) return { cursor, store };
   const end = await endAtCall(read, { timeoutMs, signal, includeExpired: true });
-  // If the loop has ended, the reads may have stopped early without an error.
+  // If the program has stopped iterating, the reads above may have ended early without an error, so do not use their
+  // results.
   signal.throwIfAborted();
   // Store the starting position now. If the program exits before its first event, it then still receives the events
   // that arrive before its restart.

@@ -61,7 +61,10 @@ export async function work<T>(
   };
 }
 
-/** Rejects when the time is over, although the work may go on. The work's signal then aborts. */
+/**
+ * Runs `work` with a timeout of `ms`. On a timeout it rejects and aborts the signal that it passed to `work`, although
+ * `work` may go on.
+ */
 async function inTime(clock: Clock, ms: number, outer: AbortSignal, work: (signal: AbortSignal) => Promise<unknown>) {
   const limit = new AbortController();
   const passOn = () => limit.abort(outer.reason);

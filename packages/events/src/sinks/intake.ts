@@ -69,7 +69,8 @@ export class Intake {
       this.#end = { event };
       this.#onChange();
     } catch {
-      // Only the display of progress needs the answer, and the next call asks again.
+      // Ignore the error. The end of the history is needed only to display progress, and the next call asks the keepers
+      // again.
       this.#end = undefined;
     }
   }
@@ -103,7 +104,7 @@ export class Intake {
     this.#onRoom();
   }
 
-  /** Resolves when the condition holds, when the read has ended, or after the time. */
+  /** Resolves when the condition holds, when the read has ended, or after `timeoutMs`. */
   async until(condition: () => boolean, timeoutMs: number): Promise<void> {
     const isOver = () => condition() || this.ended !== undefined;
     if (isOver()) return;

@@ -29,5 +29,8 @@ export interface SinkConnection {
   store(batch: SinkBatch, timeoutMs: number): Promise<boolean>;
 }
 
-/** The connection must close when the signal aborts, also while it is still being opened. */
+/**
+ * Opens a connection to a sink's database. The connection must close when the signal aborts, even while it is still
+ * being opened.
+ */
 export type ConnectToTarget = (signal: AbortSignal) => Promise<SinkConnection>;

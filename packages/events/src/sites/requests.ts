@@ -28,7 +28,10 @@ export type SiteChange =
 
 export type SitesRequest =
   | SiteChange
-  /** Asks for the page of sites and types whose keys come after this one. The first page comes after "". */
+  /**
+   * Asks for one page of the roster's list of sites and types, beginning after the key `after`. An empty string asks
+   * for the first page.
+   */
   | { readonly ask: "list"; readonly after: string }
   | ({ readonly ask: "complete" } & Asked)
   | ({ readonly ask: "stopped" } & LastWords);

@@ -174,7 +174,10 @@ export class RosterClient {
     return result;
   }
 
-  /** Returns the keepers of the roster. Those that also keep `topic` come first, and among them this node. */
+  /**
+   * Returns the keepers of the roster, in the order in which to ask them. Nodes that keep both the roster and `topic`
+   * come first, beginning with this node.
+   */
   #keepersFor(mesh: string, topic?: string): { readonly id: string; readonly name: string }[] {
     const { host, keepers, rights } = this.#topics;
     const idsOf = (key: string) => {

@@ -31,11 +31,11 @@ const PAGE_BYTES = 300_000;
 /** The prefix of a type's key in a listing. It sorts types after sites, whose keys are hexadecimal. */
 const TYPE_PREFIX = "type/";
 const SITES_PER_TURN = 1_000;
-/** The record of a change takes up to this much memory. */
+/** The most memory that the roster needs to record one requested change, such as a new label. */
 const RECORD_BYTES = 4_096;
 
 export interface SitesPage extends SiteList {
-  /** The `after` of the next page. Absent on the last page. */
+  /** The value to pass as `after` to get the next page of the site list. Absent on the last page. */
   readonly next?: string;
 }
 
@@ -181,7 +181,8 @@ export class RosterKeeper {
       const key = rest[taken]!;
       const type = key.slice(TYPE_PREFIX.length);
       const entry = key.startsWith(TYPE_PREFIX) ? { type, ...store.roster.types.get(type) } : witness.viewOf(key)?.site;
-      // A key without a site counts towards the page size too, so that one page cannot take arbitrarily many lookups.
+      // The site list is returned in pages of limited size. Count a key towards that size even if it has no site, so
+      // that one page cannot take arbitrarily many lookups.
       bytes += Buffer.byteLength(JSON.stringify(entry ?? key));
       if (entry === undefined) continue;
       if ("id" in entry) sites.push(entry);

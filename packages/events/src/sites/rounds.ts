@@ -88,7 +88,8 @@ export class Rounds {
     for (const id of due.filter((each) => members.byId(each) !== undefined && isAsker(each))) {
       this.#askedAtMs.set(id, clock.nowMs());
       const expected = this.#topicsOf(id);
-      // Also ask about topics that this node does not keep, because it cannot see whether the site writes to them.
+      // Ask the site about the topics that expect its events, and about the topics with watermarks that this node does
+      // not keep. Without a topic's log, this node cannot see whether the site writes to that topic.
       const others = [...store.roster.markedTopics].filter((topic) => !topics.kept.has(topics.realms.keyOf(topic)));
       for (const topic of [...new Set([...expected, ...others.filter((each) => this.#hasKeeper(each))])].slice(
         0,

@@ -48,9 +48,11 @@ export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked): Stand
   const hasWritten = hasEvents || (mark?.end ?? "") !== "" || (heard?.latest?.end.writerCount ?? 0) > 0;
   if (view === undefined) return hasWritten ? "expected" : "ignored";
   const { writes, state } = view.site;
-  // A site that was admitted after `untilMs` counts too, because it may have brought earlier events with it.
+  // Expect a site that writes to the topic even if it was admitted after `untilMs`, because it may have appended events
+  // before its admission.
   if (hasWritten || writes.includes(topic)) return "expected";
-  // Any other member is checked too, because its first events may still be on its own disk.
+  // Check a member even if it is not a known writer of the topic, because its first events may still be on its own
+  // disk.
   const { latest, failure } = heard ?? {};
   const hasAnswered = Math.max(latest?.askedMs ?? 0, mark?.untilMs ?? 0, facts.emptyUntilMs) > untilMs;
   const cannotAnswer =

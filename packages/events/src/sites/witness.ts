@@ -119,7 +119,7 @@ export class Witness {
     return this.#count >= SITE_LIMITS.sites || this.#store.roster.bytes >= SITES_BYTES;
   }
 
-  /** Returns the keys of all sites, also of those whose first contact is not stored yet. */
+  /** Returns the keys of all sites, including sites whose first contact is not stored yet. */
   keys(): string[] {
     return [...new Set([...this.#store.roster.sites.keys(), ...this.#unstored.keys()])];
   }
@@ -194,7 +194,8 @@ export class Witness {
       known.label === label &&
       known.isLeaf === isLeaf &&
       `${known.keeps}` === `${keeps}`;
-    // Date the return after the retirement, whose time may come from a faster clock.
+    // If the site was retired, date its return after its retirement. The time of the retirement may come from a clock
+    // that is ahead.
     const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
     const times = { firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
     if (isSame || this.#note(site, { id, type, version, label, keeps, isLeaf, state: "present", ...times }))

@@ -48,7 +48,7 @@ function withRecords(mesh: VirtualMesh, name: string, copies: number): Machine {
   return {
     restart: async () => {
       machine.node?.crash({ losesPower: true });
-      // The wall clock goes back with each restart, and later records still have to win.
+      // Set the wall clock back at each restart, to test that a later record still overrides an earlier record.
       machine.clockErrorMs -= 60_000;
       const { events } = mesh.start(name);
       const records = events.topic(groupsTopicOf("sales"));

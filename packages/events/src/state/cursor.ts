@@ -39,7 +39,10 @@ export class Cursor {
     });
   }
 
-  /** Contains all confirmations, also those that are not stored yet. The caller must not change it. */
+  /**
+   * All confirmed events, including those whose confirmation is not stored yet. The caller must not change this
+   * position.
+   */
   get position(): Position {
     return this.#position ?? new Position();
   }

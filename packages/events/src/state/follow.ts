@@ -17,7 +17,7 @@ export interface FollowOptions {
   readonly clock: Clock;
   /** Called with each error after which `follow` resumes. */
   readonly onError?: (error: unknown) => void;
-  /** If true, `follow` also resumes after the keepers have refused this node. By default it rejects then. */
+  /** If true, `follow` retries when the keepers refuse this node. By default, such a refusal makes `follow` reject. */
   readonly retriesRefusals?: boolean;
 }
 
@@ -46,7 +46,8 @@ export async function follow(
       if (!retriesRefusals && (error as MeshError).code === "MESH_E_NOT_ADMITTED") throw error;
       onError?.(error);
     }
-    // A live read also ends without an error, when its node begins to close.
+    // Pause before the next attempt even if the read has not failed. A live read ends without an error when its node
+    // begins to close.
     await backOff(clock, signal);
   }
 }

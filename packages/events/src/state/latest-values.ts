@@ -61,12 +61,12 @@ export class LatestValues<Change extends ChangeStamp> {
     return this.#bytes;
   }
 
-  /** Returns the winning change of a key, which may be a deletion. */
+  /** Returns the newest change of a key, which may be a deletion. */
   lastOf(key: string): Change | undefined {
     return this.#values.get(key) ?? this.#tombstones.get(key);
   }
 
-  /** Returns the winning changes of all keys, deletions included. */
+  /** Returns the newest change of each key, including deletions. */
   changes(): [key: string, change: Change][] {
     return [...this.#values, ...this.#tombstones];
   }

@@ -78,7 +78,10 @@ export class RecordStore implements CursorStore {
     return known;
   }
 
-  /** Continues the increments of an earlier store, if that store wrote the newest records. Call this after `load`. */
+  /**
+   * Lets this store add incremental updates to the last whole record of the store `earlier`, if `earlier` wrote the
+   * newest records. Call this after `load`.
+   */
   succeed(earlier: RecordStore): void {
     if (earlier.#latestMs === this.#latestMs && earlier.#wholeAtMs === this.#loadedWholeAtMs) {
       this.#chain = earlier.#chain;

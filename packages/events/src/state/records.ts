@@ -107,7 +107,7 @@ export class GroupRecords {
     return [...(record === undefined ? [] : [record]), ...(this.#increments.get(key)?.values() ?? [])];
   }
 
-  /** Forgets all about the key, also that it was deleted. */
+  /** Forgets everything about the key, including whether it was deleted. */
   evict(key: string): void {
     for (const map of [this.#records, this.#increments, this.#deletedAtMs, this.#unreadableAtMs]) map.delete(key);
   }
@@ -154,8 +154,8 @@ export class GroupRecords {
   }
 
   /**
-   * Drops the increments up to this time. Compaction leaves old increments behind, although a later whole record
-   * contains them.
+   * Drops the key's incremental updates up to `atMs`. Compaction leaves old updates in the topic, although a later
+   * whole record contains them.
    */
   #dropIncrementsUpTo(key: string, atMs: number): void {
     const slots = this.#increments.get(key);

@@ -4,7 +4,7 @@
  */
 export class SharedWrite {
   readonly #write: () => Promise<void>;
-  /** Resolves when the last requested write has ended, also if it has failed. */
+  /** Resolves when the last requested write has succeeded or failed. */
   #last: Promise<void> = Promise.resolve();
   #next: Promise<void> | undefined;
 

@@ -15,9 +15,15 @@ export class KeyRows {
   readonly #seed: number;
   #values = new Float64Array(MIN_ROWS);
   #hashes = new Int32Array(MIN_ROWS);
-  /** Numbers the rows in the order of their insertion. A loop finds its next row by this number after a rebuild. */
+  /**
+   * Numbers the rows in the order of their insertion. If the rows are rebuilt during an iteration, the iterator finds
+   * its next row by this number.
+   */
   #serials = new Float64Array(MIN_ROWS);
-  /** Holds the index of a row plus 1, or 0. A search begins at the key's hash, and goes on until the next 0. */
+  /**
+   * The buckets of the hash table. Each bucket holds the index of a row plus 1, or 0 if it is empty. A search begins at
+   * the key's hash, and stops at the next empty bucket.
+   */
   #buckets = new Int32Array(2 * MIN_ROWS);
   #rowCount = 0;
   #nextSerial = 0;
@@ -33,7 +39,7 @@ export class KeyRows {
     return row === undefined ? undefined : this.#values[row];
   }
 
-  /** The value must not be negative. Returns the key's previous value. */
+  /** Sets the key's value, which must not be negative. Returns the key's previous value. */
   set(key: string, value: number): number | undefined {
     const hash = this.#hashOf(key);
     const row = this.#rowOf(key, hash);

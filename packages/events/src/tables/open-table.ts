@@ -35,7 +35,7 @@ export class OpenTable {
   readonly #catchUp: CatchUp;
   /** The view has all changes up to this position. */
   #position = new Position();
-  /** Whether the view has ever caught up with the mesh. */
+  /** Whether the table has ever caught up with the keepers. */
   #isComplete = false;
 
   /** The table reads its file after `fileIsFree` has resolved. */
@@ -94,7 +94,8 @@ export class OpenTable {
     this.#position = positionFromText(position ?? "");
     this.#isComplete = wasComplete && position !== undefined;
     this.#catchUp.missedAt = missedAt;
-    // Also read the local log, which may have changes that did not reach the table's file before a crash.
+    // After the table's cache file, read the local log. The log may have changes that did not reach the cache file
+    // before a crash.
     await this.#read({ from: "disk" });
     if (this.#isComplete || from === "disk") return;
     try {

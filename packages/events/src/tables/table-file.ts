@@ -52,7 +52,7 @@ export interface TableFileOptions {
   readonly clock: HostClock;
   /** Called before each line is processed. If it returns a promise, await that promise to yield the CPU. */
   readonly step?: () => Promise<void> | undefined;
-  /** Returns about how large a file with only the winning changes would be. */
+  /** Estimates the size that the file would have with only the newest change of each key. */
   readonly bytes: () => number;
   /** Returns the winning change of each key. */
   readonly changes: () => ChangeList;

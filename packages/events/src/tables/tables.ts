@@ -79,7 +79,8 @@ export class Tables {
     };
     try {
       await shared.table.ready;
-      // The call that has opened the table may not have waited for the keepers, or may have found none.
+      // If the table was already open, it may still be outdated: the call that opened it may not have waited for the
+      // keepers, or may have found no keeper.
       if (known !== undefined && !shared.table.isCurrent) await shared.table.waitForKeepers(options);
     } catch (error) {
       await release();

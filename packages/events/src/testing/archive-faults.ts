@@ -12,7 +12,9 @@ import { type Restore, replace } from "./planted-faults.js";
 
 async function* nothing(): AsyncGenerator<never> {}
 
-/** Also disables `Rescue`, which would upload the lost events again and so hide the injected bug. */
+/**
+ * Disables `Rescue` while an injected bug is active. `Rescue` would upload the lost events again, and so hide the bug.
+ */
 function withoutRescue(restore: Restore): Restore {
   const restoreRescue = replace(Rescue, "isDue", () => () => false);
   return () => {

@@ -208,8 +208,8 @@ export class VirtualMesh {
   }
 
   /**
-   * The authority signs these rules in place of all earlier ones, and gives them to one machine. Each node passes them
-   * on to the nodes that it can reach, also to those that start or come back later.
+   * Signs these rules in place of all earlier rules, and delivers them to the machine `at`. Each node passes them on to
+   * the nodes that it can reach, including nodes that start or reconnect later.
    */
   signRules(rules: readonly Rule[], at: string): void {
     this.#storeRules(this.machine(at), { mesh: "shop", serial: ++this.#serial, rules, root: testId(0) });
@@ -229,7 +229,7 @@ export class VirtualMesh {
     return this.clock.sleep(ms);
   }
 
-  /** Resolves as soon as the condition holds. Rejects if it does not hold within the time. */
+  /** Resolves as soon as the condition holds. Rejects if it does not hold within `timeoutMs`. */
   async until(condition: () => unknown, timeoutMs = 120_000): Promise<void> {
     for (const endMs = this.clock.nowMs() + timeoutMs; !(await condition()); await this.sleep(20))
       if (this.clock.nowMs() > endMs) throw new Error(`this did not come true: ${condition}`);

@@ -212,7 +212,7 @@ export class VirtualNode {
     await life.sleep(1);
     this.#isDrained = true;
     await events.close();
-    // The loops of programs need a moment to notice the end.
+    // Give the programs' read loops a moment to notice that the node has closed, before counting what is left open.
     await life.sleep(1);
     const streams = network.openStreams;
     network.close();

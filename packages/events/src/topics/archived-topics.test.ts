@@ -12,7 +12,8 @@ const numbers = (from: number, to: number) => Array.from({ length: to - from }, 
 const ALL = numbers(0, 100);
 const read = (node: VirtualNode, options?: ReadTopicOptions) => textsOf(node, "sales", options);
 /**
- * Sorts events by writer: one writer's texts are numbers below 100. The sort is stable, so each writer's order stays.
+ * Sorts the events of two writers by writer. The first writer's events are the numbers below 100. The sort is stable,
+ * so it keeps each writer's order.
  */
 const byWriter = (one: string, other: string) => Number(Number(one) >= 100) - Number(Number(other) >= 100);
 const bytesAt = async (node: VirtualNode) =>

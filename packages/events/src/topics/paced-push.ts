@@ -87,7 +87,8 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
       at += portion.length;
       await receiveInTurn(portion, weight, store);
     }
-    // Also release the bytes of the writer's request for a confirmation (`QUESTION`), which may follow the batches.
+    // Release the bytes of the batches, plus those of a confirmation request (`QUESTION`), which the writer may have
+    // sent after the batches.
     unstored.set(Math.max(0, unstored.amount - sizeOf(batches) - QUESTION.length));
   };
   const receivePaced: Receiver = (batches, store) => {

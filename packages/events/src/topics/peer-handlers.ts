@@ -101,7 +101,8 @@ export class TopicPeerHandlers {
       await share.turn();
       share.checkOpen();
       const theirs = replica.log.admit(offered);
-      // A keeper that closes also pushes events of other writers. Their rights are checked for each batch.
+      // A writer that pushes its own events needs the right to write. A closing keeper pushes the events of other
+      // writers, whose rights are checked later for each batch.
       const isOnlyOwn = [...theirs.writers].every((writer) => writer === writerOf(from.id));
       if (isOnlyOwn || source !== undefined) rights.check(key, from, "writers");
       share.hold("overhead", memoryOf(theirs));
@@ -206,8 +207,8 @@ export class TopicPeerHandlers {
   }
 
   /**
-   * Answers a keeper's request to compare positions. A keeper also sends this request to a writer, to signal that the
-   * keeper has lost events.
+   * Answers a request to compare positions. Keepers send this request to each other. A keeper that has lost events
+   * sends it to their writer, to make that writer push them again.
    */
   async #compare({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, rights, kept, tenants, replicas } = this.#topics;
@@ -259,7 +260,8 @@ export class TopicPeerHandlers {
     if (rights.ownRefusal(key, "writers") !== undefined)
       throw new MeshError("MESH_E_REFUSED", `the rule for ${key} names no keepers, so this one may not append to it`);
     const topic = this.#topics.at(key);
-    // If the log is not open yet, the append opens it. So the slot for opening a topic is held until this call ends.
+    // A peer may open only a limited number of topics at a time. If the log is not open yet, this append opens it, so
+    // hold one of those slots until the call ends.
     if (replicas.ready(key) === undefined) await share.queue("topicOpenings", 1);
     share.checkOpen();
     await reserve.check(key);

@@ -28,7 +28,7 @@ export interface Topic {
   readonly key: string;
   /** The key's first part: `shop`. */
   readonly mesh: string;
-  /** The rest of the key: `sales`, or `@acme/orders` for the topic of a linked mesh. */
+  /** The topic's key without its mesh: `sales`, or `@acme/orders` for the topic of a linked mesh. */
   readonly name: string;
   /** Whether this node is a keeper of the topic. */
   readonly isKept: boolean;

@@ -209,7 +209,7 @@ export class Topics {
     for (const key of keys) if (this.kept.limitsOf(key)?.archive) this.#openToPush(key);
     // On a leaf, announce each stored topic to the home. Otherwise the home may not report that topic's keepers.
     for (const key of keys) this.host.leaf?.uses(nameOf(key));
-    // Open idle companions too, because they count against the limit of the topic that owns them.
+    // Open companion topics even if nobody uses them, because their size counts against the limit of their main topic.
     for (const key of keys) if (this.family.sharedOwnerOf(key) !== undefined) this.#openToPush(key);
     for (const key of keys) if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);
     void this.#openOnShortDisks(keys);

@@ -116,7 +116,7 @@ function hasMembers(value: object): boolean {
   return Reflect.ownKeys(prototype).length > 1 || hasMembers(prototype);
 }
 
-/** Returns a string such as "[object Map]", also for a proxy of a map. */
+/** Returns a string such as "[object Map]", even for a proxy of a map. */
 export const kindOf = (value: unknown): string => Object.prototype.toString.call(value);
 
 /** Parses a body as JSON. An empty body is null. */

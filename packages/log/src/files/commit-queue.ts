@@ -80,7 +80,7 @@ export class CommitQueue<T extends Queued> {
   }
 
   async #run(): Promise<void> {
-    // Yield once, so that all events that the program appends in the same turn join one group.
+    // Yield once, so that all events that the program appends in the same turn share one write.
     await undefined;
     while (this.#waiting.length > 0) {
       const gathered = this.#gather();
@@ -97,7 +97,7 @@ export class CommitQueue<T extends Queued> {
     this.#running = undefined;
   }
 
-  /** Waits for more items. Returns undefined instead of a promise if the group need not wait. */
+  /** Waits for more items to join the next write. Returns undefined instead of a promise if the write need not wait. */
   #gather(): Promise<void> | undefined {
     const { clock, gathering } = this.#options;
     const { ms, urgentMs } = gathering();

@@ -28,7 +28,10 @@ interface Ages {
   readonly newestMs: number;
 }
 
-/** Counts how many of the oldest files may be deleted. `endsLastFile` means that the log should begin a new file. */
+/**
+ * Counts how many of the oldest files may be deleted. If `endsLastFile` is true in the result, the log should begin a
+ * new file.
+ */
 export async function countExpired(
   { disk, files, seen }: Snapshot,
   indexes: Indexes,

@@ -58,7 +58,10 @@ export class Indexes {
     this.blockBytes = options.blockBytes;
   }
 
-  /** Resolves with the blocks of a file's checkpoint. The file has `size` bytes now. */
+  /**
+   * Resolves with the index blocks that were stored while the log file was still growing (its "checkpoint"). The log
+   * file has `size` bytes now.
+   */
   async checkpointOf(name: string, size: number): Promise<Blocks | undefined> {
     const header = await readHeader(this.#options.disk, name);
     if (header === undefined || header.size > size) return undefined;

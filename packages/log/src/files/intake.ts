@@ -71,8 +71,8 @@ export class Intake {
 }
 
 /**
- * Returns temporary `Incarnations` that also record which event the batch's incarnation follows. The log's own
- * incarnations stay unchanged, because the batch may still be refused.
+ * Returns a temporary extension of the position's `Incarnations`, which records which event the batch's incarnation
+ * follows. The log's own incarnations stay unchanged, because the batch may still be refused.
  */
 function knowing({ incarnations }: Position, { writer, incarnation, origin }: Batch): Incarnations {
   const trial = new Incarnations(incarnations);

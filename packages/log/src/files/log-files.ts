@@ -1,6 +1,6 @@
 /**
  * Manages the files of a log, from the oldest file to the file that is being written. It detects lost and damaged
- * files, also while the log is open, and deletes old files.
+ * files, even while the log is open, and deletes old files.
  *
  * Owner: a log.
  */
@@ -124,7 +124,8 @@ export class LogFiles {
     }
     for (const each of damage) log.report(each);
     for (const file of incomplete) log.report({ file, at: 0, bytes: 0 }, true);
-    // Store a checkpoint at opening too, because a machine that is simply switched off never closes its logs.
+    // Store the last file's index now. Storing it only on close would not be enough, because a machine that is simply
+    // switched off never closes its logs.
     if (damage.length === 0) log.indexes.checkpoint();
     return log;
   }

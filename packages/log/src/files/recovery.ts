@@ -61,7 +61,7 @@ export async function recover(
     indexes.add(batch, at);
     noteTime(batch.timeMs);
   };
-  /** Resolves with the offset up to which the checkpoint covers the file. */
+  /** Resolves with the offset up to which the file's stored index covers the file. */
   const resume = async (name: string, size: number) => {
     const checkpoint = await indexes.checkpointOf(name, size);
     indexes.begin(name, newest.head!, checkpoint);

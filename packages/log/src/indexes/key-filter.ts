@@ -10,7 +10,7 @@ const MAX_FILL = 0.3;
 
 function bitsOf(hash: number): number {
   const mixed = Math.imul(hash, 0x9e3779b1);
-  // A shift uses only the low five bits of its distance.
+  // No mask is needed, because `<<` uses only the low five bits of its right operand.
   return (1 << (mixed >>> 27)) | (1 << (mixed >>> 22)) | (1 << (mixed >>> 17)) | (1 << (mixed >>> 12));
 }
 

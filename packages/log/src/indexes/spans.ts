@@ -77,7 +77,10 @@ export class SpanList {
    * event.
    */
   readonly #fields: number[] = [];
-  /** Maps each author to the index in `#fields` at which the author's latest span stores its last event. */
+  /**
+   * For each incarnation of a writer, the index in `#fields` that holds the last event number of that incarnation's
+   * latest span.
+   */
   readonly #latest = new Map<number, number>();
 
   add(author: number, first: number, last: number): void {

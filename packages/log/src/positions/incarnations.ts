@@ -160,7 +160,10 @@ export class Incarnations {
       this.#tables.set(writer, table.with(index, from, before));
   }
 
-  /** Like `learn`, but skips a known incarnation, so that a position does not duplicate origins that its log knows. */
+  /**
+   * Like `learn`, but skips a known incarnation, so that a position does not duplicate the `Origin`s that its log
+   * knows.
+   */
   learnIfUnknown(writer: string, incarnation: string, origin: Origin): void {
     if (!this.knows(writer, incarnation)) this.learn(writer, incarnation, origin);
   }

@@ -92,7 +92,10 @@ export function weightOf(position: Position, logged: Incarnations = position.inc
  * `WEIGHT_MARGIN`.
  */
 export function gateOf(log: { readonly seen: Position; readonly deleted: Position }): PositionGate {
-  /** Nearly all positions are lighter than the margin, so the log is weighed only when it matters, and only once. */
+  /**
+   * Compute the log's weight (estimated processing cost) lazily, and only once. It is rarely needed, because nearly all
+   * positions weigh less than `WEIGHT_MARGIN`.
+   */
   const scale = () => {
     let most: number | undefined;
     return (weight: number) => {

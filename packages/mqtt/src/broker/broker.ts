@@ -224,7 +224,7 @@ export class Broker {
     const { willDelayInterval: _, ...properties } = will.properties;
     const message = { ...will, packetId: undefined, properties };
     const user = userOf(clientId);
-    // The client may have lost its right since it connected.
+    // Check again that the client may publish its will, because it may have lost that right since it connected.
     if (isReserved(will.topic) || !mayPublish(user, will.topic, clientId.slice(user.length + 1))) return;
     const publish = (qos: typeof will.qos) => {
       // If the will cannot be stored, send it with QoS 0, so that this hub's clients still learn that the device is

@@ -107,7 +107,8 @@ export class CatchUps {
       });
       if (readers.size === 0) return;
     }
-    // Also mark the events that the read did not return, because they were deleted or have expired.
+    // Advance each session past all events that the hub had dispatched when the read began. That includes deleted and
+    // expired events, which the read did not return.
     for (const session of readers) session.behind!.merge(atStart);
   }
 

@@ -36,7 +36,7 @@ export interface DispatcherOptions {
   readonly shares: Shares;
   readonly lifetimes: Lifetimes;
   readonly history: Pick<History, "has" | "isBefore">;
-  /** Returns the hub's own topics below `$SYS` that match. */
+  /** Returns the hub's own topics below `$SYS` that match the filter. */
   readonly systemTopics: (filter: string) => readonly Message[];
   /** Whether a rule has deleted the topic. */
   readonly isDeleted: () => boolean;

@@ -59,8 +59,8 @@ export interface Publishing {
   /** Called when the message is on this disk, or has failed. */
   readonly onStored?: () => void;
   /**
-   * Called when the required number of keepers has also confirmed the message. It receives the error if there is one,
-   * and the event's number.
+   * Called when the message is stored locally and the required number of keepers has confirmed it. It receives the
+   * error if there is one, and the event's number.
    */
   readonly onDone: (error: unknown, n: number) => void;
 }

@@ -35,7 +35,7 @@ interface Mailbox {
   readonly subscriptions: readonly Subscribed[];
   /** The mailbox has collected the matching messages after this position. */
   readonly since: Position;
-  /** Whether the mailbox also holds all messages that were unsent or unacknowledged when the client disconnected. */
+  /** Whether the mailbox includes all messages that were unsent or unacknowledged when the client disconnected. */
   readonly hasLeftovers: boolean;
   /** The position at which the mailbox became full, and stopped collecting. Undefined while it has room. */
   until: Position | undefined;

@@ -40,7 +40,7 @@ const FULL_QUEUES_MS = 100;
  */
 const TIGHT_WAITS = 20;
 const JOIN_AGAIN_MS = 1_000;
-/** The reads with which a group begins take about this much memory. */
+/** The approximate memory of the log reads that a shared subscription's group runs when it starts. */
 const BEGINNING_BYTES = 64 * 1024;
 
 type Answer = (result: Omit<GroupResult, "id">) => void;

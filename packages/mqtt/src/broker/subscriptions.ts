@@ -30,7 +30,7 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
     return this.#tree.size;
   }
 
-  /** A subscription that is already listed moves to this subscriber. */
+  /** Adds a subscription. If the subscription is already indexed, it is transferred to this subscriber. */
   add(subscriber: Subscriber, subscription: Subscribed): void {
     const known = this.#targets.get(subscription);
     if (known !== undefined) {
@@ -69,7 +69,7 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
       : this.#targetsOf(topic).some(({ subscriber }) => test(subscriber));
   }
 
-  /** Returns the subscriptions of one subscriber that match. */
+  /** Returns the subscriptions of one subscriber that match the MQTT topic. */
   of(subscriber: Subscriber, topic: string): Subscribed[] {
     return this.#targetsOf(topic).flatMap((target) => (target.subscriber === subscriber ? target.subscription : []));
   }

@@ -80,7 +80,7 @@ export class Input {
   #isWaiting = false;
   #socketPauses = 0;
   #resumedMs = Number.NEGATIVE_INFINITY;
-  /** All callers of `whileBehind` share one wait, so that they continue in their order. */
+  /** The promise that all callers of `whileBehind` share, so that they continue in the order of their calls. */
   #behind: Promise<void> | undefined;
   #endBehind: (() => void) | undefined;
   #hasEnded = false;
@@ -97,7 +97,8 @@ export class Input {
     stream.on("data", (chunk: Buffer) => this.#arrived(chunk));
     stream.on("end", onEnd).on("close", onEnd);
     stream.on("error", () => {
-      // A failed write destroys the stream, which may still hold chunks.
+      // Read the chunks that the stream still buffers. A failed write can destroy the stream before all received chunks
+      // were delivered.
       for (let chunk = stream.read(); chunk !== null; chunk = stream.read()) this.#arrived(chunk);
       onEnd();
     });

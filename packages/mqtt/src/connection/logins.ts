@@ -21,7 +21,7 @@ export class Logins {
   readonly #isRequired: boolean;
   readonly #passwords = new PasswordChecks();
 
-  /** With `isRequired`, programs on the hub's own machine have to log in too. */
+  /** Programs on the hub's own machine normally need no login. If `isRequired` is true, they have to log in. */
   constructor(clients: KnownClients, isRequired: boolean) {
     this.#clients = clients;
     this.#isRequired = isRequired;

@@ -181,12 +181,13 @@ export class Publications {
     const confirm = known?.n === undefined ? undefined : this.#confirmations.begin("pubrec", packetId);
     if (known?.isRecalled)
       this.#peer.broker.intake.confirmCopies((error) => {
-        // A refusal frees the packet id for another message.
+        // If the hub refuses the message, forget its packet id, because the client may reuse that id for another
+        // message.
         if (error !== undefined) this.#peer.session.received.delete(packetId);
         confirm!(error === undefined ? Reason.success : Reason.quotaExceeded);
       });
     else if (confirm !== undefined) confirm(Reason.success);
-    // If the original arrived on this connection, its PUBREC is already queued.
+    // If the first copy of this resent message arrived on the same connection, its PUBREC is already queued.
     else if (known !== undefined && !this.#own.has(known)) {
       this.#own.add(known);
       known.onEnd = this.#confirmations.begin("pubrec", packetId);
@@ -257,8 +258,8 @@ export class Publications {
     const known = session.received.get(packetId);
     session.received.delete(packetId);
     session.releasedN = Math.max(session.releasedN, known?.n ?? 0);
-    // An unknown id is answered with success too. The client has missed the first PUBCOMP, and some clients would treat
-    // any other reason code as a failed message.
+    // Answer with success even if the packet id is unknown. In that case the client has missed the first PUBCOMP, and
+    // some clients would treat any other reason code as a failed message.
     const complete = () => write({ type: "pubcomp", packetId, reason: Reason.success });
     // Delay the PUBCOMP: a client that subscribes to its own topic expects to receive the message first.
     const afterOffer = () => (known?.n ? broker.dispatcher.feed.afterOwn(known.n, complete) : complete());

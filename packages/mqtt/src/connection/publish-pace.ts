@@ -69,7 +69,7 @@ export class PublishPace {
     this.#leftBehind = this.#share.account.count("memory", this.memoryBytes);
   }
 
-  /** Call this after each message, also if the hub has refused it. */
+  /** Call this after each message, even if the hub has refused the message. */
   afterMessage(): void {
     const deliveries = this.#forDeliveries && this.#share.account.count("mqttDeliveries", this.#forDeliveries.amount);
     this.#forBytes?.release();

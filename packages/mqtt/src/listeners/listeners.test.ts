@@ -140,7 +140,8 @@ test("a stranger may send little before it has logged in", async () => {
   socket.resume().write(Buffer.alloc(200_000));
   // The hub may close with a reset, at which `once` would reject.
   await new Promise((resolve) => socket.once("close", resolve));
-  // The limit must also apply to an endless frame, whose bytes never reach the broker.
+  // The limit on bytes before the login must stop an endless WebSocket frame, although the bytes of that frame never
+  // reach the broker.
   const webPage = webSocket();
   webPage.on("error", () => {});
   await once(webPage, "open");

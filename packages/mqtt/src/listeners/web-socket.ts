@@ -74,7 +74,8 @@ export function acceptWebSockets(
           return place.trust(user, isReplacing);
         },
       });
-      // Limit the socket rather than the stream, because the stream does not see incomplete frames.
+      // Count the bytes that a client sends before its login on the socket, because the WebSocket's stream does not see
+      // incomplete frames.
       place.limit(socket);
     });
   };
@@ -88,7 +89,7 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
   let framesOfRead = 0;
   webSocket.on("message", () => {
     framesOfRead++;
-    // Update this only once per read, because one read can bring ten thousand messages.
+    // Update `completeBytes` only once per read from the socket, because one read can bring ten thousand messages.
     if (reads > 0) completeBytes = socket.bytesRead;
     reads = 0;
   });
@@ -103,7 +104,8 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
     bufferedBytes: () => {
       const unsent = webSocket.bufferedAmount && PONG_BYTES * controlFrames;
       const unfinished = Math.max(0, socket.bytesRead - completeBytes);
-      // The library does not report how many fragments it holds, so assume the worst case of minimal fragments.
+      // The WebSocket library does not report how many fragments it buffers, so assume the worst case, in which all
+      // fragments have the minimum size.
       const pieces = reads + Math.min(maxFragments, Math.floor(unfinished / FRAME_HEAD_BYTES));
       return unfinished + PIECE_BYTES * pieces + unsent + stream.readableLength;
     },

@@ -48,7 +48,7 @@ const PROPERTIES: readonly Property[] = [
   { id: 0x03, name: "contentType", kind: "text", places: message },
   { id: 0x08, name: "responseTopic", kind: "topic", places: message },
   { id: 0x09, name: "correlationData", kind: "data", places: message },
-  // A server also sends this property with PUBLISH, but a client must not.
+  // A client may send this property only with SUBSCRIBE. In a PUBLISH, only a server may send it.
   { id: 0x0b, name: "subscriptionIdentifiers", kind: "positive variable", places: ["subscribe"] },
   { id: 0x11, name: "sessionExpiryInterval", kind: "uint32", places: ["connect", "connack", "disconnect"] },
   { id: 0x12, name: "assignedClientIdentifier", kind: "text", places: ["connack"] },

@@ -61,7 +61,7 @@ export async function deleteRetained(events: OfNode, query: RetainedQuery, name:
   const large = new LargeValues("");
   const known = (await newestOf(events, query, large)).get(name);
   if (known?.content === undefined) return false;
-  // The deletion has to win even if the hub's clock is ahead.
+  // Date the deletion after the retained message, even if that message came from a hub whose clock is ahead.
   const changedAtMs = Math.max(events.clock.wallMs(), known.changedAtMs + 1);
   const deletion = large.encode({ key: name, body: undefined, changedAtMs });
   await new Promise<void>((resolve, reject) =>

@@ -16,7 +16,7 @@ import { isPosition } from "./session-record.js";
 import type { SessionStore } from "./session-store.js";
 
 const BEGUN = "begun";
-/** The clocks of two hubs may differ by this much without any effect. */
+/** The tolerated difference between the clocks of two hubs. */
 const CLOCKS_MS = 10_000;
 const RETRY_MS = 1_000;
 const MAX_MET = 1_000;
@@ -55,8 +55,9 @@ export class History {
   start(stored: Position): void {
     const { store, self, directory } = this.#options;
     const note = store.readNote<Note>(BEGUN);
-    // Stored sessions or own events also show that the hub has run before. The time of its first start is missing if it
-    // ran an earlier version, or was killed during that start.
+    // The hub has run before if it finds the time of its first start (`note`), stored sessions, or events that it
+    // wrote. `note` alone is not enough, because it is missing if the hub ran an earlier version or was killed during
+    // its first start.
     const hasServed = note !== undefined || store.count > 0 || stored.endsOf(writerOf(self)).length > 0;
     const isKnown = hasServed && (stored.count > 0 || (note !== undefined && store.isOfThisDisk));
     this.#events = new Position(new Incarnations(stored.incarnations));

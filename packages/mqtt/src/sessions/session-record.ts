@@ -32,9 +32,12 @@ export interface SessionRecord {
   /** The Unix time at which the connection ended. Undefined while the client is connected. */
   readonly endedAtMs?: number | undefined;
   readonly subscriptions: readonly StoredSubscription[];
-  /** The number of further pages of subscriptions (`session-parts.ts`). */
+  /**
+   * If the subscriptions do not all fit into this record, the number of separately stored pages that hold the rest
+   * (`session-parts.ts`).
+   */
   readonly pages?: number | undefined;
-  /** The number of subscriptions in all pages, if there are further pages. */
+  /** The total number of subscriptions. It is set only if some of them are stored outside this record (`pages`). */
   readonly subscriptionCount?: number | undefined;
   /** The packet ids of the unacknowledged QoS 2 messages that are stored with the session (`session-parts.ts`). */
   readonly shares?: readonly number[] | undefined;

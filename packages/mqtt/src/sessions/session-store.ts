@@ -133,7 +133,7 @@ export class SessionStore {
     });
   }
 
-  /** Returns all records, also those that are on their way to the disk. */
+  /** Returns the records of all sessions, including records that are still being written. */
   records(): SessionRecord[] {
     const keys = new Set([...this.#recordKeys, ...this.#saving.keys()]);
     return [...keys].flatMap((key) => readSession(this.#bodyOf(key)) ?? []);

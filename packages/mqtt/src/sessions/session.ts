@@ -42,7 +42,7 @@ export interface SessionClient extends Sender {
 
 /** A message with QoS 2 from the client. */
 export interface ReceivedMessage {
-  /** The number of this node's event, as soon as it is stored. */
+  /** The number of the event that holds the message in this node's log. Undefined until the message is stored. */
   n: number | undefined;
   /**
    * Whether the hub has found the message in its log after a crash. Other hubs may not have a copy of such a message.
@@ -279,8 +279,9 @@ export class Session {
       received: [...this.received].flatMap(([packetId, { n, isRecalled }]) =>
         n === undefined || isRecalled ? [] : [[packetId, n] as const],
       ),
-      // Also set `hasCrashed` while a message is still being stored. If the hub stops before updating this record, it
-      // has to find that message in the log.
+      // `hasCrashed` makes the hub search the log for QoS 2 messages that this record lacks. It is set after a crash,
+      // and when the connection ends while a message is still being stored, because the hub could stop before it
+      // updates this record.
       ...((this.hasCrashed || (endedAtMs !== undefined && isStoring)) && { hasCrashed: true }),
       ...(this.will !== undefined && { will: toStored(this.will), heardAtMs: this.client.heardAtMs }),
     };

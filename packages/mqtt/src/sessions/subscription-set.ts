@@ -67,7 +67,10 @@ export class SubscriptionSet {
   readonly #pages: Set<string>[] = [new Set()];
   /** These pages have changed since `takeChanged`. */
   readonly #changed = new Set<number>();
-  /** The index of the first page that may have room. All earlier pages are full. */
+  /**
+   * Subscriptions are stored in pages of limited size. This is the index of the first page that may have room; all
+   * earlier pages are full.
+   */
   #firstFree = 0;
   #weight = 0;
   #sharedCount = 0;
@@ -117,7 +120,9 @@ export class SubscriptionSet {
     this.#changed.add(page);
   }
 
-  /** Adds a subscription that is already stored in this page. */
+  /**
+   * Adds a subscription from a stored session. `page` is the number of the page of subscriptions in which it is stored.
+   */
   restore(subscription: Subscribed, page: number): void {
     const { filter } = subscription;
     if (!this.#all.has(filter)) this.#count(filter, 1);
@@ -149,7 +154,7 @@ export class SubscriptionSet {
     if (parseShared(filter) !== undefined) this.#sharedCount += change;
   }
 
-  /** Returns the subscriptions of all pages, in the form that `restore` takes. */
+  /** Returns all subscriptions, grouped into the pages in which they are stored, in the form that `restore` takes. */
   pages(): Subscribed[][] {
     return this.#pages.map((page) => Array.from(page, (filter) => this.#all.get(filter)!));
   }
@@ -158,7 +163,10 @@ export class SubscriptionSet {
     return [...this.#pages[index]!].map((filter) => storedOf(this.#all.get(filter)!));
   }
 
-  /** Returns the numbers of the further pages that have changed since the last call. */
+  /**
+   * Subscriptions are stored in pages. Returns the numbers of the pages that have changed since the last call, except
+   * for the first page, which is part of the session's record.
+   */
   takeChanged(): number[] {
     const changed = [...this.#changed].filter((page) => page > 0);
     this.#changed.clear();

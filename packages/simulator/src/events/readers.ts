@@ -37,7 +37,8 @@ export class Readers implements Workload {
       // Ignore the error of the program's own abort. A call of `done` that is still waiting for a keeper rejects with
       // that error.
       if (error === running.stop.signal.reason) return;
-      // The loop may fail if a disk is full or its own node is ending. Any other failure violates a guarantee.
+      // A named reader's read may fail if a disk is full or the reader's own node is ending. Any other failure violates
+      // a guarantee.
       if (isUsable(node) && !world.history.since(world.nowMs).some(({ kind }) => kind === "full"))
         world.find("cursors/loop-failed", `the loop on ${node.name} has ended with ${error.message}`);
     });

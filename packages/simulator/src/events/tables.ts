@@ -106,7 +106,8 @@ export class Tables implements Workload {
 
   /**
    * Describes a stale value in the table, if there is one. A value is stale if a change that was confirmed before
-   * `beforeMs` has replaced it. Call this only in an undisturbed mesh, because it also requires `isCurrent`.
+   * `beforeMs` has replaced it. Call this only in an undisturbed mesh, because a table whose `isCurrent` is false
+   * counts as stale.
    */
   #staleIn(handle: Handle, beforeMs: number): string | undefined {
     if (!handle.table.isCurrent) return `${handle.node.name} says that its table is not current`;

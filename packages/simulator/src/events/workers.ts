@@ -177,7 +177,7 @@ export class Workers implements Workload {
       const failed = new Set((await world.readAll(failedTopicOf(this.#topic, group))).map(failedIdOf));
       open = undone().filter(({ id }) => !failed.has(id));
       // `settle` gives up if this number stops falling. After `forget`, the group may spend a long time on old events
-      // that are not in `open`, so the number also includes all events that are not done yet.
+      // that are not in `open`. To count that work as progress, add the number of all events that are not done yet.
       return open.length === 0 ? 0 : open.length + all.length - this.#judge.done.size;
     }, 150_000);
     // Simulate that the handler's bug is fixed, and that an operator then retries the failed events.

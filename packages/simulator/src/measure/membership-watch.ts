@@ -30,7 +30,7 @@ interface Death {
 }
 
 export interface FalseDeath {
-  /** The node that marked the accused as dead. */
+  /** The node that marked the node `accused` as dead. */
   readonly observer: number;
   readonly accused: number;
   readonly by: readonly number[];
@@ -152,8 +152,9 @@ export class MembershipWatch {
       this.#mistakes.add(`${keyOf(accused, record.generation)}.${record.sequence}`);
       this.#absentSinceMs.set(`${node}/${accused}`, nowMs);
     }
-    // Decide from which node the accused must have been reachable. An observer only applies the obituaries of members,
-    // and may itself reach both sides of a split. For an observer, use the member that issued the obituary.
+    // A death is false only if the accused node was reachable, normally from the node that marked it as dead. But an
+    // observer merely applies the obituaries of members, and may reach both sides of a split. So for an observer, test
+    // the path from the member that issued the obituary.
     const from = this.#cluster.observes(node) ? (by[0] ?? node) : node;
     if (this.#reachable(from, accused, record, FALSE_DEATH_MS)) {
       this.falseDeaths.push({ observer: node, accused, by, atMs: nowMs });

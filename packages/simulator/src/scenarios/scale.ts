@@ -22,7 +22,7 @@ const HEAL_LIMIT_MS = 180_000;
 export interface ScaleOptions {
   readonly seed: number;
   readonly nodes: number;
-  /** How many of the nodes have directories. */
+  /** How many of the nodes are members with a directory. The remaining nodes only gossip. */
   readonly directories: number;
   readonly joinSpacingMs: number;
   /**

@@ -75,8 +75,8 @@ class Swarm {
    */
   readonly #seen = new Map<string, { generation: number; sequence: number }>();
   /**
-   * The processes whose own record was from a former generation at the last check. A new record replaces such a record
-   * within two seconds.
+   * The processes whose directory, at the last check, still held the record that the same node published before its
+   * restart. The new record must replace it within two seconds.
    */
   #outdated = new Set<string>();
   readonly #splits: { readonly fromMs: number; readonly untilMs: number }[] = [];

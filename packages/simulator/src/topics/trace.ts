@@ -24,7 +24,10 @@ export class Trace {
   }
 }
 
-/** Returns a machine's name, which is the first byte of its id plus the suffix of a clone. */
+/**
+ * Returns a machine's name, which is the first byte of its id. If the machine is a clone, the name ends with the
+ * clone's suffix.
+ */
 export const nameOf = ({ options: { address } }: TopicMachine): string => address.slice(0, 2) + address.slice(64);
 
 function inWords(value: CoreEvent | Decision): string {

@@ -99,7 +99,10 @@ export class Receivers {
     await replicas.open(key, share);
   }
 
-  /** The returned check rejects if the disk has no space. It returns undefined if the disk is known to have space. */
+  /**
+   * Returns a function that checks the free space on the topic's disk. That function rejects if there is too little,
+   * and returns undefined if there is known to be enough.
+   */
   #spaceCheckOf(key: string): () => Promise<void> | undefined {
     const { reserve, share, kept } = this.#options;
     const hasShare = tenantOf(key) !== undefined && kept.limitsOf(key)?.bytes === undefined;

@@ -256,7 +256,7 @@ export class WriterPasses {
     for (const id of ids) if (this.lacks(key, id)) await this.#ask(key, keeper, id);
   }
 
-  /** Returns the passes of these writers as lines of the file, each writer's newest pass last. */
+  /** Returns the passes of these writers as lines of the file `.passes`. Each writer's newest pass comes last. */
   linesOf(key: string, ids: Iterable<string>): string {
     const realm = realmOf(key);
     if (!this.#options.realms.isClosed(realm)) return "";
@@ -409,7 +409,7 @@ const lineOf = (id: string, { pass, charter }: WriterPass): string => `${id} ${b
 
 function parseLine(line: string): [id: string, proof: WriterPass] {
   const [id = "", pass = "", charter = ""] = line.split(" ", 3);
-  // The id is copied, because a part of a string keeps the whole string in memory.
+  // Copy the id, because a slice of a string keeps the whole string in memory.
   return [
     Buffer.from(id).toString(),
     { pass: Buffer.from(pass, "base64"), charter: charter ? Buffer.from(charter, "base64") : undefined },

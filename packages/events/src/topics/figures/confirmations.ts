@@ -31,7 +31,10 @@ export class Confirmations {
   readonly #folder: Folder;
   readonly #clock: HostClock;
   #positions: readonly Position[];
-  /** The file holds these positions, each reduced to the events of this node. */
+  /**
+   * The keepers' positions as last stored in the file `confirmed`. The file holds only this node's events of each
+   * position.
+   */
   #stored: readonly Position[];
   #hasChanged = false;
   #storedAtMs = Number.NEGATIVE_INFINITY;

@@ -1,4 +1,7 @@
-/** Before a node closes, it passes the events of each topic on to a keeper that stays. A keeper also confirms what it has stored. */
+/**
+ * Before a node closes, it passes the events of each topic on to a keeper that stays. If the closing node is itself a
+ * keeper, it confirms to its writers which events it has stored.
+ */
 import { Position } from "@meshwork/log";
 import type { EventsHost } from "../../host.js";
 import type { Replica } from "./replica.js";

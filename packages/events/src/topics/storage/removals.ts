@@ -43,7 +43,7 @@ export interface RemovalsOptions {
   readonly kept: KeptSet;
   readonly folders: TopicFolders;
   readonly replicas: Replicas;
-  /** Called when a removal has ended, so that a name may be free again. */
+  /** Called when a deleted topic's removal has ended. Its name may be usable again from then on. */
   readonly onRemoved: () => void;
 }
 
@@ -164,8 +164,8 @@ export class Removals {
     try {
       this.#options.host.diskAt("").replaceTextSync(FILE, JSON.stringify([...this.#pending, ...this.#markers]));
     } catch {
-      // Go on without the file, because a full disk needs the removal most. After a crash, the stored rule restarts the
-      // removal.
+      // The list of unfinished removals could not be stored. Go on anyway, because the disk may be full, and removing
+      // the topic frees space. After a crash, the stored rule restarts the removal.
     }
     this.#mustRepeat = true;
     // Stop all uses of the deleted topics immediately, even if an earlier removal is still running.

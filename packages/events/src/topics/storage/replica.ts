@@ -276,8 +276,8 @@ export class Replica {
       numberOf: ({ n }) => n,
       prove: (keeper, batches) => passes.readable(key, this.#keeperRef(keeper), batches),
       mesh: () => {
-        // A linked mesh counts as known, because this node never has its directory, and searches for its keepers
-        // instead.
+        // Treat the members of a linked mesh as known. This node never gets that mesh's directory, and searches for its
+        // keepers instead.
         const isKnown = isRemote || host.members.knows(meshOf(key));
         return { isKnown, isAlone: isKnown && host.members.isAloneIn(meshOf(key)) };
       },

@@ -25,7 +25,7 @@ export interface ReplicasOptions {
 
 export class Replicas {
   readonly #options: ReplicasOptions;
-  /** Holds all replicas, also those that are still opening. */
+  /** Holds all replicas, including replicas that are still opening. */
   readonly #replicas = new Map<string, Promise<Replica>>();
   readonly #opened = new Map<string, Replica>();
   /** Each of these topics has a folder, or will have one when its promise resolves. */

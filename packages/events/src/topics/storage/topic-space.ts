@@ -81,7 +81,8 @@ export class TopicSpace {
   /** How many bytes must be freed before `isTight` becomes false. */
   get tightBytes(): number {
     if (this.#space === undefined) return 0;
-    // If inodes are scarce, ask for one byte, because deleting any file frees an inode.
+    // If inodes are scarce, report that at least one byte must be freed. That causes a file to be deleted, which frees
+    // an inode.
     const forInodes = lacksInodes(this.#space) ? 1 : 0;
     return Math.max(forInodes, TIGHT_FLOORS * floorOf(this.#space) - this.writableBytes);
   }
@@ -139,7 +140,7 @@ export class TopicSpace {
       close: () => file.close(),
       write: (bytes, at) => {
         this.#unmeasuredBytes -= bytes.length;
-        // Fast path: nearly every write is covered by the last measurement.
+        // Fast path: for nearly every write, the last measurement of the free space is recent and leaves enough room.
         if (this.#unmeasuredBytes >= 0 && this.isFresh) return file.write(bytes, at);
         return this.#admit(bytes.length).then(() => file.write(bytes, at));
       },

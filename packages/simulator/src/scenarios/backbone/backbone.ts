@@ -26,7 +26,7 @@ import { meshName, meshOf, Speakers, speakersOf } from "./speakers.js";
 
 const BACKBONE = "backbone";
 const TRAFFIC_MS = 60_000;
-/** A death or a start is known everywhere after this time. */
+/** The time within which all nodes learn that a node has died or started. */
 const KNOWN_MS = 10_000;
 const SPLIT_MS = 20_000;
 const HEAL_LIMIT_MS = 120_000;
@@ -279,7 +279,10 @@ class Scenario {
     }
   }
 
-  /** The backbone's authority revokes the keys of the meshes and their speakers. */
+  /**
+   * Removes these meshes from the backbone. The backbone's authority revokes the authority key of each mesh, and the
+   * mesh's speakers.
+   */
   #removeMeshes(meshes: readonly number[]): void {
     const { cluster } = this.#speakers;
     const roots = meshes.map((mesh) => this.#homes[mesh]!.authority.root);

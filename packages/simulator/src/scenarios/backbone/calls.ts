@@ -71,8 +71,8 @@ export class Calls {
   }
 
   /**
-   * Asks a speaker for the speakers of `mesh`. Returns undefined if that contact is dead. A live contact's hello also
-   * brings the backbone's charter to the caller's mesh.
+   * Asks the speaker `contact` for the speakers of `mesh`. Returns undefined if `contact` is dead. Otherwise the
+   * calling node first learns the backbone's charter from `contact`, as it would in a real handshake.
    */
   #askBackbone(contact: number, home: HomeMesh, host: number, mesh: number): number[] | undefined {
     const { speakers } = this.#options;

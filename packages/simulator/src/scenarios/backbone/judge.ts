@@ -37,7 +37,10 @@ export class BackboneJudge {
    * node's mesh and the charter's mesh, and the inner key is the node's host index.
    */
   readonly #arrivals = new Map<string, Map<number, Arrival>>();
-  /** The serial of the charter that removed a node or mesh, by the mesh of the charter and the removed id. */
+  /**
+   * For each removed node or mesh, the serial number of the charter that removed it. The key is `<mesh of the charter>
+   * <removed id>`.
+   */
   readonly #removals = new Map<string, number>();
   /** The hosts of removed nodes. They no longer pass documents on to the other nodes of their mesh. */
   readonly #removedHosts = new Set<string>();
