@@ -41,8 +41,11 @@ export interface GroupMemberOptions {
 
 const FIRST_PAUSE_MS = 50;
 const MAX_PAUSE_MS = 2_000;
-/** A closing worker waits at most this long to report its last results to a leader. */
-const REPORT_TIMEOUT_MS = 3_000;
+/**
+ * A closing worker waits at most this long to report its last results. It waits longer for a leader to which it is
+ * connected, because that leader may only be busy, and would run the unreported jobs again.
+ */
+const REPORT_TIMEOUT_MS = { connected: 10_000, disconnected: 3_000 } as const;
 
 export class GroupMember {
   readonly #options: GroupMemberOptions;
@@ -201,7 +204,8 @@ export class GroupMember {
         this.#idleWaiters.add(end);
       });
     }
-    const remainingMs = Math.max(0, Math.min(REPORT_TIMEOUT_MS, timeoutMs - (clock.nowMs() - startedAtMs)));
+    const reportMs = REPORT_TIMEOUT_MS[this.#channel === undefined ? "disconnected" : "connected"];
+    const remainingMs = Math.max(0, Math.min(reportMs, timeoutMs - (clock.nowMs() - startedAtMs)));
     const cancel = clock.after(remainingMs, () => this.stop());
     await this.#ended;
     cancel();

@@ -36,6 +36,22 @@ test("a handler's signal aborts when its node stops waiting for it", () =>
     expect(given?.aborted).toBe(true);
   }));
 
+test("a worker that leaves waits until its delayed result has reached the leader", () =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.start("office", KEEP);
+    const worker = mesh.start("worker");
+    let runs = 0;
+    const handler = () => void (++runs === 1 && mesh.split("worker"));
+    const work = await worker.work("sales", FRAUD, handler);
+    await worker.append("sales", "tea");
+    await mesh.until(() => runs === 1);
+    mesh.clock.after(3_500, () => mesh.heal());
+    await work.close();
+    await worker.work("sales", FRAUD, handler);
+    await mesh.sleep(90_000);
+    expect(runs).toBe(1);
+  }));
+
 test.each([
   [undefined, 2],
   [60_000, 1],
