@@ -110,9 +110,10 @@ export class Faults {
         renameSync(site.dataDir, `${site.dataDir}.before-restore`);
         execFileSync("tar", ["-xf", join(site.home, "backup.tar"), "-C", join(site.dataDir, "..")]);
       },
-      repair: () => {
+      repair: async () => {
         if (isTill) this.#traffic.resume(site, "sales");
-        return site.start();
+        await site.start();
+        if (!isTill) await this.#keepersCaughtUp();
       },
     };
   }
@@ -125,6 +126,7 @@ export class Faults {
       repair: async () => {
         await this.#chain.replaceDepot();
         await retry(() => office.ask("sites", "retire", depot.name));
+        await this.#keepersCaughtUp();
       },
     };
   }
@@ -152,6 +154,16 @@ export class Faults {
         till.node.crashes.length = crashes;
       },
     };
+  }
+
+  /** Waits until neither keeper has sales to fetch. Otherwise the next fault could destroy the last copy of a sale. */
+  async #keepersCaughtUp(): Promise<void> {
+    const { office, keepers } = this.#chain;
+    await retry(async () => {
+      const output = await office.ask("topics", "sales");
+      const caughtUp = output.match(/^shop\.office\.\w+ .* 0$/gm) ?? [];
+      if (caughtUp.length < keepers.length) throw new Error(output);
+    });
   }
 
   /**
