@@ -5,7 +5,7 @@
  * Keepers send events only in order of arrival. To find recent matches quickly, a search reads the newest events first,
  * and then the whole topic from the beginning.
  *
- * Owner: the routes. Bound: `MAX_SEARCHES`, each with `MAX_EVENTS`.
+ * Owner: the console's HTTP routes. Bound: `MAX_SEARCHES`, each with `MAX_EVENTS`.
  */
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";

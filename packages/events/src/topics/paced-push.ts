@@ -1,5 +1,5 @@
 /**
- * Charges the batches that a writer pushes to the writer's share, from a batch's first byte until the batch is on disk.
+ * Charges a writer's share for the batches that the writer pushes, from a batch's first byte until the batch is on disk.
  *
  * Some batches cost far more CPU time than their size suggests, so each batch has a "weight" that estimates its cost.
  * Batches are stored in steps of limited total weight, so that other peers and clients can run in between.

@@ -14,7 +14,7 @@ export class PeerViews {
   readonly #transport: Transport;
   readonly #directories: Directories;
 
-  /** `topics` are all meshes of this node. */
+  /** `topics` has the gossip swarm of each mesh that this node has joined or observes. */
   constructor(topics: readonly Swarm[], transport: Transport, directories: Directories) {
     this.#topics = topics;
     this.#transport = transport;
