@@ -86,7 +86,7 @@ const COMPARISONS = {
   clients:
     "JetStream has `sync_interval: always`, and both Python programs keep one connection. One round warms up all programs.",
   mqtt: "Mosquitto stores nothing, and has `set_tcp_nodelay`. One round warms up both brokers.",
-  sink: "In this run, the sink used TLS and committed every 5,000 rows, while `COPY` committed once. Both rates vary widely on this machine: other runs gave 35,000 to 66,000 rows a second for the sink, and 62,000 to 149,000 for `COPY`.",
+  sink: "In this run, the sink used TLS and committed every 20,000 rows, while `COPY` committed once. Both rates vary widely on this machine: other runs gave 30,000 to 66,000 rows a second for the sink, and 62,000 to 149,000 for `COPY`.",
   transport:
     "js-libp2p uses TCP, Noise and yamux with their defaults, and `node:tls` comes from the same version of Node. Twenty seconds of requests warm up each program.",
 };
