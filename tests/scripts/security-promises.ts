@@ -205,7 +205,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   Profiles: [["packages/node/src/profile/profiler.test.ts", "strangers get no profile"]],
   Tickets: [
     ["packages/console/src/admission.test.ts", "an invitation is answered with its ticket, which appears nowhere else"],
-    ["tests/integration/closed-mesh.test.ts", "Other users of the machine can read the arguments"],
+    ["tests/integration/closed-mesh.test.ts", "an operator creates, fills, cleans and closes a mesh"],
     ["tests/integration/closed.test.ts", "the ticket of a removed node admits nobody else"],
   ],
   Faults: [
