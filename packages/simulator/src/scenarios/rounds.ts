@@ -17,7 +17,7 @@ export interface RoundsOptions {
   readonly seed: number;
   readonly nodes: number;
   readonly rounds: number;
-  /** Who broadcasts: the same node in all rounds, a random node in each round, or all nodes in every round. */
+  /** Chooses the sender: the same node in all rounds, a random node in each round, or all nodes in every round. */
   readonly senders: "single" | "random" | "all";
   readonly latencyMaxMs: number;
   /** Breaks gossip on purpose, to test that the checks notice it. */
