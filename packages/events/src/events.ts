@@ -2,7 +2,7 @@
  * `Events` is the entry point of this package, and combines topics, groups, tables, derived topics and the roster. The
  * node forwards its program's calls to this class, and routes the calls of other nodes to `peerHandlers`.
  *
- * Owner: the node, which shuts it down in three steps: `drain`, `endLiveReads` and `close`.
+ * The node shuts `Events` down in three steps: `drain`, `endLiveReads` and `close`.
  */
 
 import type { Appended, Series } from "@meshwork/log";

@@ -1,6 +1,6 @@
 /**
- * What this package needs from the node on which it runs. A real node passes in its clock, disk and network, and the
- * simulator passes in virtual ones, so both run the same code.
+ * Defines the services that this package needs from its node. A real node passes in its clock, disk and network. The
+ * simulator passes in virtual versions of them, and so runs the same code.
  */
 import type { Clock, Folder } from "@meshwork/log";
 import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Rules, Shares, Verify } from "@meshwork/protocol";
@@ -29,13 +29,13 @@ export interface EventsHost {
   readonly access: TopicAccess;
   readonly tracing: EventTracing;
   /**
-   * Called when a program begins a loop over events. The host calls back if the client for which the loop reads has
-   * left.
+   * Called when a program starts to iterate over events. If the program reads on behalf of a client, the host calls
+   * `callback` when that client disconnects.
    */
   readonly onClientGone: (callback: () => void) => void;
   /**
-   * Called when a table has copied this many bytes out of the buffers of a long read, so that the host may free those
-   * buffers.
+   * A table calls this during a long read, with the number of bytes that it has copied out of the read's buffers. The
+   * host may then free those buffers.
    */
   readonly onBytesCopied?: (bytes: number) => void;
   readonly report: (notice: Notice) => void;
@@ -118,7 +118,10 @@ export interface TopicAccess {
   readonly meshes: readonly string[];
   admissionOf(mesh: string): Admission | undefined;
   linksOf(mesh: string): MeshLinks | undefined;
-  /** Returns the signed rules that apply in the mesh now. They are known before the first call of a program. */
+  /**
+   * Returns the signed rules that apply in the mesh now. The host loads the rules before a program can make its first
+   * call.
+   */
   rulesOf(mesh: string): Rules | undefined;
   /** Calls back whenever the rules of any mesh change. Returns a function that removes the listener. */
   onRulesChange(listener: () => void): () => void;
@@ -138,7 +141,7 @@ export interface TopicAccess {
 }
 
 export interface EventTracing {
-  /** Returns the headers that name the trace in which the calling program runs. */
+  /** Returns the calling program's current trace context, as event headers. */
   headers(): Readonly<Record<string, string>>;
   /** Starts a span for an event that carries a trace. Returns a function that ends the span. */
   begin(event: TopicEvent): () => void;

@@ -11,9 +11,9 @@ export type Notice =
   | { kind: "unknown-options"; call: string; names: readonly string[]; known: readonly string[] }
   /** A listener of a table has thrown. */
   | { kind: "listener-threw"; error: unknown }
-  /** A table lacks events that a limit of this keeper has deleted. */
+  /** A table lacks events, because the keeper's retention limit deleted them before the table read them. */
   | { kind: "table-missed-events"; topic: string; keeper: string }
-  /** This node cannot keep topics as it was told to. */
+  /** This node cannot keep a topic as configured, for example because its disk or its bucket has failed. */
   | { kind: "cannot-keep"; error: MeshError }
   | { kind: "damaged-file"; topic: string; file: string }
   /** A keeper closes with events that its archive may lack. */
@@ -39,11 +39,11 @@ export type Notice =
   | { kind: "unsigned-lists"; topic: string; writers: Types | undefined; readers: Types | undefined; keeper: string }
   /** This node keeps a topic whose rule names only other types as its keepers. */
   | { kind: "unlisted-keeper"; topic: string; keepers: Types }
-  /** A node has pushed records of groups that only keepers may write. They are left out. */
+  /** A node that is not a keeper has pushed group records, which only keepers may write. The records are dropped. */
   | { kind: "foreign-records"; topic: string; writer: string }
   /** Two processes of one writer produce the same event ids, because a running virtual machine was cloned. */
   | { kind: "copied-machine"; topic: string; writer: string }
-  /** New events fill the topic's limit of bytes within a day. */
+  /** The topic's size limit holds less than one day of events. */
   | { kind: "short-history"; topic: string; mainWriter: string }
   /** A linked mesh has used up its storage quota at this keeper. */
   | { kind: "tenant-full"; realm: string; error: MeshError }

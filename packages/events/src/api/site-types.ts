@@ -1,4 +1,7 @@
-/** What programs see of a mesh's roster (docs/how-to/sites.md). All times are Unix times in ms. */
+/**
+ * The public types through which programs read and change a mesh's roster (docs/how-to/sites.md). All times are Unix
+ * times in ms.
+ */
 
 /**
  * - `present`: the site is a member now.

@@ -1,10 +1,10 @@
-/** Topics that keep their events, as programs see them. */
+/** The public types for stored events: appending, reading, tables, derived topics and groups. */
 import type { Content } from "./content.js";
 
 export type * from "./site-types.js";
 export type { Content };
 
-/** What a keeper stores of a topic. */
+/** The limits and options with which a keeper stores a topic. */
 export interface KeepLimits {
   /** The keeper deletes the oldest events when the topic grows beyond this size, at least 8 MiB. Default: no limit. */
   readonly bytes?: number | undefined;
@@ -190,9 +190,9 @@ export interface TableOptions {
   readonly timeoutMs?: number | undefined;
   /** With `"disk"`, the table begins with what this node stores, even if that is nothing. Default: it asks keepers. */
   readonly from?: "disk" | undefined;
-  /** With more keys than this, every use of the table fails. Default 100,000. */
+  /** If the table has more keys than this, every use of the table fails. Default 100,000. */
   readonly maxKeys?: number | undefined;
-  /** With more bytes of values than this, every use of the table fails. Default 256 MiB. */
+  /** If the values take more bytes than this, every use of the table fails. Default 256 MiB. */
   readonly maxBytes?: number | undefined;
 }
 

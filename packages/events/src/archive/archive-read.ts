@@ -2,7 +2,8 @@
  * Serves a reader from the archive's bucket when the events that it needs are no longer on the keeper's disk (rule 7 of
  * docs/archive-format.md).
  *
- * Owner: one read of the log. Bound: a few positions, and one scan of the objects at a time.
+ * Each read of the log has its own `ArchiveRead`, which holds a few positions and runs one scan of the objects at a
+ * time.
  */
 import { addSpan, type Batch, type HistoryOptions, type OwedEvents, Position } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
@@ -35,7 +36,10 @@ export class ArchiveRead implements OwedEvents {
    * for them again whenever the log deletes a file.
    */
   readonly #givenUp = new Position();
-  /** The part of `#givenUp` that the bucket lacked. The read wants these events again if their objects return. */
+  /**
+   * The events of `#givenUp` that were missing from the bucket. The read searches for these events again if their
+   * objects are restored.
+   */
   readonly #absent = new Position();
   /**
    * The events that the keeper could serve when the read delivered its first events. Only reads that are not live use
@@ -57,7 +61,8 @@ export class ArchiveRead implements OwedEvents {
     const { catalog, context } = this.#source;
     // List the bucket again, because the writers may have resent the lost events.
     if (this.#lacksUnknown) await unlessAborted(catalog.look(), this.#options.signal ?? context.signal);
-    // Check for losses now: a reader of the last events stops when it has enough, so it may never reach `checkEnd`.
+    // Check for lost events now. A read with the option `last` stops once it has enough events, so it may never reach
+    // `checkEnd`.
     if (this.#leftOut !== undefined) {
       this.#source.checkFetched(this.#position);
       if (this.#lacksUnknown) throw catalog.lossError;
@@ -72,7 +77,7 @@ export class ArchiveRead implements OwedEvents {
     }
   }
 
-  /** Whether a read that is not live may need lost events whose ids are unknown. */
+  /** Whether this read may need events from a lost object whose event ids are unknown. Always false for a live read. */
   get #lacksUnknown(): boolean {
     const { live, beginning: { last, sinceMs = 0 } = {} } = this.#options;
     if (live || last === 0) return false;

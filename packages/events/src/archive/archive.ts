@@ -1,13 +1,14 @@
 /**
- * The archive of one topic at one keeper. The bucket is one more log of the topic, to which every keeper may append.
- * docs/archive-format.md has the ten rules. This class schedules uploads, downloads and expiry, and decides who has to
- * wait for them.
+ * Manages the archive of one topic at one keeper. The bucket is one more log of the topic, to which every keeper may
+ * append. docs/archive-format.md lists the ten rules that keepers follow. This class schedules uploads, downloads and
+ * expiry, and decides which operations have to wait for them.
  *
  * A keeper is "behind" while the bucket may have earlier events of which the keeper's log does not know. That happens
- * if the keeper has no files, has received events that follow a gap, or finds that a lost object has returned. A keeper
- * that is behind accepts events from writers, but serves no reader, because the reader would skip history.
+ * if the keeper has no files, has received events that follow a gap, or finds that a lost object has been restored. A
+ * keeper that is behind accepts events from writers, but serves no reader, because the reader would skip history.
  *
- * Owner: a Replica, which ends it with `close`. Bounds: one timer, one round and one catch-up at a time.
+ * A `Replica` owns the archive and ends it with `close`. At most one timer, one round of uploads and one catch-up are
+ * active at a time.
  */
 import { setMaxListeners } from "node:events";
 import {
@@ -36,8 +37,7 @@ import { Uploader } from "./uploader.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
 /**
- * The longest time that an operation waits for a catch-up with the bucket, if the operation can also run without the
- * bucket.
+ * An operation that can also run without the bucket waits at most this long for the log to catch up with the bucket.
  */
 const PATIENCE_MS = 2_000;
 const FIRST_RETRY_MS = 1_000;
@@ -61,8 +61,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   readonly #expiry: Expiry;
   readonly #catchUps = new FreshRun(() => this.#catchUp());
   /**
-   * How often, since the last catch-up, the keeper has found evidence that the bucket may have events that the local
-   * log has not seen.
+   * Counts the signs that the bucket has events which the local log has not seen. A catch-up with the bucket resets the
+   * count.
    */
   #doubts: number;
   /**
@@ -205,8 +205,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     // A lost object is back. Block readers until the log has caught up with it, or a read could end without its events.
     if (isRepaired) this.#fallBehind();
     this.#storeState();
-    // After each listing of the bucket, check for events to upload, because another object with the same number may
-    // have replaced this keeper's last object.
+    // Check for events to upload after each listing of the bucket. Another keeper's object with the same number may
+    // have replaced this keeper's last upload.
     this.#wantsRound ||= !view!.uploaded.contains(log.held) || this.#rescue.isDue();
     if (!this.#isClosing) onSettled();
     this.schedule();
@@ -250,13 +250,14 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         this.context.log.interruptReads();
       }
       const catchingUp = this.#catchUps.run();
-      // Go on after a local error, because a full disk cannot store the bucket's events until uploads have made room.
+      // If the catch-up fails with a local error, upload anyway. The disk may be full, and the keeper can delete local
+      // files only after it has uploaded them.
       await catchingUp.catch((error: MeshError) => (error.code === "MESH_E_ARCHIVE" ? catchingUp : undefined));
       while (!this.#isClosing && catalog.view !== undefined) {
         if (this.#expiry.dueAtMs <= host.clock.nowMs()) await this.#expiry.run();
         const { view } = catalog;
-        // Stop if `Rescue` has to upload events again because their object lost a race for its number. Those events may
-        // precede the events on the disk, so the next round uploads them first.
+        // Stop if an object was replaced by another upload with the same number, and `Rescue` has to upload its events
+        // again. Those events may precede the events on the disk, so the next round uploads them first.
         this.#wantsRound = this.#rescue.isDue();
         if (this.#wantsRound) break;
         if (!(await this.#uploader.measure(view))) break;
@@ -300,7 +301,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         const { repairs } = this.catalog;
         const stream = new ObjectStream(this.context, this.catalog.downloads, beginning);
         const wanted = await new BeginningSearch(this.catalog, stream, deleted, beginning).run().finally(stream.close);
-        // Search again if a lost object has returned meanwhile, because the search has skipped that object.
+        // Search again if a lost object was restored meanwhile, because the search has skipped that object.
         if (repairs === this.catalog.repairs) return wanted;
       }
     });

@@ -1,11 +1,11 @@
 /**
- * Continues the search for `last` and `since` in the bucket, after the log has searched its disk.
+ * Finds where a read with the option `last` or `since` begins in the bucket, after the log has searched its disk.
  *
- * An object's name has the times of its oldest and newest event, and the heads of two objects show which events lie
- * between them. So the search reads batches only if an object has both wanted and unwanted events, or to count the
+ * An object's name contains the times of its oldest and newest event, and the headers of two objects show which events
+ * lie between them. So the search reads batches only if an object has both wanted and unwanted events, or to count the
  * events of a key.
  *
- * Owner: one read. Bound: the ranges of one object's batches.
+ * A search belongs to one read. It holds the event ranges of at most one object's batches.
  */
 import { addSpan, type Beginning, eventsOf, Position, type Span } from "@meshwork/log";
 import { keyMatcher, keyOf } from "@meshwork/protocol";
@@ -22,8 +22,8 @@ export class BeginningSearch {
   readonly #matches: ((key: string | undefined) => boolean) | undefined;
   readonly #found: Position;
   /**
-   * The events that the search has passed since the last event that matched the key filter. They are added to `#found`
-   * with the next match, so that `#found` has no gaps.
+   * The non-matching events that the search has skipped since the last match of the key filter. They are added to
+   * `#found` with the next match, so that `#found` has no gaps.
    */
   #passed: Position;
   #wanted: number;
@@ -56,8 +56,9 @@ export class BeginningSearch {
     for (const { last, events, next } of losses) {
       // If the last objects are lost, no later object records which events they had.
       const lost = next === undefined ? this.#deleted.without(uploaded) : events.sharedWith(this.#deleted);
-      // The lost events are older than the next object's upload, so compare that time with `sinceMs`. The next object's
-      // event times are no upper bound, because it may contain only old events that arrived late.
+      // The lost events were appended before the next object was uploaded, so compare that upload time with `sinceMs`.
+      // The next object's event times are not an upper bound, because that object may contain only old events that
+      // arrived late.
       const mayBeNew = next === undefined || (this.#wanted > 0 && next.storedAtMs >= this.#sinceMs);
       if (mayBeNew || last + Number(this.#wanted > 0) >= this.#reached) this.#found.merge(lost);
     }

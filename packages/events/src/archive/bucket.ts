@@ -25,7 +25,10 @@ export interface Bucket {
   put(folder: string, name: string, body: Uint8Array, signal: AbortSignal): Promise<void>;
   /** Resolves with undefined if the object does not exist. */
   get(folder: string, name: string, signal: AbortSignal): Promise<Uint8Array | undefined>;
-  /** Lists the objects directly in the folder whose names come after `after`, through all pages. */
+  /**
+   * Lists the objects in the folder, without subfolders, whose names sort after `after`. It fetches all pages of the
+   * listing.
+   */
   list(folder: string, after: string, signal: AbortSignal): Promise<Listing>;
   /** Deleting an object that does not exist succeeds. */
   delete(folder: string, name: string, signal: AbortSignal): Promise<void>;

@@ -1,10 +1,10 @@
 /**
- * What a keeper knows of a topic's bucket: its objects, their events, and their damage.
+ * Tracks which objects a topic has in the bucket, which events they contain, and which objects are damaged.
  *
- * Each call of `look` downloads the last object, even if this keeper has uploaded it. So no keeper builds on a damaged
- * upload, or deletes a local file whose upload is damaged.
+ * Each call of `look` downloads the last object to verify it, even if this keeper has uploaded it. So no keeper builds
+ * on a damaged upload, or deletes a local file whose upload is damaged.
  *
- * Owner: an Archive. Bounds: a few positions, and one more for each hole.
+ * An `Archive` owns the catalog. The catalog holds a few positions, and one more for each range of lost objects.
  */
 import { Incarnations, Position } from "@meshwork/log";
 import { MeshError, parseTopicKey } from "@meshwork/protocol";
@@ -70,7 +70,7 @@ export class Catalog {
    * range.
    */
   #holes = new Map<string, Position>();
-  /** Tracks, by object name, whether the unknown events of a damaged object exist elsewhere. */
+  /** For each damaged object, by name, tracks whether its events also exist on the disk or in later objects. */
   readonly #repetitions = new Map<string, Repetition>();
   /** The ranges of damaged or missing objects in the current `view`. */
   #open: readonly Hole[] = [];
@@ -143,7 +143,8 @@ export class Catalog {
     const { objects, nowMs } = await bucket.list(key, from === 0 ? "" : numberText(from), signal);
     this.#clockOffsetMs = nowMs - host.clock.nowMs();
     chain.update(objects, from);
-    // If the listing does not continue the known chain, the earlier objects may have changed too.
+    // If the partial listing does not begin with the expected object, list the whole bucket, because earlier objects
+    // may have changed too.
     this.#listsAll = from > 0 && (this.#listsAll || nameAtStart() !== known);
     if (this.#listsAll) await this.#list(0);
   }
@@ -176,8 +177,9 @@ export class Catalog {
     }
     if (downloads.damaged.size !== damagedBefore) return undefined;
     this.#holes = holes;
-    // Normally, the next upload has no parent if the newest object is damaged. But parent references decide between
-    // objects with the same number. While such a decision is still open, even a damaged object is used as the parent.
+    // Normally, the next upload names no parent if the newest object is damaged. But when two objects have the same
+    // number, the parent references of later objects decide which one is valid. Until that decision is final, even a
+    // damaged object is named as the parent.
     const last = (chain.settled >= chain.highest - 1 ? objects : chain.objects).at(-1);
     const next = { number: chain.highest + 1, parent: last?.number === chain.highest ? last.hash : NO_PARENT };
     return { objects, uploaded, readable, expired, settled: settled.sharedWith(uploaded), losses, keeper, next };
@@ -215,7 +217,8 @@ export class Catalog {
   }
 
   /**
-   * Whether the lost objects were the newest in the archive at the time, and later objects contain their events again.
+   * Whether a keeper has uploaded the events of these lost objects again. That happens if the objects were lost while
+   * they were the newest in the archive.
    */
   #isHealed({ first, last, next }: Hole, events: Position, uploaded: Position): boolean {
     if (next === undefined || events.count > 0) return false;

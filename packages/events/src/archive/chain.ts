@@ -1,8 +1,9 @@
 /**
- * Decides from listings alone which objects belong to the chain, and which of them are settled (rules 3 and 4 of
+ * Uses the bucket's listings to decide which objects form the archive's valid sequence, called the chain. It also
+ * decides which objects are settled, which means that no competing upload can replace them (rules 3 and 4 of
  * docs/archive-format.md). Twins are objects with the same number, of which only one belongs to the chain.
  *
- * Owner: a Catalog. Bound: one entry for each object that has not expired.
+ * A `Catalog` owns the chain, which has one entry for each unexpired object.
  */
 import type { ListedObject } from "./bucket.js";
 import { type ArchiveObject, chainOf, chooseTwin, losersOf, markedUpTo, NO_PARENT, objectsIn } from "./names.js";
@@ -49,8 +50,8 @@ export class Chain {
     this.objects = this.objects.filter(isEarlier).concat(chain);
     this.#losers = this.#losers.filter(isEarlier).concat(losersOf(listed, chain));
     // Find the objects that may have been unreadable when the next object was uploaded. Usually that shows as
-    // `NO_PARENT` in the next object. An object that follows two objects with the same number is used as a parent even
-    // if it is unreadable, so it is always included.
+    // `NO_PARENT` in the next object. But if two objects share the number n, object n + 1 is named as a parent even if
+    // it is unreadable. So object n + 1 is always included.
     const afterTwins = new Set(this.#losers.map(({ number }) => number + 1));
     const bypassed = this.objects.filter(
       ({ number }, at, all) => at + 1 < all.length && (all[at + 1]!.parent === NO_PARENT || afterTwins.has(number)),

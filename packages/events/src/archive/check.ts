@@ -1,8 +1,8 @@
 /**
- * Reads a whole archive without a node, for `mesh archive`. It checks hashes, signatures, and that no object or event is
- * missing. It cannot judge passes, because that needs the mesh's authority.
+ * Reads a whole archive without a node, for `mesh archive`. It checks hashes, signatures, and that no object or event
+ * is missing. It cannot judge passes, because that needs the mesh's authority.
  *
- * Owner: one command. Bounds: the listing, two faults for each listed object, and the content of two objects.
+ * The check holds at most the listing, two faults for each listed object, and the content of two objects in memory.
  */
 import { addSpan, type Batch, encodeFileHead, isSigned, Position } from "@meshwork/log";
 import { DecodeError } from "@meshwork/protocol";
@@ -79,7 +79,7 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   };
   let expiredObjects = markedUpTo("expired", listed);
   let previous = expiredObjects;
-  /** The last object that could be opened, and the number of faults up to it. */
+  /** The last object that could be opened, and the number of faults that had been found by then. */
   let opened = { number: 0, after: new Position(), faults: 0 };
   const restored = new Position();
   /** Has one entry for each damaged object since the last object that could be opened. */
@@ -129,8 +129,8 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
     }
     onProgress(++done, chain.length);
   }
-  // Check the objects that lost a race for their number. Skip the last number, because no keeper has had time yet to
-  // upload that loser's events again.
+  // Check the objects that were replaced by another upload with the same number. Skip the highest number, because
+  // keepers may not have had time to upload the replaced object's events again.
   const losers = losersOf(listed, chain).filter(({ number }) => number < opened.number);
   for await (const [{ number }, content] of contentsOf(options, losers)) {
     if (content === undefined || content instanceof DecodeError) continue;
@@ -179,7 +179,7 @@ async function* contentsOf(
     place.signal.throwIfAborted();
     const next = chain[index + 1];
     ahead = next && load(place, next);
-    // The next iteration awaits this promise, and throws its error.
+    // Avoid an unhandled rejection. The next iteration awaits this promise, and throws its error.
     ahead?.catch(() => {});
     yield [object, content];
   }

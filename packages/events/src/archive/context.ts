@@ -1,4 +1,4 @@
-/** What the parts of one topic's archive need from their replica. */
+/** The options and services that a replica passes to the classes of its archive. */
 import type { Batch, Folder, Log } from "@meshwork/log";
 import type { Replicator } from "@meshwork/replicator";
 import type { EventsHost } from "../host.js";
@@ -21,13 +21,13 @@ export interface ArchiveOptions {
   /** Returns the age at which objects expire now, or undefined if they stay for ever. */
   readonly maxAgeMs: () => number | undefined;
   readonly passes: {
-    /** Asks the other keepers for those passes of these writers that this keeper lacks. */
+    /** Asks the other keepers for these writers' passes, if this keeper lacks any. */
     askForMissing(ids: ReadonlySet<string>): Promise<unknown>;
     /** Whether the writer needs a pass, and this keeper knows none. */
     lacks(id: string): boolean;
     linesOf(ids: ReadonlySet<string>): string;
     learnLine(line: string): void;
-    /** Returns the batches that have a signature, a pass and the right to be in the topic. */
+    /** Returns the batches that are correctly signed, and whose writers have a pass and may write the topic. */
     proven(batches: readonly Batch[], use: "read" | "store"): Promise<readonly Batch[]>;
   };
   /** Creates the topic's folder, and keeps its replica open. */

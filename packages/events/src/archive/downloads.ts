@@ -1,8 +1,9 @@
 /**
- * Downloads the objects of one topic, and remembers which of them are damaged. It caches heads, because each search
- * begins with the same objects.
+ * Downloads the objects of one topic, and remembers which of them are damaged. It caches the objects' headers, because
+ * each search begins with the same objects.
  *
- * Owner: a Catalog. Bounds: `CACHE_BYTES` of heads, and the names of the damaged objects in the chain.
+ * A `Catalog` owns this class. It holds at most `CACHE_BYTES` of headers, and the names of the archive's damaged
+ * objects.
  */
 import { memoryOf } from "@meshwork/log";
 import { DecodeError, type Hold, type Share } from "@meshwork/protocol";
@@ -16,7 +17,10 @@ const CACHE_BYTES = 256 * 1024;
  * of the first, the last and the last settled object.
  */
 const LEAST_HEADS = 4;
-/** The most memory that one download reserves. This amount fits into an empty share, even on a small machine. */
+/**
+ * The most memory that one download reserves. Even on a small machine, a user's share of the memory pool is large
+ * enough for this amount.
+ */
 export const MAX_WANTED_BYTES: number = 2.5 * OBJECT_BYTES;
 
 /** The share that a download is charged to, and the signal that cancels the download. */

@@ -3,7 +3,7 @@
  * that keepers do not report the objects as missing. The marker also makes keepers ignore a late upload with an expired
  * number.
  *
- * Owner: an Archive.
+ * Each `Archive` owns one `Expiry`.
  */
 import { groupsTopicOf, MeshError } from "@meshwork/protocol";
 import type { Bucket } from "./bucket.js";
@@ -17,8 +17,8 @@ const FIRST_RETRY_MS = 1_000;
 
 export class Expiry {
   /**
-   * The error while deletions keep failing. It is tracked separately, so that a successful upload or read does not
-   * clear it.
+   * The error of the last deletion, for as long as deletions keep failing. It is separate from the archive's other
+   * errors, so that a successful upload or read does not clear it.
    */
   failure: { readonly error: string; readonly sinceMs: number } | undefined;
   readonly #context: ArchiveContext;

@@ -1,10 +1,14 @@
 /**
  * Catches a keeper's log up with the bucket (rule 6 of docs/archive-format.md). Normally, the keeper downloads and
- * stores the events that it lacks. In three cases it only marks safely archived events as locally deleted: the keeper
- * is new, the events exceed its size limit, or it already has later events of the same writers. Readers then receive
- * those events from the bucket, in order.
+ * stores the events that it lacks. In three cases it skips the download of safely archived events, and records them as
+ * deleted from its disk:
+ * - The keeper is new.
+ * - The events exceed the keeper's size limit.
+ * - The keeper already has later events of the same writers.
  *
- * Owner: an Archive. Bound: one position, and one scan of the objects at a time.
+ * Readers then receive the skipped events from the bucket, in order.
+ *
+ * An `Archive` owns the fetcher, which holds one position and runs one scan of the objects at a time.
  */
 import { Incarnations, Position } from "@meshwork/log";
 import { Unproven } from "@meshwork/replicator";

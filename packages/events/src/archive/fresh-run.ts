@@ -1,4 +1,7 @@
-/** Runs some work for many callers, one run at a time. Each caller gets a run that begins after its call. */
+/**
+ * Runs an async function on behalf of many callers, one run at a time. Each caller waits for a run that begins after
+ * its call, so the result is never stale.
+ */
 export class FreshRun {
   readonly #work: () => Promise<void>;
   #last: Promise<void> = Promise.resolve();

@@ -23,7 +23,10 @@ export interface ObjectName {
 
 export type ArchiveObject = ObjectName & ListedObject;
 
-/** A marker says that all objects up to its number have expired, or that an accepted loss begins or ends there. */
+/**
+ * A marker is an empty object whose name ends in a number. An `expired` marker says that all objects up to that number
+ * have expired. A `lost` marker is the first or last number of a loss that the operator has accepted.
+ */
 type MarkerKind = "expired" | "lost";
 
 export const numberText = (number: number): string => String(number).padStart(10, "0");

@@ -4,7 +4,8 @@
  * A reader may pause for ever, and must not pin whole objects in memory. So its chunks are copies, and a slow reader's
  * objects are freed when memory is short. The stream downloads the object again when the reader continues.
  *
- * Owner: one read, which ends it with `close`. Bound: two objects and one chunk, which count in the reader's share.
+ * A read owns its stream and ends it with `close`. The stream holds at most two objects and one chunk, which are
+ * charged to the reader's share.
  */
 import { type Batch, type Pacing, ReadPace } from "@meshwork/log";
 import { DecodeError, type Hold } from "@meshwork/protocol";

@@ -1,7 +1,9 @@
 /**
  * Encodes and decodes the bucket object that backs up the state records of a topic's groups. The object has three
- * parts: the SHA-256 of the other two, a line of JSON with each writer's passes and sequence of incarnations, and the
- * unchanged batches.
+ * parts:
+ * 1. the SHA-256 of parts 2 and 3;
+ * 2. a line of JSON with each writer's passes and sequence of incarnations;
+ * 3. the unchanged batches.
  */
 import { createHash } from "node:crypto";
 // biome-ignore lint/style/noRestrictedImports: a copy counts as the answer of a keeper, and a new log has nothing to weigh it against
@@ -15,8 +17,8 @@ const MAX_BATCHES_BYTES = 48 * 2 ** 20;
 
 export interface RecordsCopy {
   /**
-   * Records which incarnation of a writer continues which. `batches` alone cannot show this, because it omits outdated
-   * batches.
+   * Records the predecessor of each incarnation of a writer. `batches` alone cannot show the predecessors, because it
+   * omits outdated batches.
    */
   readonly lineages: Position;
   /** The passes of the batches' writers, as lines of the file `.passes`. */
@@ -70,7 +72,10 @@ export function decodeCopy(object: Uint8Array): RecordsCopy | undefined {
   }
 }
 
-/** Resolves with the batches that hold the newest record of some key. The log may not have been compacted for days. */
+/**
+ * Resolves with the batches that hold the newest record of some key. The log itself may still hold many outdated
+ * records, because its last compaction can be days ago.
+ */
 export async function newestBatches(log: Log, signal: AbortSignal): Promise<Batch[]> {
   const newest = new Map<string, { readonly changedAtMs: number; readonly id: string; readonly batch: Batch }>();
   /** Counts the keys for which each batch is needed. */

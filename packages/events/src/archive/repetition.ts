@@ -3,7 +3,8 @@
  * position lists those events, but the object's name has their total size and their time range. The events count as
  * repeated when batches of that total size are found within that range, including one batch at each end.
  *
- * Owner: a Catalog, or one check. Bound: one position, and the names of the objects whose times overlap.
+ * A `Catalog` or a run of `checkArchive` owns each instance. An instance holds one position, and the names of the
+ * objects whose times overlap with the damaged object.
  */
 import { type Batch, Position } from "@meshwork/log";
 import type { ArchiveObject } from "./names.js";
@@ -25,7 +26,7 @@ export class Repetition {
     return this.#bytes >= this.damaged.size && this.#lackingTimes.size === 0;
   }
 
-  /** Whether the object may have further batches of the damaged object. */
+  /** Whether this object still has to be searched, because it may contain copies of the damaged object's batches. */
   needs({ name, number, oldestMs, newestMs }: ArchiveObject): boolean {
     const { damaged } = this;
     const overlaps = oldestMs <= damaged.newestMs && newestMs >= damaged.oldestMs;
@@ -37,7 +38,10 @@ export class Repetition {
     this.#searched.add(name);
   }
 
-  /** Counts batches as repeats. Pass only batches that are not in the objects before the damaged object. */
+  /**
+   * Counts the batches in the damaged object's time range as copies of its batches. Do not pass batches that were
+   * archived before the damaged object.
+   */
   add(batches: Iterable<Batch>): void {
     const { oldestMs, newestMs } = this.damaged;
     for (const batch of batches) {

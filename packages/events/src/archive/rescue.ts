@@ -1,12 +1,12 @@
 /**
  * Uploads again the events that exist only in stray objects (rule 3 of docs/archive-format.md). An object is a stray if
  * another object with the same number was chosen instead. It is also a stray if it went missing while it was the newest
- * object, and has since returned.
+ * object, and has since been restored.
  *
  * If two keepers merely upload at once, the losing keeper's disk still has the events. But a keeper that starts on an
- * incomplete copy of a bucket builds a second chain of objects, and the events of the losing chain may be on no disk.
+ * incomplete copy of a bucket builds a second chain of objects. The events of the losing chain may be on no disk.
  *
- * Owner: an Archive. Bound: the names of the stray objects.
+ * An `Archive` owns this class, which holds only the names of the stray objects.
  */
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
@@ -53,8 +53,8 @@ export class Rescue {
   }
 
   /**
-   * Selects the objects whose events must be uploaded again. An object's header lists its ancestors' events too, so one
-   * download can rule out all its ancestors.
+   * Selects the objects whose events must be uploaded again. An object's header also lists the events of its ancestors.
+   * So if an object needs no upload, its ancestors need not even be downloaded.
    */
   async #neededOf(strays: readonly ArchiveObject[]): Promise<ArchiveObject[]> {
     const { downloads, own, view } = this.#catalog;

@@ -23,7 +23,8 @@ export class StateFile {
       const { highest, isBehind } = JSON.parse(folder.readTextSync(FILE));
       if (Number.isSafeInteger(highest) && highest >= 0) this.state = { highest, isBehind: isBehind === true };
     } catch {
-      // The file is missing, or a power failure has emptied it.
+      // Keep the default state if the file is missing, or if a power failure has emptied it. The keeper also works
+      // without the file.
     }
   }
 
@@ -34,7 +35,7 @@ export class StateFile {
       this.#folder.replaceTextSync(FILE, JSON.stringify(state), { isDurable: state.isBehind });
       this.state = state;
     } catch {
-      // The disk may be full. The next call tries again.
+      // Ignore the error, such as a full disk. `this.state` is unchanged, so the next call writes the file again.
     }
   }
 }

@@ -5,7 +5,8 @@
  * many bytes or twice as long. It then also waits until no new object has appeared for a while, because the usual
  * uploader may be alive and merely slow.
  *
- * Owner: an Archive. Bound: one object, which is charged to the node's own share.
+ * An `Archive` owns the uploader. The uploader holds one object at a time, whose memory is charged to the node's own
+ * share.
  */
 import { addSpan, Incarnations, type Position } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
@@ -131,8 +132,8 @@ export class Uploader {
       const object = await (stray === undefined ? this.#pack(view) : this.#repack(view, stray));
       if (object === undefined) return false;
       if (object.withoutPass?.length && !hasSearched) {
-        // Search earlier objects for the missing passes. The search needs this object's memory, so the object is packed
-        // again afterwards.
+        // Search earlier objects for the missing passes. The search needs the memory that is reserved for this upload,
+        // so discard the packed object and pack it again afterwards.
         const search = learnArchivedPasses(this.#context, this.#catalog, object.withoutPass);
         return search.then(() => this.upload(view, stray, true));
       }

@@ -24,7 +24,7 @@ export async function* walk(context: ArchiveContext, catalog: Catalog, options: 
   const stream = new ObjectStream(context, catalog.downloads, options);
   try {
     for (let number = 0, mustSeek = true, { repairs } = catalog; ; ) {
-      // Start over if a lost object has returned, because the walk may have skipped it.
+      // Start over if a lost object has been restored, because the walk may have skipped it.
       if (repairs !== catalog.repairs) [number, mustSeek, repairs] = [0, true, catalog.repairs];
       const { objects, readable } = catalog.view!;
       if (passed.contains(wanted.sharedWith(readable))) return;

@@ -1,7 +1,9 @@
 /**
- * Writes the checkpoints of a derived topic. `progress.ts` explains what they are for.
+ * Writes the checkpoints of a derived topic. A checkpoint records which source events are processed, in a companion
+ * topic that retention does not affect (see `progress.ts`).
  *
- * Owner: a Derivation while it holds its lease. It ends them with `close`. Bound: one checkpoint at a time.
+ * A `Derivation` owns this class while it holds its lease, and then calls `close`. Only one checkpoint is written at a
+ * time.
  */
 import { Position } from "@meshwork/log";
 import type { HostClock } from "../host.js";
@@ -10,8 +12,8 @@ import type { Outbox } from "./outbox.js";
 import type { Progress } from "./progress.js";
 
 /**
- * The minimum pause between checkpoints. A result must be covered by a checkpoint before retention deletes it, and no
- * sensible retention limit is this short.
+ * The minimum pause between checkpoints. A checkpoint must record each result before retention deletes that result. One
+ * second is enough, because no sensible retention limit is shorter.
  */
 const INTERVAL_MS = 1_000;
 /**

@@ -1,13 +1,14 @@
 /**
  * Derives one topic from another topic, for as long as this node holds the lease (a mesh-wide lock) for the two topics.
  *
- * 1. Each result lists the source events that it marks as processed. Source events that no stored result lists are read
- *    again, so no event is left out or gets two results.
+ * 1. Each result lists the source events that it marks as processed. After a restart, a source event is read again
+ *    unless a stored result lists it. So no event is left out or gets two results.
  * 2. Results have the order in which their events were read, even if the program's callback is slow or fails.
  * 3. A node that acquires the lease first fences off its previous holder (`result-writer.ts`), and then asks the
  *    keepers which source events are processed.
  *
- * Owner: DerivedTopics, which ends it with `close`. Bounds: one event in the callback, and an Outbox.
+ * `DerivedTopics` owns each derivation and ends it with `close`. The callback processes one event at a time, and an
+ * `Outbox` limits the buffered results.
  */
 import { type Clock, encodePosition, MAX_EVENT_BYTES } from "@meshwork/log";
 import {
@@ -50,7 +51,7 @@ const MAX_PAUSE_MS = 30_000;
 const REPORT_EVERY_MS = 60_000;
 /**
  * A settling event, which lists all processed source events, is written after this many bytes. A node that takes over
- * reads all results after that event, so this size must stay well below the 8 MiB that a keeper always retains.
+ * must read all results after that event. So this size must stay well below the 8 MiB that a keeper always retains.
  */
 const SETTLE_BYTES = 1024 * 1024;
 /**
@@ -152,8 +153,8 @@ export class Derivation {
     };
     signal.addEventListener("abort", closeSoon);
     try {
-      // `claimed` resolves even if a keeper is unreachable. `writer.check` reports that failure, but is called only
-      // after `load`, because `load` waits for an unreachable keeper and fails with a clearer error.
+      // `claimed` resolves even if a keeper is unreachable, and `writer.check` then throws. Call `load` before `check`,
+      // because `load` waits for the unreachable keeper and fails with a clearer error.
       await unlessAborted(writer.claimed(), ended);
       const progress = new Progress(topics, from, to);
       await progress.load(ended);
@@ -259,8 +260,8 @@ export class Derivation {
     try {
       return labels === undefined ? event : checkedLabels(topics.host.clock, labels(event));
     } catch (error) {
-      // Do not retry for a deletion. It has no value, so a `labels` function that needs the value would fail every
-      // time.
+      // If `labels` throws for a deletion, report it and skip the event. A deletion has no value, so a `labels`
+      // function that needs the value would fail on every retry.
       if (!event.isDeletion) throw error;
       this.#report({ kind: "deletion-not-derived", topic: to.key, source: from.key, eventId: event.id, error });
       return {};

@@ -1,7 +1,8 @@
 /**
- * The topics that this node derives from other topics: `derive` (docs/how-to/keep-events.md).
+ * Implements `derive`, and tracks the topics that this node derives from other topics (docs/how-to/keep-events.md).
  *
- * Owner: Events, which ends it with `close` before the groups. Bound: the topics that programs derive.
+ * `Events` owns this class, and closes it before it closes the groups. There is one entry for each derivation that the
+ * program has started.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { DerivedTopic, DeriveFunction, DeriveOptions } from "../api/types.js";

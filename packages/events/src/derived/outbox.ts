@@ -1,11 +1,9 @@
 /**
- * The Outbox buffers the results of a derivation until they are stored. It stores them in batches,
- * one batch at a time. After a failure, such as a full disk, it starts no further batch, so that no batch is stored
- * after a missing result.
+ * The Outbox buffers the results of a derivation until they are stored. It stores them in batches, one batch at a time.
+ * After a failure, such as a full disk, it starts no further batch, so that no batch is stored after a missing result.
  *
- * Owner: A Derivation owns the outbox.
- * Bound: The outbox holds one batch that is being stored and one batch that is waiting. If the caller waits for `room`,
- * a batch stops growing with the event that reaches `MAX_EVENTS` or `MAX_BYTES`.
+ * A `Derivation` owns the outbox. The outbox holds one batch that is being stored and one batch that is waiting. If the
+ * caller waits for `room`, a batch stops growing with the event that reaches `MAX_EVENTS` or `MAX_BYTES`.
  */
 
 import type { EventName } from "@meshwork/log";

@@ -7,10 +7,11 @@
  * results after it. Settling events are written as already expired, so programs never see them. A keeper with `compact`
  * keeps the results that no settling event covers yet.
  *
- * Retention may delete both results and settling events. So a second after a result, a checkpoint repeats the progress
- * in `mesh.groups.<topic>`, which has no retention limit. A checkpoint is valid only if a keeper has had the result
- * that it names. Keepers remember deleted events but not lost events, so lost results are computed again. All results
- * are computed again if retention has deleted the named result, and all keepers are then replaced.
+ * Retention may delete both results and settling events. So one second after a result is stored, a checkpoint copies
+ * the progress to `mesh.groups.<topic>`, which has no retention limit. A checkpoint is valid only if its newest result
+ * has reached a keeper. A keeper remembers the events that retention has deleted, so retention leaves the checkpoint
+ * valid. But if the results were lost, the checkpoint is ignored and they are computed again. All results are computed
+ * again if retention has deleted the checkpoint's newest result, and all keepers are then replaced.
  */
 import { type EventName, encodePosition, Incarnations, Position, type PositionGate, writerOf } from "@meshwork/log";
 import {
@@ -28,7 +29,7 @@ import type { Topics } from "../topics/topics.js";
 /** An expiry time that has already passed on every clock. */
 const EXPIRED_MS = 1;
 
-/** Owner: a Derivation, for as long as it holds its lease. */
+/** Tracks which source events are processed. A `Derivation` owns this object for as long as it holds its lease. */
 export class Progress {
   /** The source events that are already processed. */
   readonly settled = new Position();

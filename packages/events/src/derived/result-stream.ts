@@ -1,8 +1,8 @@
 /**
- * A stream on which a derivation pushes its results to one keeper. Opening the stream makes this node the only node
- * whose results for this source that keeper accepts.
+ * A stream on which a derivation pushes its results to one keeper. Once the stream is open, the keeper accepts results
+ * for this source topic from no other node.
  *
- * Owner: a ResultWriter, which ends it with `fail`. Bound: the caller sends one batch of results at a time.
+ * A `ResultWriter` owns the stream and ends it with `fail`. The caller must send only one batch of results at a time.
  */
 import { type Batch, decodePosition, Incarnations, joined, type Log, Position, QUESTION } from "@meshwork/log";
 import { encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";

@@ -1,11 +1,11 @@
 /**
- * Stores the results of a derivation so that a node that takes over finds all earlier results, and does not duplicate
- * them.
+ * Stores the results of a derivation. If another node takes over the derivation, the following rules ensure that it
+ * finds all earlier results and does not duplicate them.
  *
  * 1. Before a node loads the derivation's progress, it claims exclusive write access at every keeper. From then on,
  *    these keepers refuse results from nodes that ran the derivation earlier (`topics/storage/claims.ts`).
- * 2. Results go to the other keepers first, and only then to this node's disk. A node that returns after a crash or a
- *    network split therefore brings no results that the keepers have not accepted.
+ * 2. Results go to the other keepers first, and only then to this node's disk. So when this node returns after a crash
+ *    or a network split, its disk holds only results that a keeper has accepted.
  * 3. If no other keeper confirms the results, a node that keeps the topic stores them alone. Any other node drops them.
  * 4. If a stream breaks or a new keeper appears, the writer fails, and the derivation begins again with rule 1.
  * 5. A keeper that is slow or cannot store results is left out for `LEFT_OUT_MS`. Replication brings it up to date.
@@ -13,7 +13,8 @@
  * A result is computed twice only if the node that takes over reaches no keeper that has the result. Keepers of earlier
  * versions ignore claims, but rule 2 holds with them too.
  *
- * Owner: a Derivation while it holds its lease. It ends the writer with `close`. Bound: one stream for each keeper.
+ * A `Derivation` owns the writer while it holds its lease, and then calls `close`. The writer has one stream to each
+ * keeper.
  */
 import { type Batch, type EventName, Position, writerOf } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
@@ -90,8 +91,8 @@ export class ResultWriter {
     const cancel = this.#host.clock.after(SILENT_MS, () => this.#fail(TOO_SLOW));
     await Promise.all(streams.map(({ opened }) => opened)).finally(cancel);
     await this.#claim?.ready().catch((error) => this.#fail(error));
-    // Continue after the keepers' highest event number, because after a crash they may have results that this disk
-    // lacks.
+    // Number the next result after the highest number that any keeper has. If this node has crashed, keepers may have
+    // results that its own disk lacks.
     const kept = new Position();
     for (const stream of streams) kept.merge(stream.kept);
     this.#options.replica.log.goOnAfter(kept);

@@ -22,7 +22,7 @@ export function bodyOfResult(source: ReadEvent, value: unknown): Uint8Array {
  * derived table would take whichever result was appended last. So the result of a losing change that arrives late is
  * dated 1 ms earlier.
  *
- * Owner: a Derivation. Bound: the last `MAX_KEYS` keys that have changed.
+ * A `Derivation` owns this class, which remembers the `MAX_KEYS` most recently changed keys.
  */
 export class Ties {
   readonly #latest = new Map<string, ChangeStamp>();

@@ -6,7 +6,8 @@
  * while a worker is idle, the key with the most jobs is therefore "parked". The main read then skips that key's events,
  * and a separate read fetches them a few at a time. When the separate read has caught up, the key is no longer parked.
  *
- * Owner: a GroupLeader, which ends it with its signal. Bounds: `MAX_PARKED` keys with `JOBS_OF_PARKED_KEY` jobs each.
+ * A `GroupLeader` owns the backlog and ends it through the abort signal. At most `MAX_PARKED` keys are parked, each
+ * with up to `JOBS_OF_PARKED_KEY` jobs in memory.
  */
 import type { Position, ReadOffset } from "@meshwork/log";
 import type { GroupPosition } from "../state/group-position.js";
@@ -74,8 +75,8 @@ export class Backlog {
     const { jobs, wake } = this.#keyReads.get(job.key!)!;
     job.addTo(parked.done);
     parked.behind = Math.max(0, parked.behind - 1);
-    // Advance the key's position past the preceding events of other keys too. Otherwise they would remain as gaps in
-    // it.
+    // Also add the preceding events of other keys to this key's position. Otherwise each of those events would leave a
+    // gap in the position.
     while (jobs[0]?.isIn(parked.done)) parked.done.merge(jobs.shift()!.reached());
     wake();
   }
@@ -124,7 +125,8 @@ export class Backlog {
     for (const [other, queue] of core.keyQueues)
       if (queue.length > length && !this.#keyReads.has(other)) [key, length] = [other, queue.length];
     if (key === undefined) return false;
-    // Keep retried dead letters in memory, because the key's separate read does not cover the dead-letter topic.
+    // Jobs that retry an event from the dead-letter topic must stay in memory. The key's separate read could not fetch
+    // them again, because it reads only the main topic.
     const [first, ...later] = core.keyQueues.get(key)!.flatMap(({ job }) => (job.isAgain ? [] : job));
     if (first === undefined || later.length === 0) return false;
     const done = first.reached();

@@ -33,7 +33,7 @@ export interface CoreMember {
   readonly id: string;
   /** The worker runs at most this many jobs at the same time. */
   readonly parallel: number;
-  /** A job that fails at this worker is dead-lettered if it has already been retried this many times. */
+  /** When a job fails at this worker after this many retries, the job is moved to the dead-letter topic. */
   readonly retries: number;
 }
 
@@ -106,15 +106,18 @@ interface Member<J> extends CoreMember {
   /** Whether the worker has announced that it is leaving. It starts no job that reaches it afterwards. */
   isLeaving: boolean;
   /**
-   * The latest job handed to this worker that is suspected of causing crashes. If the worker dies while running that
-   * job, the job is blamed.
+   * The last job that this worker received from `GroupCore.#suspects`, the queue of jobs that may crash workers. If the
+   * worker dies while running this job, the death counts as a failure of the job.
    */
   suspect: Entry<J> | undefined;
 }
 
 const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 60_000;
-/** The core remembers at most this many ids of finished jobs that the leader has not read from the topic yet. */
+/**
+ * A worker can report a job as finished before the leader has read that job from the topic. `GroupCore` remembers at
+ * most this many ids of those jobs.
+ */
 const MAX_FINISHED_IDS = 100_000;
 /** A job is suspected of causing crashes after this many workers have died while running it. */
 const SUSPECT_AFTER_CRASHES = 3;
@@ -125,14 +128,14 @@ const SUSPECT_AFTER_CRASHES = 3;
 const MAX_WATCHED = 1_000;
 const CRASH_ERROR = "the program ended while it ran this event";
 
-/** What a new leader takes over from the stored state. */
+/** The workers and attempt counts that a new leader inherits from the group's stored state. */
 export interface Inheritance {
   /** The names of the previous leader's workers, which are expected to rejoin. */
   readonly awaited?: Iterable<string>;
   readonly attempts?: readonly JobAttempts[];
   /**
-   * For this many of its first jobs, the new leader stores the attempt count before the job runs. One of those jobs may
-   * have crashed the previous leader.
+   * The number of jobs for which a new leader stores the attempt count before it sends the job. One of these first jobs
+   * may have crashed the previous leader.
    */
   readonly probation?: number;
 }
@@ -199,7 +202,7 @@ export class GroupCore<J extends CoreJob> {
     return this.#keyQueues;
   }
 
-  /** Forgets these jobs of a key, except for the key's first job and for jobs that run. */
+  /** Removes these jobs from the key's queue. The key's first job and running jobs are kept. */
   drop(key: string, jobs: ReadonlySet<J>): void {
     const staying = this.#keyQueues.get(key)!.filter((entry, at) => {
       if (at === 0 || entry.member !== undefined || !jobs.has(entry.job)) return true;
@@ -301,8 +304,8 @@ export class GroupCore<J extends CoreJob> {
       if (entry === undefined) this.#runningAt.set(id, member);
       else if (entry.member === undefined || entry.member === previous) this.#assign(entry, member);
     }
-    // Requeue the assigned jobs that the rejoining worker did not report. It never received them, or they have failed
-    // or were returned.
+    // Requeue the assigned jobs that the rejoining worker did not report. The worker either never received those jobs,
+    // or has failed or returned them.
     for (const entry of previous?.running ?? []) if (entry.member === previous) this.#giveBack(entry);
     this.#updateFree(member);
   }
@@ -375,7 +378,8 @@ export class GroupCore<J extends CoreJob> {
   #answered(event: Extract<GroupEvent<J>, { readonly kind: "done" | "back" | "failed" }>): void {
     const entry = this.#entries.get(event.id);
     const member = this.#members.get(event.member);
-    // There is no entry if the leader has not read the job yet, or if the job has already ended.
+    // A job has no entry if the leader has not read it yet, or if it has already ended. Remember a success anyway, so
+    // that the job does not run again when the leader reads it.
     if (entry === undefined && event.kind === "done") return void this.#finish(event.id);
     if (entry === undefined) return void this.#runningAt.delete(event.id);
     if (event.kind === "done") return void this.#done(event.id);
@@ -463,7 +467,7 @@ export class GroupCore<J extends CoreJob> {
 
   #start(entry: Entry<J>, member: Member<J>): void {
     const { job, failures, crashes } = entry;
-    // The job has used up its retries by crashing earlier leaders.
+    // Dead-letter the job without running it, because it has used up its retries by crashing earlier leaders.
     if (entry === member.suspect && failures > member.retries) {
       entry.isReady = false;
       return void this.#decisions.push({ kind: "dead-letter", job, error: CRASH_ERROR, attempts: failures });

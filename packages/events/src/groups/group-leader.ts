@@ -7,7 +7,8 @@
  *
  * An error ends only the leader, never the process. The workers then join again, which starts a new leader.
  *
- * Owner: GroupLeaders, which ends it with `stop` and limits its workers. Bound: `GroupMemory`.
+ * `GroupLeaders` owns each leader, limits the number of its workers, and ends it with `stop`. `GroupMemory` limits the
+ * memory of its jobs.
  */
 import {
   decodeResults,
@@ -54,20 +55,20 @@ const AWAITED_MS = 10_000;
  */
 const LOST_MS = 30_000;
 /**
- * After a takeover, the leader stores the attempts of this many jobs before sending them, because one of them may have
- * crashed or blocked the previous leader.
+ * After a takeover, the leader stores the attempt count of this many jobs before it sends them. One of those jobs may
+ * have crashed or blocked the previous leader.
  */
 const PROBATION_JOBS = 200;
 /**
  * A new leader uses the previous leader's attempt counts only for this long, which is enough to read the unfinished
- * jobs. A job that appears later was requested again, so its count starts at zero.
+ * jobs. If the same job appears later, somebody has asked to run it again, so its count starts at zero.
  */
 const INHERITED_MS = 30_000;
 /** The minimum pause between two writes of the leader's state. The pause grows with the size of the state. */
 const SAVE_MS = 10;
 const SAVE_MS_PER_BYTE = 1 / 256;
 const TICK_MS = 500;
-/** A leader whose process was stalled for this long ends, because it may have been replaced meanwhile. */
+/** If the process stalls for this long, the leader stops, because another keeper may have taken over meanwhile. */
 const STALLED_MS = 2_500;
 
 type Decision<Kind> = Extract<GroupDecision<LeaderJob>, { kind: Kind }>;
@@ -303,8 +304,9 @@ export class GroupLeader {
       const fate = source.fateOf(member);
       if (fate !== "alive") absence.unlistedAtMs = nowMs;
       const { sinceMs, limitMs, unlistedAtMs = sinceMs } = absence;
-      // The grace period protects a worker whose blocked node has dropped out of the directory. Once the node has been
-      // listed as alive for `LOST_MS`, the grace period no longer applies, because the worker could have reconnected.
+      // The grace period is meant for a worker whose process is blocked, so that its node has dropped out of the
+      // directory. It stops applying once the node has been listed as alive for `LOST_MS`, because a healthy worker
+      // would have reconnected by then.
       const graceMs = nowMs - unlistedAtMs < LOST_MS ? (member.graceMs ?? 0) : 0;
       const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs);
       if (fate === "restarted" || nowMs - sinceMs >= waitMs) this.#gone(name);
@@ -335,8 +337,8 @@ export class GroupLeader {
 
   #succeeded(job: LeaderJob): void {
     const duplicates = this.#duplicates.get(job.id);
-    // A job that another leader has finished may have ended there as a new dead letter. So further dead letters of the
-    // same event are run, instead of being dropped as duplicates.
+    // If another leader has finished this job, the job may have failed there and produced a new dead letter. So run the
+    // event's other dead letters, instead of dropping them as duplicates.
     const isSettled = (job.isAgain || duplicates !== undefined) && this.#isSettled(job);
     if (isSettled) this.#duplicates.delete(job.id);
     else if (job.isAgain) setNewest(this.#rerun, job.id, true, MAX_RERUN);
@@ -369,7 +371,8 @@ export class GroupLeader {
 
   #run({ member, job, attempt, isWatched }: Decision<"run">): void {
     const session = this.#sessions.get(member);
-    // Without a session, the worker has just disconnected. When it rejoins, it reports which jobs it has received.
+    // Send nothing if the worker has just disconnected. The job is requeued when the worker rejoins without it, or is
+    // considered gone.
     if (session === undefined) return;
     if (this.#isExpired(job)) this.#handle({ kind: "done", member, id: job.id });
     else if (!isWatched) this.#send(session, job, attempt);

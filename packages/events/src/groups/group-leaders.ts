@@ -2,7 +2,8 @@
  * Manages the groups that this keeper leads. A `GroupLeader` starts when the group's first worker joins. It ends a
  * while after the last worker has left, or when another keeper takes over.
  *
- * Owner: Groups. Bounds: the pools `groups` and `groupMembers`, and `MAX_IDLE` idle groups per peer or client.
+ * `Groups` owns this class. The pools `groups` and `groupMembers` limit the number of groups and workers. Each peer or
+ * client may have `MAX_IDLE` idle groups.
  */
 import { type DirectoryChange, decodeJoinGroup, type JoinGroup, MeshError, type Share } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
@@ -17,13 +18,13 @@ import { TopicSource } from "./topic-source.js";
 const ID_BYTES = 150;
 const IDLE_MS = 60_000;
 /**
- * The most groups without workers whose leaders keep running, per peer or client. Beyond this number, the oldest
- * leaders end at once.
+ * For each peer or client, at most this many groups keep a running leader while they have no workers. Beyond this
+ * number, the oldest idle leaders end at once.
  */
 const MAX_IDLE = 8;
 /** A keeper leads no group for this long after its start, so that keepers that start together first find each other. */
 const SETTLE_MS = 1_000;
-/** A keeper that cannot store the state of a group leaves all groups to other keepers for this long. */
+/** If a keeper cannot store a group's state, it lets other keepers lead all groups for this long. */
 const STEP_BACK_MS = 60_000;
 const DISK_ERRORS: readonly string[] = ["MESH_E_DATA_DIR", "MESH_E_TOPIC_FULL"];
 

@@ -3,7 +3,7 @@
  * and reconnects to the next leader when the stream ends. Running jobs continue meanwhile, and the worker reports them
  * when it rejoins.
  *
- * Owner: the caller that joins the group, which ends it with `close`. Bounds: `parallel` running jobs, and the ids of
+ * The caller that joins the group must call `close`. The worker runs at most `parallel` jobs, and remembers the ids of
  * the last `WORK_LIMITS.finished` finished jobs.
  */
 import type { Clock } from "@meshwork/log";
@@ -42,8 +42,8 @@ export interface GroupMemberOptions {
 const FIRST_PAUSE_MS = 50;
 const MAX_PAUSE_MS = 2_000;
 /**
- * A closing worker waits at most this long to report its last results. It waits longer for a leader to which it is
- * connected, because that leader may only be busy, and would run the unreported jobs again.
+ * A closing worker waits at most this long to report its last results. It waits longer while it is connected, because
+ * the leader may only be busy. The leader runs a job again if the result never arrives.
  */
 const REPORT_TIMEOUT_MS = { connected: 10_000, disconnected: 3_000 } as const;
 
@@ -124,7 +124,7 @@ export class GroupMember {
 
   #startJob(job: GroupJob): void {
     const { id } = job;
-    // The job is already running here, and the leader will get the result of that run.
+    // Ignore a job that is already running here. The leader will receive the result of that run.
     if (this.#running.has(id)) return;
     // The leader sent the job before it learned that this worker is leaving. Return the job, so that another worker
     // runs it.
@@ -148,7 +148,8 @@ export class GroupMember {
       this.#isFlushScheduled = true;
       this.#options.soon(() => {
         this.#isFlushScheduled = false;
-        // Trim the set once for many results, because finding a set's oldest entry walks over all deleted entries.
+        // Trim the set here rather than after each result. Finding the oldest entry of a `Set` is slow, because the
+        // iterator has to skip all deleted entries.
         dropOldest(this.#finished, WORK_LIMITS.finished);
         this.#flush();
       });

@@ -2,8 +2,9 @@
  * Limits the memory of the jobs that a group's leader has read and not yet finished. The memory is charged to the share
  * of the peer or client that started the group. While all workers are busy, the leader reads ahead up to the limit.
  *
- * Owner: a GroupLeader. Bound: `GROUP_BYTES.perGroup` while the share has plenty of room, and otherwise
- * `GROUP_BYTES.least`. A group may always hold one job, so that other groups in the same share cannot starve it.
+ * Each `GroupLeader` owns one `GroupMemory`. The limit is `GROUP_BYTES.perGroup` while the share has plenty of room,
+ * and otherwise `GROUP_BYTES.least`. A group may always hold one job, so that other groups in the same share cannot
+ * starve it.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 

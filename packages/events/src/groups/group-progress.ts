@@ -2,7 +2,8 @@
  * Reports the progress of a topic's groups and named readers. Each query reads the new records in
  * `mesh.groups.<topic>`. Concurrent queries share one result.
  *
- * Owner: Groups. Bounds: the topics that this node keeps, and `RecordCache`. A result lists at most `MAX_SHOWN` groups.
+ * `Groups` owns this class. It has one size-limited `RecordCache` for each topic that this node keeps. A result lists
+ * at most `MAX_SHOWN` groups.
  */
 import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
 import { failedTopicOf, type GroupFigures, groupsTopicOf, type Share } from "@meshwork/protocol";
@@ -179,8 +180,8 @@ export class GroupProgress {
     await share.turn();
     const members = this.#membersOf(stored);
     const lost = position.rest.countDistinctLacking(log.gone);
-    // Count using the log's full history of incarnations. A group's record lists only a writer's last incarnations,
-    // which does not show which events they have in common.
+    // Count with the log's full history of incarnations. The group's record lists only each writer's latest
+    // incarnations, so events that two branches share could be counted twice.
     const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
     const running = members.length === 0 ? 0 : Math.min(stored.running, open);
     return {

@@ -1,8 +1,8 @@
 /**
- * Manages both sides of groups (docs/how-to/share-work.md): programs of this node join groups as workers, and this node
+ * Manages both sides of groups (docs/how-to/share-work.md). This node's programs join groups as workers, and this node
  * can lead the groups of the topics that it keeps.
  *
- * Owner: Events, which ends it with `close`. Bound: the pool `memberships`.
+ * `Events` owns this class and ends it with `close`. The pool `memberships` limits the number of local workers.
  */
 import {
   decodeJoinGroup,
@@ -132,9 +132,9 @@ export class Groups {
     const joined = new Promise<boolean>((...settlers) => {
       [settle, reject] = settlers;
     });
-    // With `fromNow`, a new group normally starts when the worker reaches the leader. But `joined` may resolve before
-    // that, and the program may then append events. So that the group does not skip those events, later attempts to
-    // join ask to start at the time of this call.
+    // With `fromNow`, a new group normally starts when the worker reaches the leader. But `joined` may time out and
+    // resolve earlier, and the program may then append events. The group must not skip those events. So each later join
+    // request sets `fromMs` to the time of this call.
     const calledAtMs = clock.wallMs();
     let { fromMs } = join;
     const resolve = (hasJoined: boolean) => {
@@ -161,7 +161,8 @@ export class Groups {
         onLost?.();
         const refusal = refusalIn(error);
         if (refusal !== undefined) reject(refusal);
-        // A short time without a leader is normal after a start, and while another keeper takes over.
+        // Report a missing leader only after `JOINING_MS`. A shorter absence is normal after a node starts, and while
+        // another keeper takes over.
         leaderlessSinceMs ??= clock.nowMs();
         if (clock.nowMs() - leaderlessSinceMs >= JOINING_MS)
           host.report({ kind: "no-leader", topic: topic.key, group: join.isAlone ? undefined : join.group, error });

@@ -39,7 +39,10 @@ const OWN: ReadonlySet<string> = new Set(Object.values(HEADER));
 export const isFailedEvent = ({ labels, headers }: ReadEvent): boolean =>
   labels?.isOfProgram !== true && isEventId(headers[HEADER.id] ?? "");
 
-/** Turns a dead letter into a job. Returns undefined for other events that a program has appended to that topic. */
+/**
+ * Turns a dead letter into a job. Returns undefined for an ordinary event that a program has appended to the
+ * dead-letter topic.
+ */
 export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: boolean }) | undefined {
   const { [HEADER.id]: id, [HEADER.time]: time, [HEADER.expires]: expires, [HEADER.isEmpty]: isEmpty } = event.headers;
   if (id === undefined || !isFailedEvent(event)) return undefined;

@@ -47,7 +47,7 @@ test("a reset drops the unread chunks of its own end, and the other end first re
   near.write(Buffer.from("result"));
   far.write(Buffer.from("job"));
   far.reset(error);
-  // The first error stays, and a later end does not hide it.
+  // Closing the channel afterwards must not replace the first error.
   far.destroy();
   far.end();
   for (const end of [near, far]) await expect(end.write(Buffer.from("late"))).rejects.toBe(error);

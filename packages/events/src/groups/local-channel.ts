@@ -1,7 +1,7 @@
 /**
  * A stream between a worker and its group's leader in the same process.
  *
- * Bound: the stream has no flow control, because a leader sends no more jobs than the worker can run.
+ * The stream has no flow control, because a leader sends no more jobs than the worker can run.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";

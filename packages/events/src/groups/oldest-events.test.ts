@@ -12,7 +12,7 @@ async function logOf(count: number): Promise<Log> {
   return log;
 }
 
-/** Returns a group that has done all events except these. */
+/** Returns a group that has processed all events of the log except for the numbers in `events`. */
 function lacking(log: Log, id: string, events: readonly number[]) {
   const [writer = ""] = log.seen.writers;
   const done = log.seen.copy();

@@ -3,10 +3,10 @@
  * here.
  *
  * The result for a group is cached until the group has done that event or the log has deleted it. The next search then
- * resumes at the offset of that event. All groups that need a search share it.
+ * resumes at the offset of that event. One scan of the log serves all groups without a cached result.
  *
- * Owner: GroupProgress owns one instance for each topic.
- * Bound: The cache holds at most one entry for each group in the latest call of `of`.
+ * `GroupProgress` owns one instance for each topic. The cache holds at most one entry for each group in the latest call
+ * of `of`.
  */
 import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
 import type { Share } from "@meshwork/protocol";
@@ -69,8 +69,8 @@ export class OldestEvents {
 
   /**
    * Reads the log and caches the oldest unfinished event of each group. Returns the groups that still have no result.
-   * After it has found some results, the search stops if a new search for the remaining groups could skip part of the
-   * log.
+   * Once some groups have a result, the search may stop early. It does so if a new search for the remaining groups
+   * could skip part of the log.
    */
   async #search(log: Log, groups: readonly Unfinished[]) {
     let remaining = groups;

@@ -1,4 +1,7 @@
-/** This FIFO queue exists because `shift` is slow on a long array, and a `Set` keeps the holes of deleted items. */
+/**
+ * A FIFO queue. The built-in types are too slow for this: `shift` moves all items of a long array, and a `Set` iterator
+ * has to skip deleted entries.
+ */
 export class Queue<T> {
   #items: (T | undefined)[] = [];
   #next = 0;

@@ -6,8 +6,8 @@
  * would make the group seem idle. Eviction does not affect leaders and readers, because they load their records from
  * the disk.
  *
- * Owner: GroupProgress, which ends it with `close`. Bounds: half of each writer's share of the pool `stored`, and
- * `MAX_DELETED` deletions.
+ * `GroupProgress` owns the cache and ends it with `close`. A writer's records may use half of that writer's share of
+ * the pool `stored`. The cache remembers at most `MAX_DELETED` deletions.
  */
 import { memoryOf, type PositionGate } from "@meshwork/log";
 import { type Hold, peerUser, type Share, type Shares } from "@meshwork/protocol";
@@ -16,7 +16,8 @@ import { type GroupRecord, GroupRecords, recordKeyOf } from "../state/records.js
 import type { ReadEvent } from "../topics/reading/read-event.js";
 
 /**
- * The most deletions that the cache remembers. It needs them because a record from before a deletion can arrive late.
+ * The cache remembers at most this many deleted keys. It remembers them so that an old record that arrives late does
+ * not bring a deleted key back.
  */
 export const MAX_DELETED = 5_000;
 /**
@@ -32,7 +33,10 @@ const SMALL_INCREMENT_BYTES = 1024;
 /** These sizes are estimates for a key, an empty position, and a row of a record without its strings. */
 const BYTES = { key: 600, position: 700, row: 150 } as const;
 
-/** Counts the cached records of all topics by their writer. A writer is removed with its last record. */
+/**
+ * Tracks how many bytes of cached records each writer has, across all topics. A writer's entry is removed with its last
+ * record.
+ */
 export class RecordAccounts {
   readonly #shares: Shares;
   readonly #writers = new Map<string, { readonly hold: Hold; bytes: number }>();

@@ -136,8 +136,8 @@ export class TopicSource implements GroupSource {
   async *readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncGenerator<LeaderJob> {
     const { topics, key, group, share } = this.#options;
     const requests = new GroupRecords(await topics.at(failedTopicOf(key, group)).gateOfRecords());
-    // Every group scans the records of all groups here, which can take much memory. So this read waits for free memory,
-    // unlike the reads of jobs in `#events`.
+    // To find its retry requests, each group scans the records of all groups, which can take much memory. So this read
+    // waits for free memory, unlike the reads of jobs in `#events`.
     const query = { key: recordKey("again", group), live: true, includeExpired: true, signal, share };
     for await (const event of topics.readings.events(groupsTopicOf(key), query)) {
       requests.add(event);
@@ -166,7 +166,10 @@ export class TopicSource implements GroupSource {
     }
   }
 
-  /** Whether a keeper wrote the dead letter. Any writer may have appended to that topic before the group existed. */
+  /**
+   * Whether a keeper wrote the dead letter. The check is needed because any writer may have appended to the dead-letter
+   * topic before the group existed.
+   */
   #isByKeeper({ from }: ReadEvent): boolean {
     const { topics, key } = this.#options;
     const keepers = topics.rights.pastKeepersOf(key);

@@ -84,7 +84,8 @@ export async function appendAll(
     } else await addStream(topics, events, { window, add, flush });
   } catch (error) {
     flush();
-    // If an earlier event could not be stored, the program has to learn of that error instead.
+    // Wait for the pending writes. If an earlier event could not be stored, this call throws that earlier error
+    // instead.
     await window.end();
     throw window.withCount(error);
   }
@@ -117,7 +118,7 @@ async function addStream(topics: Topics, events: AsyncIterable<unknown>, { windo
       if (window.isFull) await window.room();
     }
   };
-  // A closing node still stores the events that reach the log before this listener returns.
+  // Flush synchronously. A closing node stores only the events that reach the log before this listener returns.
   end.signal.addEventListener("abort", () => {
     hasEnded = true;
     flushNow();
@@ -140,7 +141,7 @@ function isMany(events: unknown): events is Many {
   return Symbol.iterator in events || Symbol.asyncIterator in events;
 }
 
-/** Counts the events that are on their way to the disk. Owner: one call. */
+/** Counts the events of one `appendAll` call that are not stored yet, so that the call can apply back-pressure. */
 class Window implements Series {
   /** The first failure. From then on, the log writes no further event of this call. */
   error: unknown;

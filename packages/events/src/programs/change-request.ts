@@ -64,7 +64,8 @@ export async function changeConsumer(
     }
   }
   if (refusal !== undefined) throw refusal;
-  // The topic has no rule, or its keepers run an earlier version.
+  // No keeper has applied the change, because the topic has no rule or its keepers run an earlier version. So this node
+  // writes the record itself.
   return apply(node, target, change);
 }
 

@@ -4,7 +4,7 @@
  *
  * If no keeper is reachable, a live reader waits indefinitely, both to load its cursor and to store it.
  *
- * Owner: the program's loop. Bound: one cursor.
+ * Each read holds one cursor, for as long as the program iterates.
  */
 import { Position } from "@meshwork/log";
 import { groupsTopicOf, MeshError } from "@meshwork/protocol";
@@ -37,7 +37,7 @@ const LAST_WRITE_MS = 2_000;
  * starts with the events whose timestamp follows the call to `read`.
  */
 const PROMPT_MS = 1_000;
-/** These errors end even a live reader, because no keeper's return would fix them. */
+/** These errors end even a live reader, because waiting for a keeper would not fix them. */
 const LASTING_CODES = ["MESH_E_NOT_ADMITTED", "MESH_E_DATA_DIR", "MESH_E_TOPIC_FULL", "MESH_E_UNPROVEN_EVENTS"];
 
 interface NamedRead {
@@ -106,7 +106,8 @@ async function* batchesOf(
     forgetSignal();
     forgetNode();
     await opened?.store.finish();
-    // A confirmation may still be waiting for a keeper, and the end of the loop must not wait for it.
+    // A confirmation may still be waiting for a keeper. Finish the store again after that confirmation, in the
+    // background, so that the program's loop can end now.
     void opened?.cursor.idle().then(() => opened?.store.finish());
   }
 }
@@ -151,13 +152,13 @@ async function openCursor(read: NamedRead): Promise<Opened> {
   // If the program has stopped iterating, the reads above may have ended early without an error, so do not use their
   // results.
   signal.throwIfAborted();
-  // Store the starting position now. If the program exits before its first event, it then still receives the events
-  // that arrive before its restart.
+  // Store the starting position now. Otherwise a program that exits before its first event would restart at the topic's
+  // new end, and miss the events in between.
   await cursor.confirm(end);
   return { cursor, store };
 }
 
-/** Resolves with the events that a new reader with `last: 0` leaves out. */
+/** Resolves with the topic's position at the time of the call to `read`. A new reader with `last: 0` starts there. */
 async function endAtCall({ topics, topic, calledAtMs }: NamedRead, query: ReadQuery): Promise<Position> {
   let end = new Position();
   for await (const events of topic.read({ ...query, last: 1 })) end = events.at(-1)!.reached;

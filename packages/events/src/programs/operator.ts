@@ -1,6 +1,6 @@
 /**
- * Implements what `mesh topics` does with a group or named reader. It writes their records through the ordinary API for
- * programs.
+ * Implements the actions of `mesh topics` on groups and named readers: retry, discard, forget and rewind. Each action
+ * writes a state record through the ordinary API for programs.
  */
 
 import { Position, positionToText, writerOf } from "@meshwork/log";
@@ -14,8 +14,8 @@ import type { ReadEvent } from "../topics/reading/read-event.js";
 import { INCLUDE_EXPIRED } from "./read.js";
 
 /**
- * An internal option that marks a table change as a group's record rather than a program's event. The symbol is global,
- * because a command has its own copy of this module.
+ * An internal option that marks a table change as a group's record rather than a program's event. It uses `Symbol.for`,
+ * because the command-line tool loads its own copy of this module.
  */
 export const AS_OPERATOR: unique symbol = Symbol.for("meshwork.asOperator");
 /**
@@ -87,12 +87,13 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     const first = await firstOf({ since: sinceMs });
     const done = (first ?? last)?.reached ?? new Position();
     first?.removeFrom(done);
-    // Merge all records, because the newest one may be a late confirmation that is unaware of the last rewind or
-    // deletion.
+    // Merge all records instead of using the newest. The newest record may come from a reader or leader that had not
+    // seen the last rewind or deletion yet.
     const [sum, key] = [await records.sum(kind), recordKey(kind, change.group)];
     const { begunMs, rewinds = 0, again = new Position() } = sum.get(key) ?? {};
     const deletedMs = sum.deletedAtMs(key);
-    // Discard the dead letters of events that the rewind runs again, so that a later `--retry` does not run them twice.
+    // After the rewind, the group runs some of its failed events again. Discard their dead letters, or a later
+    // `--retry` would run those events once more.
     if (kind === "group")
       await records.forEachFailed((event) => {
         if (lacks(done, event.headers[FAILED_HEADER.id])) event.addTo(again);

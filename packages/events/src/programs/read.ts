@@ -13,10 +13,13 @@ import { checkedSignal } from "../values/user-values.js";
 
 const OPTIONS = ["mesh", "after", "last", "since", "live", "from", "looks", "key", "timeoutMs", "signal"];
 
-/** Commands set this option of `read` if they need the position after an event that has expired. */
+/**
+ * An internal option that makes `read` return expired events too. Commands set it when they need the position of an
+ * event that may have expired.
+ */
 export const INCLUDE_EXPIRED: unique symbol = Symbol("includeExpired");
 
-/** Describes a program beside this node, such as an HTTP client, for which the node reads. */
+/** Describes a client, such as an HTTP client, on whose behalf the node reads. */
 export interface ReadClient extends Tracking {
   /** The client passes the same object each time that it resumes, so that the log finds its offset at once. */
   readonly offset?: ReadOffset | undefined;
@@ -26,7 +29,10 @@ export interface ReadClient extends Tracking {
   readonly after?: Position | undefined;
 }
 
-/** Starts a read. An invalid argument fails the first step of the loop, where programs handle all errors of a read. */
+/**
+ * Starts a read. If an argument is invalid, the iterator's first `next` rejects, so that programs can handle all errors
+ * of a read around their loop.
+ */
 export function readTopic(
   topics: Topics,
   name: string,

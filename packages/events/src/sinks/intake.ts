@@ -2,8 +2,8 @@
  * Reads a topic ahead of a sink, and buffers the events until the target database has stored them. Keepers count these
  * events as the sink's lag.
  *
- * Owner: a Sink, which replaces it when the database has an unexpected position. Bound: two full batches, and two
- * chunks of the read.
+ * A `Sink` owns the intake, and replaces it when the database has an unexpected position. The intake buffers at most
+ * two full batches, and two chunks of the read.
  */
 import type { Clock, Position } from "@meshwork/log";
 import { sleep } from "../timers.js";
@@ -35,7 +35,7 @@ export class Intake {
   #onRoom = (): void => {};
   #onChange = (): void => {};
 
-  /** Keepers list the reader as `name`. */
+  /** `name` is the name under which keepers list the sink among the topic's readers. */
   constructor(topic: Topic, clock: Clock, name: string, after: string) {
     this.#topic = topic;
     this.#clock = clock;

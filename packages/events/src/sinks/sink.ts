@@ -1,14 +1,15 @@
 /**
  * Copies a topic into a target such as a database, each event exactly once. The sink stores nothing itself.
  *
- * 1. The target stores events together with their position, and only if its position is the one that the sink expects.
+ * 1. The target stores events and their position in one transaction. It refuses the events if its stored position
+ *    differs from the position that the sink expects.
  * 2. The sink asks for the target's position after each failure or refused batch, and regularly while it is idle.
  * 3. If that position is not the expected one, the sink reads the topic again from there.
  * 4. If another sink has moved the position forward, this sink goes on standby. It takes over again if the same events
  *    stay unstored from one check to the next. This rule only saves work: rule 1 alone prevents duplicates.
  * 5. The read stays open while the target fails, so that keepers see the lag grow.
  *
- * Owner: the caller of `run`. Bounds: one Intake and one TargetLink.
+ * The caller of `run` owns the sink. A sink has one `Intake`, which buffers events, and one `TargetLink`.
  *
  * @module @meshwork/events/sink
  */
@@ -30,7 +31,10 @@ const [FIRST_RETRY_MS, MAX_RETRY_MS] = [250, 10_000];
  * raises the alert M024.
  */
 const UNKNOWN_MS = 300_000;
-/** A sink that receives no history checks for the cause at this interval. Each check can download some events twice. */
+/**
+ * If a sink is catching up but receives no events, it checks for the cause at this interval. The interval is long
+ * because each check can download events a second time.
+ */
 const EXPLAIN_MS = 60_000;
 
 /** What a sink reports about its progress. `events` is the number of events that the target has stored. */
@@ -61,7 +65,8 @@ export class Sink {
   #intake: Intake | undefined;
   #expected: Checkpoint | undefined;
   /**
-   * The end position of the last batch that the database may or may not have committed, because its reply is missing.
+   * The position after the last batch, while the database has not replied to that batch. Until then, the sink does not
+   * know whether the batch is committed.
    */
   #inDoubt: string | undefined;
   #isSpare = false;
@@ -187,7 +192,8 @@ export class Sink {
     const [from, events] = [this.#expected!, intake.nextBatch()];
     const to = { position: events.at(-1)!.position, events: from.events + events.length };
     const isRetry = to.position === this.#inDoubt;
-    // Report missed events before storing, because the answer to a committed batch can be lost.
+    // Report missed events before storing the batch. If the database commits the batch but its reply is lost, the sink
+    // never sees these events again.
     const missed = events.reduce((sum, event) => sum + event.missed, 0);
     if (missed > 0 && !isRetry) report({ kind: "missed", missed });
     this.#inDoubt = to.position;

@@ -2,7 +2,7 @@
  * A sink's connection to its target. Each call has a deadline, because a half-open connection reports no error. After
  * any failure, the next call connects again.
  *
- * Owner: a Sink. Bound: one connection.
+ * A `Sink` owns this class, which has at most one connection open.
  */
 import type { Clock } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";

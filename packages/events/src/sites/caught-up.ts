@@ -4,7 +4,7 @@
  * stays listed for some seconds. The state is not persisted, because other keepers may receive events while this keeper
  * is offline.
  *
- * Owner: RosterKeeper. Bound: one entry for each site of the roster, and `MAX_RUNNING` positions.
+ * `RosterKeeper` owns this class. It holds at most one entry for each site of the roster, and `MAX_RUNNING` positions.
  */
 import { SITES_TOPIC } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
@@ -43,7 +43,10 @@ export class CaughtUp {
     return this.#byId.get(id)?.state === "caught-up";
   }
 
-  /** Call this when another keeper has returned, because it may have taken events while it was away. */
+  /**
+   * Call this when another keeper has reconnected, because writers may have pushed events to it while it was
+   * unreachable.
+   */
   forget(id: string): void {
     this.#byId.delete(id);
   }
@@ -72,8 +75,8 @@ export class CaughtUp {
   }
 
   /**
-   * Checks that this keeper has the other keeper's events in the topics that both keep. The roster is always compared
-   * too, so that at least one request is sent and a dead keeper cannot pass.
+   * Checks that this keeper has the other keeper's events in the topics that both keep. The roster's topic is always
+   * compared too. Otherwise a dead keeper with no topic in common would pass the check without being asked.
    */
   async #compare(id: string): Promise<boolean> {
     const { host, replicas, rights, keepers, realms } = this.#topics;

@@ -1,4 +1,7 @@
-/** Applies requested changes to the roster: it adds, labels or retires a site, or sets what is expected of it. */
+/**
+ * Applies requested changes to the roster. A change adds, labels or retires a site, or sets the site's allowed offline
+ * time and the topics that it writes.
+ */
 import { writerOf } from "@meshwork/log";
 import { MeshError, SITE_LIMITS } from "@meshwork/protocol";
 import type { Expectation, ExpectationChange, Site } from "../api/site-types.js";
@@ -9,7 +12,7 @@ import type { SiteChange } from "./requests.js";
 const MIN_ID_DIGITS = 4;
 const NAMED_MATCHES = 5;
 
-/** `sites` are all sites of the roster. */
+/** Applies one change, and resolves with the updated site or expectation. `sites` lists all sites of the roster. */
 export async function applyChange(
   parts: RosterParts,
   sites: readonly Site[],

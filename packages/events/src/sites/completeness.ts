@@ -13,7 +13,10 @@ import { isTemporary, type Witness } from "./witness.js";
 
 /** How long one request waits for the writers' answers. The next request asks the remaining writers. */
 const WRITERS_MS = 7_000;
-/** How long the keeper waits for events in flight. A busy writer always has some when it answers. */
+/**
+ * How long the keeper waits for events that a writer has reported but that have not arrived yet. A busy writer always
+ * has events in transit.
+ */
 const ON_THE_WAY_MS = 300;
 const MAX_MISSING = 1_000;
 /** The keeper checks this many writers before it yields the CPU to other peers and clients. */
@@ -31,7 +34,7 @@ export interface RosterParts {
 
 /** The information that the keeper collects before it decides which writers are complete. */
 interface Survey {
-  /** Some keeper has events of these writers. */
+  /** The writers whose events are stored on at least one keeper. */
   readonly withEvents: Set<string>;
   /** These running keepers have not answered, so they may know of further writers. */
   readonly silentKeepers: ReadonlySet<string>;
@@ -63,7 +66,7 @@ export async function completenessOf(parts: RosterParts, asked: Asked, share: Sh
   }
 }
 
-/** Reads what the other keepers of the roster know, and returns the ids of those that have not answered. */
+/** Reads the roster's records from its other keepers, and returns the ids of the keepers that have not answered. */
 async function readRoster({ topics, store }: RosterParts): Promise<string[]> {
   const [isCurrent, { silent }] = await Promise.all([store.readMesh(), positionsOfOthers(topics, SITES_TOPIC)]);
   if (isCurrent || silent.length > 0) return isCurrent ? [] : silent;

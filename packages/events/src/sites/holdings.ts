@@ -8,7 +8,10 @@ import { fieldsIn } from "./records.js";
 
 const ANSWER_MS = 2_000;
 
-/** Returns the position of one keeper: this node if it keeps the topic. Returns undefined if no keeper answers. */
+/**
+ * Returns this node's position if it keeps the topic, and otherwise the position of the keeper with the most events.
+ * Returns undefined if no keeper answers.
+ */
 export async function storedEventsOf(topics: Topics, topic: string): Promise<Position | undefined> {
   const key = topics.realms.keyOf(topic);
   if (topics.rights.isKeeper(key)) return topics.at(key).position();

@@ -9,9 +9,9 @@ import type { Topics } from "../topics/topics.js";
 import { fieldsIn, isTime, MAX_END_CHARS } from "./records.js";
 
 /**
- * Nodes of earlier versions do not report their time, so their watermark is set this long before the request. The
- * margin is needed because their answer omits events that are still being written, although those events already have a
- * timestamp.
+ * Nodes of earlier versions do not report their time, so their watermark is set this long before the request. Their
+ * answer omits events that already have a timestamp but are still being written. The margin keeps the watermark before
+ * those timestamps.
  */
 const RUNNING_WRITE_MS = 1_000;
 

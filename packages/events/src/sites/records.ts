@@ -8,8 +8,10 @@
  * | `witness/<witness>` | `Heartbeat` |
  * | `label/<site>` | `{ label }`, which is empty after a removal |
  * | `retired/<site>` | `{ atMs }` |
- * | `expect/<site>/<field>`, `type/<type>/<field>` | one field of an `Expectation`, so that two keepers can change one each |
+ * | `expect/<site>/<field>`, `type/<type>/<field>` | one field of an `Expectation` |
  * | `mark/<site>/<topic>` | `Watermark` |
+ *
+ * Each field of an `Expectation` has its own key, so that concurrent changes to different fields do not conflict.
  */
 import { writerOf } from "@meshwork/log";
 import { isNodeId, isNodeType, isOperationName, isSiteLabel, RECORD_LIMITS, SITE_LIMITS } from "@meshwork/protocol";
@@ -20,7 +22,7 @@ export interface Contact {
   readonly id: string;
   readonly type: string;
   readonly version?: string | undefined;
-  /** The label that the node suggests. */
+  /** The label that the site's node announces for itself. */
   readonly label?: string | undefined;
   /** The topics that the node keeps. */
   readonly keeps?: readonly string[] | undefined;
@@ -39,7 +41,7 @@ export interface Heartbeat {
   readonly atMs: number;
 }
 
-/** A writer's answer to the question where its log ends. */
+/** A writer's report of where its log ended at a given time. */
 export interface Watermark {
   /** All events that the writer has appended before this time are in `end`. */
   readonly untilMs: number;

@@ -2,7 +2,7 @@
  * Maintains the roster on a keeper of `mesh.sites`: it records which members it sees, collects watermarks, and answers
  * requests. A failed write, for example on a full disk, is retried at a later tick.
  *
- * Owner: SiteService, which ends it with `close`.
+ * `SiteService` owns this class, and ends it by aborting the signal that it passes to `open`.
  */
 
 import { writerOf } from "@meshwork/log";
@@ -47,7 +47,7 @@ export class RosterKeeper {
   #isTicking = false;
   #ticks = 0;
 
-  /** The keeper ends when the signal aborts. */
+  /** Loads the roster from disk and starts the `RosterKeeper`, which runs until the signal aborts. */
   static async open(topics: Topics, signal: AbortSignal): Promise<RosterKeeper> {
     const store = new RosterStore(topics.get(SITES_TOPIC), topics.host, signal);
     await store.readDisk();
@@ -119,7 +119,7 @@ export class RosterKeeper {
       }
       await watermarks.settleAll();
     } catch {
-      // The store reports a write that fails, and a later tick repeats the write.
+      // Ignore the error. `RosterStore` has already reported a failed write, and a later tick retries it.
     } finally {
       this.#isTicking = false;
     }
@@ -181,8 +181,8 @@ export class RosterKeeper {
       const key = rest[taken]!;
       const type = key.slice(TYPE_PREFIX.length);
       const entry = key.startsWith(TYPE_PREFIX) ? { type, ...store.roster.types.get(type) } : witness.viewOf(key)?.site;
-      // The site list is returned in pages of limited size. Count a key towards that size even if it has no site, so
-      // that one page cannot take arbitrarily many lookups.
+      // Count a key towards the page's size limit even if the key has no site. Otherwise building one page could take
+      // arbitrarily many lookups.
       bytes += Buffer.byteLength(JSON.stringify(entry ?? key));
       if (entry === undefined) continue;
       if ("id" in entry) sites.push(entry);

@@ -1,4 +1,4 @@
-/** Reads the topic `mesh.sites` into a `Roster`, and appends records to it. Owner: RosterKeeper. */
+/** Reads the topic `mesh.sites` into a `Roster`, and appends records to it. `RosterKeeper` owns the store. */
 import { Position } from "@meshwork/log";
 import { encodeEvent, MeshError, nextChangeTime } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
@@ -42,7 +42,10 @@ export class RosterStore {
     }
   }
 
-  /** Several reads may run at once, because a record that arrives twice changes nothing. */
+  /**
+   * Applies the unread records to the roster. Several calls may run at once, because applying a record twice changes
+   * nothing.
+   */
   async #readOn(query: ReadQuery): Promise<void> {
     for await (const events of this.#topic.read({ ...query, after: this.#read, signal: this.#signal })) {
       for (const event of events) {

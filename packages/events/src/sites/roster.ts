@@ -1,7 +1,7 @@
 /**
  * Holds the newest record of each key of `mesh.sites`, arranged by site.
  *
- * Owner: RosterStore. Bound: `SITE_LIMITS.bytes`, beyond which records with new keys are left out.
+ * `RosterStore` owns the roster. Once the roster has reached `SITE_LIMITS.bytes`, it ignores records with new keys.
  */
 import { type ChangeStamp, isLaterChange, MAX_TIME_MS, SITE_LIMITS } from "@meshwork/protocol";
 import type { Expectation } from "../api/site-types.js";
@@ -24,7 +24,7 @@ export class Roster {
   readonly sites = new Map<string, SiteRecords>();
   readonly types = new Map<string, Expectation>();
   readonly heartbeats = new Map<string, Heartbeat>();
-  /** Some site has a watermark in each of these topics. */
+  /** The topics in which at least one site has a watermark. */
   readonly markedTopics = new Set<string>();
   readonly #stamps = new Map<string, ChangeStamp & { readonly bytes: number }>();
   #bytes = 0;
@@ -49,8 +49,8 @@ export class Roster {
   }
 
   /**
-   * Stores the record if it is newer than the known record of its key. Records are compared as compaction compares
-   * them.
+   * Stores the record if it is newer than the known record of its key. "Newer" follows the same order that compaction
+   * uses.
    */
   apply(key: string, record: RosterRecord, { changedAtMs, id }: ChangeStamp, bodyBytes: number): void {
     const known = this.#stamps.get(key);

@@ -1,9 +1,9 @@
 /**
- * Collects watermarks in advance, because a site may be offline when a program asks whether a topic is complete. A site
- * is asked after it has returned, and after each full hour for the topics that it is declared to write. A site that
- * stops sends its last watermarks unasked.
+ * Collects watermarks in advance, because a site may be offline when a program asks whether a topic is complete. The
+ * keeper asks a site when the site reconnects. At the start of each hour, it also asks about the topics that the site
+ * is declared to write. A stopping site sends its last watermarks without being asked.
  *
- * Owner: RosterKeeper. Bound: two entries for each site of the roster.
+ * `RosterKeeper` owns this class, which holds at most two entries for each site of the roster.
  */
 
 import { memoryOf, writerOf } from "@meshwork/log";
@@ -18,8 +18,8 @@ import { MIN_CHANGE_GAP_MS } from "./witness.js";
 
 const HOUR_MS = 3_600_000;
 /**
- * For this long after each full hour, the keeper retries sites that have no watermark for that hour yet, because of a
- * slow clock or a failure.
+ * For this long after the start of each hour, the keeper keeps asking the sites that have no watermark for that hour.
+ * The first query may have failed, or the site's clock may be behind.
  */
 const HOURLY_TRIES_MS = 15 * 60_000;
 /**
@@ -88,8 +88,8 @@ export class Rounds {
     for (const id of due.filter((each) => members.byId(each) !== undefined && isAsker(each))) {
       this.#askedAtMs.set(id, clock.nowMs());
       const expected = this.#topicsOf(id);
-      // Ask the site about the topics that expect its events, and about the topics with watermarks that this node does
-      // not keep. Without a topic's log, this node cannot see whether the site writes to that topic.
+      // Ask the site about the topics that it is known to write. Also ask about topics that have watermarks but are
+      // kept only by other nodes. Without a topic's log, this node cannot see whether the site writes to that topic.
       const others = [...store.roster.markedTopics].filter((topic) => !topics.kept.has(topics.realms.keyOf(topic)));
       for (const topic of [...new Set([...expected, ...others.filter((each) => this.#hasKeeper(each))])].slice(
         0,
@@ -140,8 +140,8 @@ export class Rounds {
     for (const topic of [...known, ...further.slice(0, room)]) {
       await share.turn();
       const stored = await storedEventsOf(topics, topic).catch(() => undefined);
-      // Stop if the caller has disconnected, because each topic whose keepers do not answer takes seconds. The periodic
-      // tick processes the watermarks received so far.
+      // Stop if the caller has disconnected, because each further topic could take seconds if its keepers do not
+      // answer. The periodic tick processes the watermarks received so far.
       if (stored === undefined && share.isClosed) return;
       if (stored === undefined) continue;
       // A site could report arbitrary topics, so an unexpected topic is accepted only if a keeper has events of the
@@ -156,8 +156,8 @@ export class Rounds {
   }
 
   /**
-   * Returns the topics that expect events from a site. Topics without a keeper are left out, because they cannot have
-   * watermarks.
+   * Returns the topics that a site has written or is declared to write. Topics without a keeper are left out, because
+   * they cannot have watermarks.
    */
   #topicsOf(id: string): string[] {
     const { topics, store } = this.#parts;

@@ -2,7 +2,7 @@
  * Runs a `RosterKeeper` if this node may keep `mesh.sites`, and checks the rights of the peers that send requests about
  * the roster.
  *
- * Owner: Events, which ends it with `stop` and `close`.
+ * `Events` owns this service, and ends it with `stop` and `close`.
  */
 import { setMaxListeners } from "node:events";
 import { MeshError, SITES_TOPIC } from "@meshwork/protocol";

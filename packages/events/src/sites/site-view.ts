@@ -10,7 +10,10 @@ import type { Roster } from "./roster.js";
  */
 const DEFAULT_EXPECT_MS = 86_400_000;
 
-/** The live knowledge of this keeper, which supplements the stored records when a `Site` is built. */
+/**
+ * The keeper's current in-memory view of the mesh. `viewOf` combines this view with the stored records to build a
+ * `Site`.
+ */
 export interface Viewpoint {
   readonly mesh: string;
   /** The key under which this keeper writes its records as a witness: the first 16 digits of its id. */
@@ -41,7 +44,8 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   // Prefer records of actual connections to invitations. An invitation shows neither the node's version, nor whether
   // the node stopped or vanished.
   const visits = contacts.filter(({ state }) => state !== "invited");
-  // Avoid contacts dated in the future. They come from a wrong clock, and would hide that the site is silent.
+  // Prefer contacts that are not dated in the future. A future date comes from a wrong clock, and would hide that the
+  // site is silent.
   const past = visits.filter(({ lastMs }) => lastMs <= viewpoint.nowMs + MAX_AHEAD_MS);
   const latest = (past.length > 0 ? past : visits.length > 0 ? visits : contacts).sort(
     (one, other) => other.lastMs - one.lastMs,

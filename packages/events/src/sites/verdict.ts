@@ -1,4 +1,7 @@
-/** Decides whether one writer is expected in a topic, and whether it is complete. */
+/**
+ * Decides whether a topic's completeness check has to wait for one writer, and whether that writer has delivered all
+ * its events.
+ */
 
 import type { Position } from "@meshwork/log";
 import type { MissingWriter } from "../api/site-types.js";
@@ -8,7 +11,8 @@ import type { SiteView } from "./site-view.js";
 import type { Heard } from "./watermarks.js";
 
 /**
- * A writer's clock is reported as behind only from this difference on. A smaller difference causes no noticeable wait.
+ * A writer's clock is reported as behind only if it lags by at least this much. A smaller lag causes no noticeable
+ * wait.
  */
 const NAMED_SKEW_MS = 2_000;
 
@@ -18,7 +22,7 @@ export interface Asked {
   readonly acceptStopped: boolean;
 }
 
-/** All that a keeper knows of one writer. */
+/** The facts from which a keeper decides whether one writer has delivered all its events. */
 export interface WriterFacts {
   readonly site: string;
   /** The writer's site in the roster. Undefined if no witness has seen the writer. */

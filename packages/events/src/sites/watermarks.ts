@@ -11,8 +11,9 @@
  * 5. Most members have no events in most topics. Only the time of such an empty answer is needed, so it is cached
  *    separately and for longer.
  *
- * Owner: RosterKeeper. Bounds: the answers of `MAX_WRITERS` pairs of a topic and a site, `MAX_EMPTY` times of empty
- * answers, and `PARALLEL` queries. Each running request has at most `PARALLEL` queries in the queue.
+ * `RosterKeeper` owns this class. It remembers the answers for at most `MAX_WRITERS` pairs of a topic and a site, and
+ * at most `MAX_EMPTY` empty answers. At most `PARALLEL` queries run at a time, and each completeness request can queue
+ * `PARALLEL` more.
  */
 
 import { setMaxListeners } from "node:events";
@@ -26,7 +27,10 @@ import { MAX_AHEAD_MS, type RosterRecord, type Watermark } from "./records.js";
 import type { RosterStore } from "./roster-store.js";
 
 const MAX_WRITERS = 50_000;
-/** The most "no events" answers that are remembered. This is enough for 3,000 members and 100 topics. */
+/**
+ * The keeper remembers at most this many answers in which a member reported having no events in a topic. That is enough
+ * for 3,000 members and 100 topics.
+ */
 const MAX_EMPTY = 300_000;
 const PARALLEL = 128;
 /** The minimum time between two watermark queries to one writer about one topic, however many programs are waiting. */
@@ -34,8 +38,8 @@ const MIN_GAP_MS = 1_000;
 /** The retry delay after a watermark query has failed, or the writer's version does not support it. */
 const RETRY_MS = 10_000;
 /**
- * A writer whose clock is behind is asked again when its clock should have reached the wanted time, and at least this
- * often.
+ * If a writer's clock is behind, the keeper asks again when that clock should have reached the requested time. It waits
+ * at most this long.
  */
 const SLOW_CLOCK_MS = 60_000;
 /** `ask` gives up if it would have to wait longer than this before the writer may be asked again. */
@@ -56,8 +60,8 @@ export interface Answer extends LogEnd {
   /** The writer has shut down after this answer. */
   readonly isLast?: boolean;
   /**
-   * The memory reservation for an unrequested answer. It is charged to the writer until the events up to `end` have
-   * arrived.
+   * The memory reservation for a log end that a stopping writer has sent unasked. The memory is charged to the writer
+   * until the events up to `end` have arrived.
    */
   readonly hold?: Hold;
 }
@@ -164,8 +168,8 @@ export class Watermarks {
   }
 
   /**
-   * Whether the query is unnecessary: the writer has a watermark after `untilMs`, or is not expected and has reported
-   * no events up to then.
+   * Whether the query is unnecessary. That is the case if the member has a watermark after `untilMs`. For a member that
+   * is not a known writer, a report of no events up to that time is enough.
    */
   isAnswered({ id, topic, isExpected }: Question, untilMs: number): boolean {
     const markMs = this.markOf(writerOf(id), topic)?.untilMs ?? 0;
@@ -173,8 +177,9 @@ export class Watermarks {
   }
 
   /**
-   * Asks a writer where its log ends, to obtain a watermark after `untilMs`. Does nothing if such an answer exists, or
-   * if the rate limit forbids asking soon. Never rejects. Call `settle` afterwards.
+   * Asks a writer where its log ends, to obtain a watermark after `untilMs`. Does nothing if the writer's last answer
+   * already covers that time, or if the rate limit would delay the query by more than `PATIENCE_MS`. Never rejects.
+   * Call `settle` afterwards.
    */
   async ask(question: Question, untilMs: number, signal?: AbortSignal): Promise<void> {
     if (this.isAnswered(question, untilMs)) return;

@@ -7,7 +7,7 @@
  * 3. A heartbeat certifies that all sites stored as present were still connected at the heartbeat's time. A heartbeat
  *    is therefore never dated after a departure that has not been stored yet.
  *
- * Owner: RosterKeeper. Bound: one unstored contact for each site of the roster.
+ * `RosterKeeper` owns the witness, which holds at most one unsaved `Contact` for each site of the roster.
  */
 import { writerOf } from "@meshwork/log";
 import {
@@ -24,7 +24,7 @@ import type { RosterStore } from "./roster-store.js";
 import { type SiteView, suggestedLabel, type Viewpoint, viewOf } from "./site-view.js";
 
 export const MIN_CHANGE_GAP_MS = 15 * 60_000;
-/** A site that has lost all its keepers needs up to this time to find one that has started again. */
+/** After a site has lost contact with all keepers, it needs up to this long to find a restarted keeper. */
 const FIND_AGAIN_MS = 15 * 60_000;
 /** The time that sites get to reconnect after this keeper has started. In a test on one machine they needed 10 s. */
 const RECONNECT_MS = 30_000;
@@ -184,8 +184,8 @@ export class Witness {
     const keeps = record.keeps?.length ? record.keeps : undefined;
     const isLeaf = this.#host.members.homeOf?.(id) !== undefined || undefined;
     const retiredMs = this.#retiredMsOf(site);
-    // A site can leave and be retired while this keeper is offline, so that this keeper's record still says "present".
-    // When such a site is seen again, record a new arrival, which ends the retirement.
+    // A site can leave and be retired while this keeper is offline. This keeper's record then still says "present". If
+    // the site appears again, record a new arrival, which ends the retirement.
     const stays = known?.state === "present" && (this.#seen.has(site) || retiredMs < known.cameMs);
     const isSame =
       stays &&
@@ -194,8 +194,8 @@ export class Witness {
       known.label === label &&
       known.isLeaf === isLeaf &&
       `${known.keeps}` === `${keeps}`;
-    // If the site was retired, date its return after its retirement. The time of the retirement may come from a clock
-    // that is ahead.
+    // If the site was retired, date its return after its retirement. `nowMs` may be too early, because the keeper that
+    // retired the site may have a fast clock.
     const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
     const times = { firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
     if (isSame || this.#note(site, { id, type, version, label, keeps, isLeaf, state: "present", ...times }))
@@ -302,8 +302,8 @@ export class Witness {
   }
 
   /**
-   * Marks the sites that left while this keeper was offline, using the keeper's last heartbeat as the time they were
-   * last seen. Also corrects times that were recorded while the keeper's clock was ahead.
+   * Marks the sites that left while this keeper was offline. Their last contact is set to the keeper's last heartbeat.
+   * This method also corrects times that were recorded while the keeper's clock was ahead.
    */
   #noteAbsent(): void {
     const nowMs = this.#nowMs();

@@ -1,4 +1,7 @@
-/** The files of tables and cursors consist of lines with a checksum and JSON, so that damage cannot go unnoticed. */
+/**
+ * Encodes and verifies the lines in the files of tables and cursors. Each line has a checksum followed by JSON, so that
+ * damage is detected.
+ */
 import { crc32 } from "node:zlib";
 
 export const checkedJson = (json: string): string => `${crc32(json).toString(16)} ${json}\n`;

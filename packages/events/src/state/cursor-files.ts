@@ -1,7 +1,7 @@
 /**
  * Stores a cursor on this node, in two small files. The first line of a file holds the whole cursor, and further lines
- * hold increments. A write adds an increment to the newer file, or replaces the older file. So a crash at any moment
- * can damage only the line that is being written.
+ * hold increments, which are the changes since the previous line. A write adds an increment to the newer file, or
+ * replaces the older file. So a crash at any moment can damage only the line that is being written.
  */
 import { createHash } from "node:crypto";
 import { type Disk, type Position, positionFromText, positionToText } from "@meshwork/log";
@@ -92,7 +92,8 @@ export class CursorFiles implements CursorStore {
 
   async save(position: Position): Promise<void> {
     const [before, now] = [this.#written, position.copy()];
-    // Clear this first, so that no increment follows a failed write, which can leave garbage at the end of the file.
+    // Clear `#written` first, so that the next write stores the whole cursor if this write fails. A failed write can
+    // leave garbage at the end of the file, so nothing may be appended there.
     this.#written = undefined;
     this.#written = (before && (await this.#addIncrement(before, now))) ?? (await this.#writeWhole(now));
   }
@@ -131,7 +132,8 @@ export class CursorFiles implements CursorStore {
     const existing = await this.#disk.open(name).catch(() => undefined);
     const file = existing ?? (await this.#disk.create(name, line));
     try {
-      // The file is not truncated, so remains of its earlier lines stay after the new line.
+      // Overwrite the start of the file without truncating it. Old lines may remain after the new line, but they are
+      // ignored because their checksum or `turn` does not match.
       await existing?.write(line, 0);
     } finally {
       await file.close();

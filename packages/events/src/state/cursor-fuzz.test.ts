@@ -66,9 +66,11 @@ test("a cursor accepts any decodable position, or refuses it with a DecodeError 
   let accepted = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = new Random(seed, "positions");
-    // Include 12, because a position switches to an index when a writer has more than eight branches.
+    // Sometimes use 12 incarnation ids, to test the index that a position builds when a writer has more than eight
+    // branches.
     const names = random.pick([2, 3, 5, 12]);
-    // A cursor can begin with any decodable position, because it loads what it has stored.
+    // Sometimes start from a random position, because a real cursor starts from whatever position it has stored
+    // earlier.
     const texts = [random.chance(0.3) ? randomText(random, names) : ""];
     const cursor = new Cursor(NO_STORE, positionFromText(texts[0]!));
     while (texts.length <= CONFIRMATIONS) {

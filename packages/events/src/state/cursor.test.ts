@@ -1,4 +1,4 @@
-/** One acceptance suite checks the rules of a cursor against both of its stores. */
+/** Runs the same tests of `Cursor` against its two stores, `RecordStore` and `CursorFiles`. */
 import { Incarnations, Position, positionToText } from "@meshwork/log";
 import { SimulatedDisk } from "@meshwork/log/testing";
 import { groupsTopicOf } from "@meshwork/protocol";

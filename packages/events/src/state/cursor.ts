@@ -5,7 +5,7 @@
  * 2. One write runs at a time. Confirmations that arrive meanwhile share the next write.
  * 3. `confirm` resolves only when its position is stored.
  *
- * Owner: the consumer. Bound: one position.
+ * Each consumer owns its cursor, which holds a single position.
  */
 import { Incarnations, Position } from "@meshwork/log";
 import { DecodeError } from "@meshwork/protocol";
@@ -23,8 +23,8 @@ export class Cursor {
   /** The confirmed events. Undefined after a reset, until the next confirmation. */
   #position: Position | undefined;
   /**
-   * Counts the resets. Saving a position only adds to the stored position, so the next write must first remove the
-   * stored cursor if there was a reset since the last write.
+   * Counts the resets, so that a write can tell whether there was a reset since the last write. In that case it first
+   * removes the stored cursor, because saving only ever adds to the stored position.
    */
   #resets = 0;
   #storedResets = 0;
@@ -52,7 +52,7 @@ export class Cursor {
    * lose already confirmed events. A client can cause that by sending an impossible sequence of incarnations.
    */
   including(confirmed: Position): Position {
-    // Give the copy its own `Incarnations`, so that a refused position cannot modify the cursor's.
+    // Give the copy its own `Incarnations`, so that a refused position cannot modify the cursor's incarnations.
     const next = this.position.rebasedOn(new Incarnations());
     next.merge(confirmed);
     if (!next.contains(this.position)) throw new DecodeError("the position contradicts earlier confirmations");

@@ -12,9 +12,9 @@ import { Position, weightOf } from "@meshwork/log";
  */
 export const MAX_PARKED_KEYS = 256;
 /**
- * Limits the total size, as measured by `weightOf`, of a group's per-key positions. Each of them is compared and merged
- * with `rest`, so it weighs at least as much as `rest`. The largest record that a leader writes has about 22,000
- * writers in its per-key positions.
+ * Limits the total size, as measured by `weightOf`, of a group's per-key positions. Each per-key position counts as at
+ * least the size of `rest`, because it has to be compared and merged with `rest`. The largest record that a leader
+ * writes has about 22,000 writers in its per-key positions.
  */
 export const MAX_PARKED_WEIGHT = 30_000;
 

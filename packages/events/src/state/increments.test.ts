@@ -156,7 +156,7 @@ test("files take increments, and a crash at any moment loses no stored one", asy
     try {
       for (let n = 0; n < 200; n++, stored++) await files.save(advance(position, n % 100));
     } catch {
-      // The disk has crashed.
+      // The simulated crash makes a write fail. The test now checks what the disk still holds.
     }
     const [found] = (await CursorFiles.loadAll(disk.crash())).cursors;
     expect([stored, stored + 1]).toContain(found!.position.count);

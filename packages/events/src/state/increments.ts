@@ -1,6 +1,6 @@
 /**
- * An increment is the part of a cursor that has changed since the last write. It holds all confirmed events of the
- * writers that have moved on, so adding it twice or too late does no harm.
+ * An increment is the part of a cursor that has changed since the last write. For each writer that has advanced, it
+ * holds all confirmed events and not only the new events. So applying an increment twice or out of order does no harm.
  */
 import { Position } from "@meshwork/log";
 import type { EventsHost } from "../host.js";
@@ -70,8 +70,9 @@ export function onlyWriters(position: Position, writers: Iterable<string>): Posi
 }
 
 /**
- * Whether all nodes that may load this node's cursors understand incremental updates. Those nodes are the keepers,
- * which lead groups and report progress, and the nodes of this node's type, to which a program can move.
+ * Whether all nodes that may load this node's cursors understand incremental updates. Keepers load cursors to lead
+ * groups and report progress. Nodes of this node's type may load them too, because the program may resume on one of
+ * those nodes.
  */
 export function othersReadIncrements({ members, self }: Pick<EventsHost, "members" | "self">): boolean {
   return members

@@ -1,12 +1,13 @@
 /**
  * Holds the newest value of each key. Tables, retained messages and MQTT sessions are built on it.
  *
- * 1. The change with the later time wins, and then the one with the higher event id. Compaction uses the same order.
+ * 1. The change with the later time wins. If the times are equal, the higher event id wins. Compaction uses the same
+ * order.
  * 2. `nextTime` is later than every time that is known for the key, whatever the clocks say.
  * 3. A deletion stays as a tombstone while there is room, so that an older change cannot bring the key back.
- * 4. The caller decides what happens at its limit. A table fails, and MQTT refuses the change.
+ * 4. The caller decides what happens when there are too many values. A table fails, and MQTT refuses the change.
  *
- * Owner: the caller. Bounds: the caller's limit for values, and `maxTombstones`.
+ * The caller must limit the number of values. `maxTombstones` limits the number of tombstones.
  */
 import { type ChangeStamp, isLaterChange, MAX_TIME_MS, nextChangeTime } from "@meshwork/protocol";
 

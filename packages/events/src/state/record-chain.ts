@@ -2,15 +2,15 @@
  * Encodes the successive states of a group or reader as a chain: a whole record, followed by increments that hold only
  * the changes.
  *
- * 1. A chain begins with a whole record. The next chain begins when `IncrementBudget` is used up, or when the workers,
- *    the keys with a separate position, or the initially skipped events change.
+ * 1. A chain begins with a whole record. The next chain begins when `IncrementBudget` is used up. It also begins after
+ *    a change to the workers, to the keys with a separate position, or to the initially skipped events.
  * 2. Each increment of a chain has its own number (`slot`) in its event key, so compaction keeps all increments.
  * 3. The next chain reuses the same keys. That is safe, because its whole record is written first and includes the
  *    overwritten increments.
  * 4. An increment omits the events that the group skipped when it began, because another leader of the group may not
  *    have skipped them.
  *
- * Owner: a RecordStore. Bound: one copy of the last state.
+ * A `RecordStore` owns the chain, which holds one copy of the last state.
  */
 import { Position } from "@meshwork/log";
 import { changedWriters, IncrementBudget, onlyWriters } from "./increments.js";

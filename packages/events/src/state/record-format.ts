@@ -1,6 +1,7 @@
 /**
- * The JSON of a group's or reader's record. Any reader of a topic can append such JSON, so the decoder checks each
- * field. Earlier versions read only `begun`, `done`, `again`, `running` and the first two elements of each member.
+ * Encodes and decodes the JSON state record of a group or named reader. Any reader of a topic can append these records,
+ * so the decoder checks each field. Earlier versions read only `begun`, `done`, `again`, `running` and the first two
+ * elements of each member.
  */
 import { KEEPERS_WORD, type Position, type PositionGate, positionToText, weightOf } from "@meshwork/log";
 import { MAX_TIME_MS } from "@meshwork/protocol";
@@ -20,7 +21,10 @@ export interface MemberRef {
   readonly graceMs?: number | undefined;
 }
 
-/** What the next leader has to know about a job that may be crashing its workers. */
+/**
+ * The attempt counts of a job that may be crashing its workers. They are stored so that the next leader continues the
+ * count.
+ */
 export interface JobAttempts {
   readonly id: string;
   readonly crashes: number;
@@ -40,7 +44,7 @@ export interface RecordContent {
   /** Counts how often an operator has rewound the group or reader. Records from before the last rewind are ignored. */
   readonly rewinds: number;
   readonly position: GroupPosition;
-  /** The group has left these events out when it began. They are part of `position`, although they never ran. */
+  /** The events before the group's starting point. They are part of `position`, although the group never ran them. */
   readonly skipped: Position;
   /** The events in the group's dead-letter topic that have been retried or discarded. */
   readonly again: Position;
@@ -144,8 +148,8 @@ function parkedPositionIn(
 ): GroupPosition | undefined {
   if (rows.length === 0 || rows.length > MAX_PARKED_KEYS) return undefined;
   const position = new GroupPosition(gate.admit(stringIn(ahead)));
-  // The weight limits the cost of merging records. A merge can subtract `skipped` from every per-key position, so each
-  // of those positions weighs at least as much as `skipped`.
+  // Limit the total size ("weight") of the per-key positions, because it determines the cost of merging records. A
+  // merge may subtract `skipped` from each of these positions, so each counts as at least the size of `skipped`.
   const least = Math.max(weightOf(position.rest), weightOf(skipped));
   let weight = 0;
   for (const [key, text, behind] of rows) {

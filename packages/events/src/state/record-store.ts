@@ -1,6 +1,6 @@
 /**
- * Stores the cursor of one group or named reader in the mesh, as a record in `mesh.groups.<topic>`. So the consumer can
- * resume on another machine.
+ * Stores the cursor of one group or named reader in the mesh, as a record in `mesh.groups.<topic>`. The group or reader
+ * can then resume on another machine.
  */
 import type { Position } from "@meshwork/log";
 import { encodeEvent, MAX_TIME_MS, MeshError, nextChangeTime, type Share } from "@meshwork/protocol";
@@ -79,8 +79,8 @@ export class RecordStore implements CursorStore {
   }
 
   /**
-   * Lets this store add incremental updates to the last whole record of the store `earlier`, if `earlier` wrote the
-   * newest records. Call this after `load`.
+   * Continues the sequence of incremental updates that the store `earlier` has begun, so that the next write need not
+   * be a whole record. This works only if `earlier` wrote the newest records. Call this after `load`.
    */
   succeed(earlier: RecordStore): void {
     if (earlier.#latestMs === this.#latestMs && earlier.#wholeAtMs === this.#loadedWholeAtMs) {
@@ -130,7 +130,8 @@ export class RecordStore implements CursorStore {
     const state = { ...content, begunMs: this.#begunMs, deletedMs: this.deletedMs, rewinds: this.#rewinds };
     const increment = !this.#isFinished && mayIncrement?.() ? this.#chain?.extend(state) : undefined;
     const { body, slot, chain } = increment ?? RecordChain.begin(state);
-    // If the append fails, nobody knows whether the record is stored, so no increment may build on it.
+    // Clear `#chain` until the append has succeeded. After a failure the record may or may not be stored, so the next
+    // write must be a whole record.
     this.#chain = undefined;
     const atMs = this.#takeTime();
     if (slot === undefined) this.#wholeAtMs = atMs;

@@ -52,7 +52,10 @@ export const incrementKey = (key: string, slot: number): string => `${key}/${slo
 /** Returns a filter that matches the key of a record and the keys of its increments. */
 export const withIncrements = (key: string): string => `${key}/#`;
 
-/** Merges the records that have the same key. Owner: whoever reads the records. Bound: the keys that keepers store. */
+/**
+ * Merges the records that have the same key. Each reader of the records has its own instance. It has no limit of its
+ * own, and holds one entry for each key that the keepers store.
+ */
 export class GroupRecords {
   readonly #records = new Map<string, GroupRecord>();
   /**
@@ -214,8 +217,8 @@ export class GroupRecords {
 }
 
 /**
- * Drops the per-key positions if the merged record would be too large. The merged size is the number of such positions
- * in one record times the number of writers in the other record.
+ * Drops the per-key positions if the merged record would be too large. Merging adds one record's writers to each
+ * per-key position of the other record, so their sizes multiply.
  */
 function lightened<A extends RecordContent, B extends RecordContent>(later: A, earlier: B): [A, B] {
   const [ofLater, ofEarlier] = mergeable(later.position, earlier.position);

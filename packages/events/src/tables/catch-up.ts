@@ -9,7 +9,7 @@
  *    cause another attempt.
  * 4. Without a keeper, the table is not current.
  *
- * Owner: an OpenTable, which ends it with its signal. Bound: one attempt and one timer.
+ * An `OpenTable` owns this class and ends it through the abort signal. At most one attempt and one timer are active.
  */
 import type { Position } from "@meshwork/log";
 import type { KeeperLoss } from "@meshwork/replicator";
@@ -18,8 +18,8 @@ import { meshOf } from "../topics/keys.js";
 import type { Topics } from "../topics/topics.js";
 
 /**
- * A program that opens a table waits for the table to catch up with the keepers, unless there is no progress for this
- * long.
+ * Opening a table waits until the table has caught up with the keepers. The wait ends early if there is no progress for
+ * this long.
  */
 const WAIT_MS = 3_000;
 /** The pause after a failed attempt starts at `FIRST_RETRY_MS`, and doubles up to `MAX_RETRY_MS`. */
@@ -28,8 +28,8 @@ const MAX_RETRY_MS = 16_000;
 /** The longest retry pause on a leaf. It is longer because each attempt uses the leaf's metered uplink. */
 const MAX_LEAF_RETRY_MS = 300_000;
 /**
- * How long after new events the table checks again whether it has missed any. Each check opens one stream to every
- * keeper.
+ * This long after new events arrive, the table checks whether retention has deleted events that it never read. Each
+ * check opens one stream to every keeper.
  */
 const CHECK_MS = 30_000;
 
@@ -180,8 +180,8 @@ export class CatchUp {
     let answers = await topics.readings.losses(topic, position(), signal);
     if (answers.some(hasLoss)) {
       // A keeper has deleted events that the table lacks. Read again, because another keeper may still have them.
-      // Events that another keeper has merely compacted are no loss, because that keeper has newer values for their
-      // keys.
+      // Events that a keeper has removed by compaction do not count as missed, because that keeper has newer values for
+      // their keys.
       await this.read();
       const covered = position().copy();
       for (const { seen, dropped } of answers) if (dropped === undefined) covered.merge(seen);

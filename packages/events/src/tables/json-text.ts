@@ -1,6 +1,7 @@
 /**
- * A table holds each value as its JSON text. Parsed values can take 25 times as much memory. JavaScript also rounds long
- * numbers and turns `1.0` into `1`, and programs in other languages must get back what they have stored.
+ * A table stores each value as a JSON string, because parsed values can take 25 times as much memory. Parsing would
+ * also round long numbers and turn `1.0` into `1`. Programs in other languages must get back exactly the numbers that
+ * they stored.
  */
 import { isJson } from "./is-json.js";
 
@@ -18,7 +19,7 @@ export const withoutSpaces = (json: string): string => (hasSpaces(json) ? json.r
 
 const [SPACE, QUOTE, BACKSLASH] = [0x20, 0x22, 0x5c] as const;
 
-/** Whether valid JSON has white space outside its strings. Unlike a replacement, this loop allocates nothing. */
+/** Whether valid JSON has white space outside its strings. Unlike `String.replace`, this loop allocates nothing. */
 function hasSpaces(json: string): boolean {
   let isInString = false;
   for (let at = 0; at < json.length; at++) {
@@ -30,7 +31,7 @@ function hasSpaces(json: string): boolean {
   return false;
 }
 
-/** Each call returns a new copy, so that a program cannot change the table's value. */
+/** Parses a stored value. Each call returns a new copy, so that a program cannot change the table's value. */
 export const parsed = <T>(text: string | undefined): T | undefined =>
   text === undefined ? undefined : JSON.parse(text);
 

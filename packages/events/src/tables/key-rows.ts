@@ -1,10 +1,12 @@
 /**
  * A hash table from keys to numbers, in typed arrays. A `Map` would need a string on the heap for each key. This table
- * holds only hashes, and asks its owner for the key that a number stands for.
+ * holds only hashes, and calls `keyOf` to find the key that belongs to a stored number.
  *
- * Like a `Map`, it keeps its rows in the order of their insertion, and a loop sees the rows that are added meanwhile.
+ * Like a `Map`, it keeps its rows in the order of their insertion, and an iterator sees the rows that are added
+ * meanwhile.
  *
- * Owner: a PackedValues. Bound: four rows for each key, because a rebuild drops the deleted rows.
+ * A `PackedValues` owns the table. The table allocates at most four rows for each key, because a rebuild drops the
+ * deleted rows.
  */
 const MIN_ROWS = 8;
 const DELETED = -1;

@@ -2,7 +2,7 @@
  * Keeps a table's in-memory values (`TableView`) in sync with its topic. It loads the table's cache file, catches up
  * with the keepers, and then follows the topic. It also stores the changes made by this node's programs.
  *
- * Owner: Tables, which ends it with `close` when its last handle closes.
+ * `Tables` owns this object, and calls `close` when the table's last handle closes.
  */
 
 import { type EventName, Position, positionFromText, positionToText } from "@meshwork/log";
@@ -156,7 +156,8 @@ export class OpenTable {
     }
     if (this.view.error !== undefined) this.#stop.abort(this.view.error);
     this.#stop.signal.throwIfAborted();
-    // The live read and an attempt to catch up can run at the same time, and each has its own position.
+    // Merge the position instead of replacing it. The live read and a catch-up read can run at the same time, and
+    // either may be ahead.
     this.#position.merge(last.reached);
     this.#recordProgress();
   }
@@ -182,8 +183,8 @@ export class OpenTable {
     const copies = checkedCopies(options);
     const labels = checkedLabels(host.clock, { key, headers: options.headers });
     const text = body && jsonTextOf(body);
-    // A table that exceeds its limits fails for all its readers, so refuse a client's value that would cause this. The
-    // node's own programs are not checked, because their limits may differ from those of other nodes.
+    // Refuse a client's value if it would push the table over its limits, because the table would then fail for all its
+    // readers. The node's own programs are not checked, because their limits may differ from those of other nodes.
     if (body !== undefined && this.#share !== undefined) this.view.checkRoom(key, body.length);
     await this.view.change(key, (changedAtMs) => {
       const onStored = ({ incarnation, n }: EventName) => {

@@ -155,7 +155,7 @@ export class PackedChange implements HeldChange {
   }
 }
 
-/** A list of changes that allocates no heap object for changes that are stored in a slab. Owner: whoever fills it. */
+/** A list of changes. It refers to a change in a slab by its offset, and so needs no heap object for that change. */
 export class ChangeList implements Iterable<Change> {
   length = 0;
   /** The approximate total size of the keys and values. */

@@ -1,10 +1,13 @@
 /**
- * The values of a table by their keys. It works like a `Map`, but a short value needs no object on the heap.
+ * Maps a table's keys to their values. It works like a `Map`, but packs short values into large buffers ("slabs")
+ * outside the heap.
  *
- * 1. A new value goes into the newest slab.
- * 2. When a quarter of an older slab is no longer used, its other values move to the newest slab, and it is dropped.
+ * 1. A new value is appended to the newest slab.
+ * 2. When a quarter of an older slab is outdated, its remaining values move to the newest slab. The older slab is then
+ * dropped.
  *
- * Owner: a TableView. Bound: the filled parts of older slabs have at most 4/3 of the bytes in use.
+ * A `TableView` owns this map. Because of rule 2, the filled parts of older slabs take at most 4/3 of the size of their
+ * current values.
  */
 import type { ValueMap } from "../state/latest-values.js";
 import { KeyRows } from "./key-rows.js";

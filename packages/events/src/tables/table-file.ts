@@ -3,8 +3,8 @@
  * up to which the table has read its topic. If a line is damaged, the position is ignored, and the table reads the
  * whole topic again.
  *
- * Owner: a TableView, which ends it with `close`. Bounds: the changes of the last `FLUSH_MS` in memory, and on disk 1.5
- * times the table plus 1 MiB.
+ * A `TableView` owns this object, and `close` flushes it. Changes are buffered in memory for `FLUSH_MS`. The file is
+ * rewritten when it exceeds 1.5 times the table's size plus 1 MiB.
  */
 
 import type { Folder } from "@meshwork/log";
@@ -138,7 +138,8 @@ export class TableFile {
     this.#writing = this.#writing
       .then(() => this.#write(changes, progress))
       .catch(() => {
-        // The disk may be full. The file now lacks these changes.
+        // The write has failed, for example on a full disk. The file now lacks these changes, so mark it for a complete
+        // rewrite.
         this.#isStale = true;
       });
   }

@@ -8,8 +8,8 @@ import type { OpenTable } from "./open-table.js";
 import type { TableView } from "./table-view.js";
 
 /**
- * The property that holds a table's `TableTexts`. The symbol is global, because a command has its own copy of this
- * module.
+ * The property that holds a table's `TableTexts`. It uses `Symbol.for`, because the command-line tool loads its own
+ * copy of this module.
  */
 const TEXTS: unique symbol = Symbol.for("meshwork.tableTexts");
 
@@ -126,8 +126,8 @@ export class TableHandle<T> implements TopicTable<T> {
 }
 
 /**
- * Returns access to a table's values as JSON strings. The fallback is for a command that runs in a node of an earlier
- * version.
+ * Returns access to a table's values as JSON strings. A command may run inside a node of an earlier version, whose
+ * tables lack `TEXTS`. The strings are then built from the parsed values.
  */
 export function textsOf(table: TopicTable): TableTexts {
   const ofValues: TableTexts = {

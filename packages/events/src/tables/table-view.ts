@@ -1,8 +1,8 @@
 /**
- * The values of one table in memory, with their file and their listeners. A table above its limits fails and forgets
- * all values, because it would lack some of them from then on.
+ * Holds one table's values in memory, writes changes to its cache file, and notifies its listeners. A table that
+ * exceeds its limits fails and drops all values, rather than serving incomplete data.
  *
- * Owner: an OpenTable. Bounds: `maxKeys` and `maxBytes`, and as many tombstones as `maxKeys`.
+ * An `OpenTable` owns the view. `maxKeys` and `maxBytes` limit the values, and `maxKeys` also limits the tombstones.
  */
 
 import { type Hold, isThenable, MeshError, type Share } from "@meshwork/protocol";
@@ -36,7 +36,7 @@ export class TableView {
   readonly #topic: string;
   readonly #limits: TableLimits;
   readonly #latest: LatestValues<HeldChange>;
-  /** Holds the time of the last change of each key that is being stored. */
+  /** For each key with a write in progress, the timestamp of the latest such write. */
   readonly #pending = new Map<string, number>();
   readonly #listeners = new Set<Listener>();
   readonly #memory: Hold | undefined;
@@ -132,7 +132,10 @@ export class TableView {
     }
   }
 
-  /** Throws MESH_E_OVERLOADED if this value would make the table fail, for every node that has the same limits. */
+  /**
+   * Throws MESH_E_OVERLOADED if this value would exceed the table's limits. Storing it would make the table fail on
+   * every node that has the same limits.
+   */
   checkRoom(key: string, bytes: number): void {
     const { maxKeys, maxBytes, share } = this.#limits;
     const known = this.#latest.values.get(key);

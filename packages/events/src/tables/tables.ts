@@ -1,7 +1,7 @@
 /**
  * Opens tables for programs (docs/how-to/tables.md). A table follows its topic for as long as a handle is open.
  *
- * Owner: Events, which ends it with `close`. Bound: the tables that programs open.
+ * `Events` owns this class and ends it with `close`. There is one entry for each open table.
  */
 import { MeshError, type Share } from "@meshwork/protocol";
 import type { TableOptions, TopicTable } from "../api/types.js";
@@ -58,7 +58,8 @@ export class Tables {
     const topic = this.#topics.get(name, options.mesh);
     checkWritable(topic);
     this.#topics.removals.check(topic.key);
-    // Reopen a table that has failed for lack of a right, because the node may have that right again.
+    // If the table has failed because this node was not allowed to read it, open it again. The rules may have changed
+    // since.
     const failed = this.#open.get(topic.key);
     if (failed?.table.view.error?.code === "MESH_E_NOT_ADMITTED") void this.#close(topic.key, failed);
     const known = this.#open.get(topic.key);
@@ -79,7 +80,7 @@ export class Tables {
     };
     try {
       await shared.table.ready;
-      // If the table was already open, it may still be outdated: the call that opened it may not have waited for the
+      // A table that was already open may still be outdated. The call that opened it may not have waited for the
       // keepers, or may have found no keeper.
       if (known !== undefined && !shared.table.isCurrent) await shared.table.waitForKeepers(options);
     } catch (error) {

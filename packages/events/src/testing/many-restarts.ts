@@ -41,7 +41,7 @@ export interface RestartsReport {
   readonly faults: readonly string[];
 }
 
-/** What the reader has stored at one moment. */
+/** The reader's position at one moment, with the events that it had read by then. */
 interface Checkpoint {
   readonly position: string;
   readonly texts: readonly string[];
@@ -75,7 +75,8 @@ class Schedule {
     let restored = 0;
     for (let round = 1; round <= restarts; round++) {
       /**
-       * Whether an action is due in this round, if it happens `times` times at even intervals before the last round.
+       * Whether an action is due in this round. The action runs `times` times at even intervals, and never in the last
+       * round.
        */
       const isDue = (times: number) => round < restarts && (round * (times + 1)) % restarts <= times;
       await this.#runWriter(round, round === restarts || mesh.random.chance(WAITING_SHARE));

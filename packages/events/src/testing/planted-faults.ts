@@ -1,6 +1,6 @@
 /**
  * Deliberate bugs that the simulator injects into this package, to prove that its checks detect them. Each bug is named
- * after the rule that it breaks, and replaces one method until the returned function is called.
+ * after the rule that it breaks. Its function replaces a method, and returns a function that restores the original.
  */
 
 import { intersect, Log, Position } from "@meshwork/log";

@@ -1,4 +1,7 @@
-/** A bucket on virtual time. A request takes effect at one moment between its call and its answer. */
+/**
+ * A simulated archive bucket that runs on virtual time. Each request takes effect atomically, at some moment between
+ * the call and the reply.
+ */
 import type { VirtualClock } from "@meshwork/log/testing";
 import { MeshError } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";

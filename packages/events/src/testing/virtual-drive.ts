@@ -58,7 +58,7 @@ export class VirtualDrive {
     return [...(this.#directories.get(path)?.children ?? [])];
   }
 
-  /** Prepares the drive for the next process. After a power failure, a part of what was not synced is lost. */
+  /** Prepares the drive for the next process. After a power failure, some of the unsynced data is lost. */
   processEnded(hasLostPower: boolean): void {
     for (const directory of this.#directories.values()) {
       const { disk, texts, flushed } = directory;

@@ -1,8 +1,8 @@
 /**
- * Keeps a virtual leaf connected to a home, using the real `HomeChoice` and `keepersFor`. The leaf's connection, its
- * queries to members and its reports to the roster are simulated by polling the other nodes twice a second.
+ * Keeps a virtual leaf connected to a home, using the real `HomeChoice` and `keepersFor`. It polls the other nodes
+ * twice a second. The polling simulates the leaf's connection, its queries to members and its reports to the roster.
  *
- * Owner: VirtualMesh, which has one instance for each process of a leaf.
+ * `VirtualMesh` creates one instance for each process of a leaf.
  */
 import type { VirtualClock } from "@meshwork/log/testing";
 import { type DirectoryEntry, HomeChoice, keepersFor, keepsTopic, SITES_TOPIC } from "@meshwork/protocol";

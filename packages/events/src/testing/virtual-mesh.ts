@@ -1,7 +1,7 @@
 /**
- * A mesh named `shop` on virtual time, for tests and for the simulator. Its nodes run the real `Events`. A model
- * stands in for gossip: each node learns of another node's start, end or change after a random delay. The same seed
- * always gives the same run.
+ * A mesh named `shop` on virtual time, for tests and for the simulator. Its nodes run the real `Events`. Gossip is only
+ * simulated: each node learns of another node's start, end or change after a random delay. The same seed always gives
+ * the same run.
  */
 import { testId, testSign, testVerify, VirtualClock } from "@meshwork/log/testing";
 import { Admission, REVOKED_DIGITS, type Rule, type Rules, signCharter, signPass } from "@meshwork/protocol";
@@ -74,7 +74,7 @@ export class VirtualMesh {
   /** All nodes have this bucket. A keeper uses it for the topics that it keeps with `archive`. */
   readonly bucket: VirtualBucket;
   readonly machines: VirtualMachine[] = [];
-  /** Each of these errors has ended a process. */
+  /** The uncaught errors so far. Each one has crashed its node's process. */
   readonly uncaught: { readonly node: VirtualNode; readonly error: unknown }[] = [];
   onEnded: ((node: VirtualNode) => void) | undefined;
   /** Called when newer rules have reached a machine. */
@@ -88,12 +88,12 @@ export class VirtualMesh {
   #serial = 0;
   readonly #revoked: string[] = [];
   #splitOff: readonly string[] = [];
-  /** The NATs of these leaves drop all packets now. */
+  /** The names of the leaves whose NAT has lost its port mapping, and currently drops all their packets. */
   readonly #forgotten = new Set<string>();
   readonly #links = new Map<string, Link>();
   /**
-   * For each pair of machines, the time since which the first has heard nothing from the second. An answer removes the
-   * entry.
+   * For each pair of machines, the time at which the second machine stopped answering the first. The entry is removed
+   * when it answers again.
    */
   readonly #silentSinceMs = new Map<string, number>();
 

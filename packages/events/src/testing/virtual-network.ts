@@ -1,4 +1,7 @@
-/** The requests and streams of one virtual node, in both directions. Errors arrive as they do between real nodes. */
+/**
+ * Simulates the incoming and outgoing requests and streams of one virtual node. A caller sees the same errors as
+ * between real nodes.
+ */
 import { setMaxListeners } from "node:events";
 import type { VirtualClock } from "@meshwork/log/testing";
 import { MeshError } from "@meshwork/protocol";

@@ -64,7 +64,10 @@ export class VirtualNode {
   onNotice: ((notice: Notice) => void) | undefined;
   /** The time that `close` has allowed for running jobs. */
   drainMs = DRAIN_MS;
-  /** These promises resolve when `close` is called, and when the process has ended in any way. */
+  /**
+   * `closing` resolves when `close` is called. `ended` resolves when the process has ended, whether it has closed or
+   * crashed.
+   */
   readonly closing: Promise<undefined>;
   readonly ended: Promise<undefined>;
   #resolveClosing = () => {};
@@ -231,7 +234,7 @@ export class VirtualNode {
     this.#options.onChange(this);
   }
 
-  /** The process does nothing for this time, as if it were computing or stopped. */
+  /** Freezes the process for `ms`, as if a long computation had blocked it or SIGSTOP had stopped it. */
   freeze(ms: number): void {
     this.life.freeze(ms);
     this.#options.onChange(this);

@@ -1,4 +1,7 @@
-/** A process on virtual time. Its timers wait while it is frozen, and end with it. */
+/**
+ * A simulated process that runs on virtual time. Its timers are delayed while the process is frozen, and never fire
+ * after the process has ended.
+ */
 import type { Life, VirtualClock } from "@meshwork/log/testing";
 import type { Random } from "@meshwork/protocol/testing";
 import type { HostClock } from "../host.js";

@@ -45,8 +45,8 @@ async function sell(mesh: VirtualMesh, till: VirtualNode, texts: readonly string
 }
 
 /**
- * Sets up a closed mesh that the till has already left, so that only the office and the bucket have the till's events
- * and pass.
+ * Sets up a closed mesh that the till has already left. Only the office and the bucket still have the till's events and
+ * the till's pass.
  */
 async function shop(mesh: VirtualMesh, options = keeping()) {
   mesh.isClosed = true;

@@ -25,7 +25,7 @@ test("keepers rest after a read of a topic without events", () =>
   VirtualMesh.test(async (mesh) => {
     const keepers = [mesh.start("office", { keep }), mesh.start("cloud", { keep })];
     const till = mesh.start("till");
-    // The keepers first exchange the roster.
+    // Wait until the keepers have replicated the roster, so that those requests are not counted below.
     await mesh.sleep(20_000);
     expect(await textsOf(till, "sales")).toEqual([]);
     await askAbout("sales", till, keepers[0]!);

@@ -1,9 +1,9 @@
 /**
- * Knows from the directory which nodes keep which topics. A node can keep all topics of its mesh (`shop/*`) or of a
+ * Uses the directory to track which nodes keep which topics. A node can keep all topics of its mesh (`shop/*`) or of a
  * linked mesh (`shop/@acme/*`). The keeper of a topic also keeps its companions, such as `shop/mesh.groups.sales`.
  * Keepers in linked meshes are in no directory, so each replica searches for them by itself.
  *
- * Owner: Topics. Bound: the members of the node's meshes.
+ * `Topics` owns this class. Its size is limited by the number of members in the node's meshes.
  */
 import { type DirectoryChange, type DirectoryEntry, dropOldest, ownerOfTopic, patternOf } from "@meshwork/protocol";
 import type { Keeper } from "@meshwork/replicator";

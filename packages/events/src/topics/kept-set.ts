@@ -11,7 +11,10 @@ const ROSTER_LIMITS: KeepLimits = {
   archive: undefined,
 };
 
-/** A node keeps topics by their name, all topics of its mesh with `*`, and all of a linked mesh with `@acme/*`. */
+/**
+ * The option `keep` can list a topic's name, `*` for all topics of this mesh, or `@acme/*` for all topics of a linked
+ * mesh.
+ */
 export class KeptSet {
   readonly #kept: ReadonlyMap<string, KeepLimits>;
 

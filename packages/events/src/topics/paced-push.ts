@@ -1,10 +1,11 @@
 /**
- * Charges a writer's share for the batches that the writer pushes, from a batch's first byte until the batch is on disk.
+ * Charges a writer's share for the batches that the writer pushes, from a batch's first byte until the batch is on
+ * disk.
  *
  * Some batches cost far more CPU time than their size suggests, so each batch has a "weight" that estimates its cost.
  * Batches are stored in steps of limited total weight, so that other peers and clients can run in between.
  *
- * Owner: the writer's stream. The charged bytes are released when the stream ends.
+ * The charged bytes are released when the writer's stream ends.
  */
 import { type Batch, type Log, MAX_BATCH_BYTES, POSITION_LIMITS, type Position, QUESTION } from "@meshwork/log";
 import { isThenable, type Share } from "@meshwork/protocol";
@@ -65,8 +66,8 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
   const receiveInTurn = async (batches: readonly Batch[], weight: number, store: Parameters<Receiver>[1]) => {
     const room = share.queue("diskQueue", weight);
     const granted = isThenable(room) ? await room : room;
-    // From here on, charge the peer's long-lived share, because the events can still wait for checks and for the disk
-    // after their stream has ended.
+    // From here on, charge the peer's long-lived share instead of the stream's share. The events may still be waiting
+    // for checks or for the disk after the stream has ended.
     const hold = share.account.count("diskQueue", weight);
     granted.release();
     try {

@@ -1,8 +1,8 @@
 /**
- * The operations that other nodes call on the topics of this node (docs/protocol/topics.proto). Each handler checks
- * what the peer may do, and then lets the topic's `TopicServer` answer.
+ * Handles the operations that other nodes call on the topics of this node (docs/protocol/topics.proto). Each handler
+ * checks what the peer may do, and then lets the topic's `TopicServer` answer.
  *
- * Owner: Events. The host ends the streams.
+ * `Events` owns the handlers. The node (`EventsHost`) is responsible for ending their streams.
  */
 import { encodePosition, memoryOf, Position, writerOf } from "@meshwork/log";
 import {
@@ -164,7 +164,7 @@ export class TopicPeerHandlers {
       const tracker = replica.activity?.track({ id: from.id, name: from.name, client, isLive: live });
       const stopWatching = rights.watch(key, from, "readers", (refusal) => channel.reset(refusal));
       try {
-        // A new rule may have arrived while the read has waited for its turn.
+        // Check the right again, because a new rule may have arrived while the read was waiting for CPU time.
         rights.check(key, from, "readers");
         await replica.server.read(channel, body, signal, tracker, share, agreesToFrames(host.network, from.id, frames));
       } finally {
@@ -177,8 +177,8 @@ export class TopicPeerHandlers {
   }
 
   /**
-   * Checks regularly that the guest may still read, because its link can end or shrink. Returns a function that stops
-   * the checks.
+   * Checks regularly that the guest may still read, because the link can end or stop offering the topic. Returns a
+   * function that stops the checks.
    */
   #checkOffer(guest: Peer, name: string, channel: Channel): () => void {
     const { host, realms } = this.#topics;
@@ -246,7 +246,10 @@ export class TopicPeerHandlers {
     });
   }
 
-  /** Appends an event on behalf of a member without a disk. Otherwise each run of that member would be a new writer. */
+  /**
+   * Appends an event on behalf of a member without a disk. If that member appended the event itself, each of its runs
+   * would add a new writer to the topic.
+   */
   async #appendFor({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, rights, reserve, replicas, programs, intake } = this.#topics;
     const { topic: name, starts: given } = decodeTopicGive(body);
@@ -286,8 +289,8 @@ export class TopicPeerHandlers {
   }
 
   /**
-   * Prepares an event that this keeper appends for a peer. In a closed mesh it adds the peer's id, because readers
-   * there trust the writer's identity.
+   * Prepares an event that this keeper appends for a peer. In a closed mesh it adds the peer's id. Readers there rely
+   * on the writer's identity, and would otherwise take the keeper for the author.
    */
   #labelled(key: string, given: Uint8Array, from: Peer): Uint8Array {
     const { body, key: name, headers, expiresAtMs, changedAtMs } = decodeEvent(given);

@@ -29,7 +29,8 @@ export async function withShare<T>(
 
 /**
  * Waits for a slot in the pool, and holds the slot until `work` has ended. The slot belongs to the peer's long-lived
- * share. With the call's own share, a peer could free the slot early by choosing a short timeout.
+ * share. The call's own share closes when the call times out. A peer could then use short timeouts to free slots while
+ * `work` is still running.
  */
 export async function inSlot<T>({ share, signal }: SharedCall, pool: PoolName, work: () => Promise<T>): Promise<T> {
   const slot = await share.account.queue(pool, 1, signal);

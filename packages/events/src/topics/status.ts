@@ -1,7 +1,7 @@
 /**
  * Collects what the console and `mesh topics` show of this node's topics.
  *
- * Owner: Events. Bound: one source each for groups, HTTP and MQTT.
+ * `Events` owns this class. It has at most three `StatusSource`s: one each for groups, HTTP and MQTT.
  */
 import { positionToText, writerOf } from "@meshwork/log";
 import {
@@ -92,7 +92,10 @@ export class Status {
     return passes.typesOf(mesh, writers);
   }
 
-  /** Returns the figures of the topics of the node's own mesh. The roster is among them only while it is troubled. */
+  /**
+   * Returns the figures of the topics of the node's own mesh. The roster's topic is included only while it has a
+   * problem (`isTroubled`).
+   */
   async figures(): Promise<readonly TopicFigures[]> {
     const { host, folders, replicas, kept, removals } = this.#topics;
     const keys = (await folders.keys()).filter((key) => meshOf(key) === host.self.mesh && !isGroupsTopic(key));

@@ -4,7 +4,7 @@
  * Every node writes only its own log. Keepers copy the logs of all nodes and serve them. A topic is identified by its
  * key, "<mesh>/<topic>".
  *
- * Owner: Events, which ends it with `close`.
+ * `Events` owns this class and ends it with `close`.
  */
 
 import { IndexCache } from "@meshwork/log";
@@ -89,7 +89,7 @@ export class Topics {
   readonly #parts: TopicParts;
   /** Caches topics of the node's own mesh by name, because every append needs one. */
   readonly #handles = new Map<string, Topic>();
-  /** These replicas are being opened, because a keeper may lack their events. */
+  /** The replicas that are being opened in the background, so that they can push any events that a keeper lacks. */
   readonly #openingToPush = new Set<Promise<unknown>>();
   readonly #stopTicking: () => void;
   #ticks = 0;
@@ -277,7 +277,8 @@ export class Topics {
     for (const replica of this.replicas.opened) {
       if (replica.isRemote) continue;
       const keepers = this.keepers.of(replica.key);
-      // A keeper that has refused this node is asked again at once, as if it had restarted.
+      // The new rules may allow what a keeper has refused. Clearing `boot` makes the replicator treat the keepers as
+      // restarted, so that it asks them again at once.
       if (replica.replicator.refusals.size > 0) replica.setKeepers(keepers.map(({ boot: _, ...keeper }) => keeper));
       replica.setKeepers(keepers);
       replica.reader.leaveFormerKeepers();
@@ -325,8 +326,8 @@ export class Topics {
   }
 
   /**
-   * Waits until each topic has another keeper with all that this node has, but no longer than `timeoutMs`. Resolves
-   * with the time that it took.
+   * Waits until, for each topic, another keeper has all events that this node stores. It waits at most `timeoutMs`, and
+   * resolves with the time that it took.
    */
   async handOver(timeoutMs: number): Promise<number> {
     const { clock } = this.host;

@@ -98,14 +98,18 @@ export function checkedTimeout(timeoutMs: number | null | undefined): number | u
   throw badOption("timeoutMs", timeoutMs, `a number above 0 and at most ${MAX_TIMEOUT_MS}`);
 }
 
-/** Returns the bytes of an event. The program may change its own bytes while the disk syncs, so they are copied. */
+/**
+ * Converts a value to an event's body. If the program passes bytes, they are copied, because the program could modify
+ * them before the write has finished.
+ */
 export function eventBody(value: unknown): Uint8Array {
   const body = toBody(value);
   if (typeof body === "string") throw new MeshError("MESH_E_BAD_ARGUMENT", `the event is ${body}`);
   if (body.length > MAX_EVENT_BYTES) {
     throw new MeshError("MESH_E_BODY_TOO_LARGE", `an event of ${body.length} bytes, at most ${MAX_EVENT_BYTES}`);
   }
-  // Bytes that were just encoded need no copy. Small Buffers share their memory, so they cost less than other arrays.
+  // Bytes that were just encoded need no copy. `Buffer.from` is a cheap way to copy, because Node allocates small
+  // Buffers from a shared pool.
   return ArrayBuffer.isView(value) || isAnyArrayBuffer(value) ? Buffer.from(body) : body;
 }
 

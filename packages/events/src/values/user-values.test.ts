@@ -1,4 +1,7 @@
-/** packages/node/src/values/reply-bytes.test.ts has the cases in which `toBody` and a reply must agree. */
+/**
+ * Further cases are in packages/node/src/values/reply-bytes.test.ts, which checks that `toBody` encodes values in the
+ * same way as a handler's reply.
+ */
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { toBody } from "./user-values.js";

@@ -1,6 +1,6 @@
 /**
- * Turns values from user code into what the library needs: bytes for bodies, and text for whatever was thrown.
- * Programs in plain JavaScript can pass anything, so no conversion throws, even if reading the value does.
+ * Turns values from user code into what the library needs: bytes for bodies, and text for whatever was thrown. Programs
+ * in plain JavaScript can pass any value. So the conversions never throw, even if one of the value's getters does.
  */
 import { setMaxListeners } from "node:events";
 import { Stream } from "node:stream";
@@ -37,7 +37,7 @@ export function textOf(thrown: unknown): string {
     // Node's AggregateError of a failed connection has a code, but no message.
     for (const text of [message, code, name]) if (typeof text === "string" && text !== "") return text;
   } catch {
-    // Undefined and null have no fields, and a getter can throw.
+    // Reading the fields throws for undefined and null, and if a getter throws. Fall back to describing the value.
   }
   return `${describe(thrown)} was thrown`;
 }
@@ -106,7 +106,10 @@ function isOpaque(part: object): boolean {
   return !types.isTypedArray(part) && !types.isBoxedPrimitive(part) && Object.keys(part).length === 0;
 }
 
-/** Whether an object that JSON writes as `{}` has functions, or a class whose methods may read private fields. */
+/**
+ * Whether an object that JSON writes as `{}` may still have content. That is the case if its fields are functions, or
+ * if its class has methods, which may read private fields.
+ */
 function hasMembers(value: object): boolean {
   if ("toJSON" in value) return false;
   if (Object.values(value).some((field) => field !== undefined)) return true;

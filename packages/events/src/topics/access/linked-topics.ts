@@ -8,7 +8,7 @@
  * 3. Without an offer, the name means a new topic of this mesh, if a node of the linked mesh is willing to keep it.
  *    Otherwise reading is refused.
  *
- * Owner: Topics. Bound: `MAX_OWN` names, and the reads that wait for an answer.
+ * `Topics` owns this class. It caches at most `MAX_OWN` names, and holds no other state except for the waiting reads.
  */
 import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { dropOldest, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -66,8 +66,8 @@ export class LinkedTopics {
   }
 
   /**
-   * Resolves an ambiguous name in a linked mesh: it can be this mesh's topic stored there, or a topic that the linked
-   * mesh offers. Rejects if this mesh may read neither.
+   * Resolves a topic name in a linked mesh to a key. The name can mean this mesh's own topic that is stored there, or a
+   * topic that the linked mesh offers. Rejects if this mesh may read neither topic.
    */
   async keyToRead(key: string, signal: AbortSignal, timeoutMs: number): Promise<string> {
     const { host, realms } = this.#options;
@@ -118,8 +118,8 @@ export class LinkedTopics {
   }
 
   /**
-   * Asks the linked mesh whether the name refers to this mesh's topic (`key`) or to its own topic (`offered`). Resolves
-   * with that key, with a refusal, or with undefined if the answer is not known yet.
+   * Asks the linked mesh whether the name refers to this mesh's topic (`key`) or to the linked mesh's topic
+   * (`offered`). Resolves with the matching key, with a refusal, or with undefined if the answer is not known yet.
    */
   async #meaning(key: string, offered: string): Promise<string | Refusal | undefined> {
     const [own, theirs] = await Promise.all([this.#ask(key), this.#ask(offered)]);

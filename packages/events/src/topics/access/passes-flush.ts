@@ -1,7 +1,7 @@
 /**
  * Syncs the file `.passes` to disk if it has changed. Callers that arrive during a sync share the next sync.
  *
- * Owner: WriterPasses, which has one instance for each realm.
+ * `WriterPasses` has one instance for each realm.
  */
 import type { Folder } from "@meshwork/log";
 import { FreshRun } from "../../archive/fresh-run.js";

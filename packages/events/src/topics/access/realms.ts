@@ -10,8 +10,8 @@
  * | `peru/@peru/toys` | of the linked mesh peru, which offers it to this mesh | members of peru |
  *
  * Each side of a link may choose its own name for the other side. In the second and third row, signatures therefore
- * identify the keepers' mesh by its authority's public key. In the last row, `@peru` is what peru calls itself in the
- * signatures of its members.
+ * identify the keepers' mesh by its authority's public key. In the last row, `@peru` is the linked mesh's own name for
+ * itself, which its members use in their signatures.
  */
 import {
   type Admission,

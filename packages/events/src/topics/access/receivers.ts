@@ -56,8 +56,8 @@ export class Receivers {
     const { host, realms, rights, passes, tenants, kept, replicas } = this.#options;
     const sender = { id: from.id, name: from.name ?? from.id };
     const topic = realms.signedNameOf(key);
-    // Once one signature and the pass of the peer's incarnation are verified, the authenticated connection vouches for
-    // its further events. Verifying every signature would be a third of a keeper's work.
+    // For each incarnation of the peer, verify only the first batches and the pass. The authenticated connection then
+    // proves that further events come from the peer. Verifying every signature would be a third of a keeper's work.
     let provenIncarnation: string | undefined;
     const isProven = ({ id, incarnation }: Batch) => id === from.id && incarnation === provenIncarnation;
     const prove = async (batches: readonly Batch[]): Promise<readonly Batch[]> => {
@@ -78,7 +78,8 @@ export class Receivers {
       if (admitted.length > 0) await this.#prepare(key, share);
       await store(admitted);
     };
-    // Fast path: there is nearly always nothing to wait for, and each promise takes a microsecond or two.
+    // Fast path: if the batches need no checks and the log is open, store them directly. That is nearly always the
+    // case, and each extra promise would cost a microsecond or two.
     const receive: Receiver = (batches, store) =>
       batches.every(isProven) && replicas.ready(key) !== undefined ? store(batches) : proveAndStore(batches, store);
     const tenantLimits = tenantOf(key) === undefined ? undefined : kept.limitsOf(key);

@@ -29,8 +29,8 @@ export function typesWith(rule: Rule, right: Right, kind: TopicKind, keeperType?
 }
 
 /**
- * Returns the types whose stored events are accepted. Records of groups are exempt, because a keeper checks them when
- * it first receives them.
+ * Returns the node types whose stored events are accepted, including former writers and keepers. Group records are
+ * accepted from all types, because a keeper has already checked them when they were pushed.
  */
 export function typesThatWrote(rule: Rule, kind: TopicKind): string[] | undefined {
   const { writers, keepers = [], formerWriters = [], formerKeepers = [] } = rule;

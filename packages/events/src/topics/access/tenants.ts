@@ -2,7 +2,8 @@
  * Enforces the limits of tenants, which are linked meshes that store their topics at this keeper. Each tenant has its
  * own limit of concurrent writes, so that a busy tenant does not delay other tenants.
  *
- * Owner: Topics. Bounds: 16 links, and `MAX_RUNNING` writes for each. Further writes wait.
+ * `Topics` owns this class. There are at most 16 links, and each tenant may run `MAX_RUNNING` writes at a time. Further
+ * writes wait.
  */
 import type { Clock } from "@meshwork/log";
 import { MeshError, Semaphore } from "@meshwork/protocol";
@@ -74,7 +75,8 @@ export class Tenants {
     const { rate, running } = await this.#of(realmOf(key));
     const refund = eventsPerSecond && (await rate.enter(events, eventsPerSecond, signal));
     const turn = running.acquire();
-    // Stop waiting when the stream ends, because no pool counts the memory of its events after that.
+    // Stop waiting when the writer's stream ends. Otherwise the stream's events would stay in memory without being
+    // charged to any pool.
     if (turn !== undefined)
       await unlessAborted(turn, signal).catch((error) => {
         void turn.then(() => running.release());
@@ -103,14 +105,14 @@ export class Tenants {
   }
 }
 
-/** After a pause, a tenant may send as many events at once as its rate allows in this time. */
+/** The size of a burst. After a pause, a tenant may send this many milliseconds' worth of events at once. */
 const BURST_MS = 1_000;
 
 /**
  * Limits the rate of events, and admits batches in the order of their arrival. A batch does not count against the rate
  * if its stream ends while it waits, or if it cannot be stored.
  *
- * Owner: Tenants. Bound: the streams whose batches wait.
+ * `Tenants` has one instance for each tenant. The number of open streams limits how many batches can wait.
  */
 class RateLimit {
   readonly #clock: Clock;

@@ -2,7 +2,7 @@
  * Finds the signed rule of a topic, and the main topic to which a companion topic belongs. Neither lookup applies to
  * topics of linked meshes.
  *
- * Owner: Topics. Bound: the lookups of the last `MAX_CACHED` topics.
+ * `Topics` owns this class, which caches the rules of the last `MAX_CACHED` topics.
  */
 import { ownerUnder, type Rule, rightsRuleFor, setNewest } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
@@ -42,7 +42,7 @@ export class TopicRules {
     return rule;
   }
 
-  /** Returns the key of the topic to which this one belongs, or undefined if it is not a companion. */
+  /** Returns the key of a companion topic's main topic. Returns undefined if `key` is not a companion topic. */
   ownerOf(key: string): string | undefined {
     const owner = ownerUnder(this.#in(key), nameOf(key), this.#mqttTopic);
     return owner && `${meshOf(key)}/${owner}`;

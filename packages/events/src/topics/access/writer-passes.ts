@@ -1,13 +1,13 @@
 /**
  * Verifies who has written the events that another node forwards. It checks their signatures, and in closed meshes also
- * the writers' passes. Without passes, a keeper could sign events with keys of its own. Only the unverified events are
- * dropped, because one faulty writer must not hide the events of other writers.
+ * the writers' passes. Without passes, a keeper could forge events and sign them with keys that it has made up. Only
+ * the unverified events are dropped, because one faulty writer must not hide the events of other writers.
  *
  * A keeper stores the pass of each writer in the file `.passes`, beside the logs of the realm. Readers and other
- * keepers ask the keeper for the pass of a writer that has left. The events of a writer that once had a pass stay
- * readable, even if the writer or its issuer has been removed since.
+ * keepers ask the keeper for the pass of a writer that has left. If a writer once had a pass, its events stay readable,
+ * even if the writer or its issuer has been removed since.
  *
- * Owner: Topics. Bound: 32,768 writers of each realm.
+ * `Topics` owns this class, which holds the passes of at most 32,768 writers for each realm.
  */
 
 import { areSigned, type Batch, eventsOf, type Folder, isSigned, writerOf } from "@meshwork/log";
@@ -117,7 +117,8 @@ export class WriterPasses {
     for (const id of new Set(admitted.map((batch) => batch.id))) {
       const isListed = () => lists.every((types) => this.isAmong(key, id, types));
       if (isListed() || this.#hasOnlySetAside(key, id, admitted)) continue;
-      // The writer may have got another pass since its first one was stored.
+      // The stored pass names no allowed type, but the writer may have received a newer pass. Look for one before
+      // refusing the events.
       if (this.#learnShown(realmOf(key), id) && isListed()) continue;
       if ((await this.#ask(key, keeper, id)) && isListed()) continue;
       refused.add(id);
@@ -203,7 +204,7 @@ export class WriterPasses {
       const { types } = decodePass(proof.pass);
       this.#types.set(proof, types.length > 0 ? types : [WITHOUT_TYPE]);
     } catch {
-      // A crash may have cut off the stored line.
+      // Treat an undecodable pass as naming no type. A crash may have cut off its line in `.passes`.
       this.#types.set(proof, []);
     }
     return this.#types.get(proof)!;
@@ -326,7 +327,8 @@ export class WriterPasses {
     try {
       this.#write(realm, id, copy);
     } catch {
-      // The disk is full, or this node only reads the topic and has no folder for it.
+      // Keep the pass in memory if the disk is full, or if this node only reads the topic and has no folder. `#persist`
+      // writes the pass before any of the writer's events are stored.
       this.#unwritten.add(copy);
     }
     return true;
@@ -351,7 +353,7 @@ export class WriterPasses {
   #writeMissing(realm: string, id: string): void {
     for (const proof of this.#withEarlier(this.#passesOf(realm).get(id)).toReversed()) {
       if (!this.#unwritten.has(proof)) continue;
-      // A keeper learns its first pass before it has a folder for the realm.
+      // Create the realm's folder, which does not exist yet when a keeper learns the realm's first pass.
       folderOf(this.#options.host, realm).make();
       this.#write(realm, id, proof);
       this.#unwritten.delete(proof);
@@ -401,7 +403,8 @@ function shorten(folder: Folder, lines: readonly string[]): void {
   try {
     folder.replaceTextSync(FILE, `${lines.join("\n")}\n`, { isDurable: true });
   } catch {
-    // The disk may be full. The next process tries again.
+    // Ignore the error, such as a full disk. The long file is still valid, and the node tries again after its next
+    // start.
   }
 }
 

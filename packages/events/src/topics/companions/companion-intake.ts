@@ -5,9 +5,9 @@
  *    writes the checkpoints of `derive`. The topic of a group's failed events is closed to programs as soon as the
  *    group exists.
  * 2. In a compacted companion, each writer has a quota for the bytes that survive compaction.
- * 3. The other companions together hold at most the `bytes` of the topic that owns them.
+ * 3. All uncompacted companions together may hold at most the main topic's limit `bytes`.
  *
- * Owner: Topics. Bound: one count for each compacted companion that is open.
+ * `Topics` owns this class, which has one `WriterBytes` for each open compacted companion.
  */
 
 import { type Batch, eventsOf, type Log, Position, type ReadOffset } from "@meshwork/log";
@@ -22,8 +22,8 @@ import type { ProgramEvents, ProgramEventsOptions } from "./program-events.js";
 import { WriterBytes } from "./writer-bytes.js";
 
 /**
- * Each writer may store a quarter of the owning topic's `bytes` in a compacted companion, within these bounds. The
- * minimum allows for a reader's position of 1 MiB.
+ * In a compacted companion topic, each writer's quota is a quarter of the main topic's limit `bytes`, clamped to this
+ * minimum and maximum. The minimum leaves room for a reader's position of 1 MiB.
  */
 const MIN_SHARE_BYTES = 2 * 2 ** 20;
 const MAX_SHARE_BYTES = 32 * 2 ** 20;
@@ -54,7 +54,7 @@ export interface CompanionIntakeOptions extends Omit<ProgramEventsOptions, "read
 export class CompanionIntake {
   readonly #options: CompanionIntakeOptions;
   readonly #counted = new WeakMap<Log, Counted>();
-  /** The bytes that wait to be written, by the key of the topic that owns the companion. */
+  /** The bytes that are waiting to be written to companion topics, keyed by their main topic. */
   readonly #arriving = new Map<string, number>();
 
   constructor(options: CompanionIntakeOptions) {

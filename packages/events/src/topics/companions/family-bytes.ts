@@ -1,8 +1,9 @@
 /**
- * Divides a topic's limit `bytes` between the topic and its companions. The companions together keep up to half of it,
- * and the topic keeps the rest. A companion that the operator has listed in `keep` has its own limits instead.
+ * Divides a topic's limit `bytes` between the topic and its companions. The companions together may use up to half of
+ * the limit, and the main topic may use whatever they leave. A companion that the operator has listed in `keep` has its
+ * own limits instead.
  *
- * Owner: Topics. Bound: the open replicas.
+ * `Topics` owns this class, which has at most one entry for each open replica.
  */
 
 import type { Log } from "@meshwork/log";
@@ -73,7 +74,7 @@ export class FamilyBytes {
 
   /**
    * Whether a companion topic may grow by `arrivingBytes`. Deleting old events does not always keep the companions
-   * within their limit, because each log keeps its newest file and there can be many logs. Compacted companions are not
+   * within their limit. A log never deletes its newest file, and there can be many logs. Compacted companions are not
    * counted, because they have a quota for each writer.
    */
   hasRoom(key: string, arrivingBytes: number): boolean {

@@ -13,7 +13,8 @@
  * 5. Reads of the records wait for the first round. If that round fails and the keeper has no records at all, the reads
  *    fail too, because each group would otherwise begin anew.
  *
- * Owner: Topics, which ends it with `close`. Bound: one round and one state for each of `MAX_TOPICS` topics.
+ * `Topics` owns this class and ends it with `close`. It tracks at most `MAX_TOPICS` topics, and runs one round at a
+ * time for each topic.
  */
 import { setMaxListeners } from "node:events";
 import { groupsTopicOf, isGroupsTopic, MeshError, ownerOfTopic, type Share, setNewest } from "@meshwork/protocol";
@@ -60,7 +61,7 @@ export interface GroupCopiesOptions {
 interface State {
   /** Whether this process has stored the records that the bucket had. */
   isRestored: boolean;
-  /** Whether a read has already waited for the bucket in vain. */
+  /** Whether a read has already waited for the backup in the bucket without receiving it. */
   hasWaited: boolean;
   fetching?: Promise<Found> | undefined;
   round?: Promise<void> | undefined;
@@ -210,7 +211,7 @@ export class GroupCopies {
       const proofs = passes.linesOf(key, writers);
       await this.#bucket.put(key, name, encodeCopy({ lineages: log.seen, passes: proofs, batches }), signal);
       const stored = await this.#bucket.get(key, name, signal);
-      // Another keeper may already have replaced this backup with a newer backup.
+      // A missing backup is not an error, because another keeper may already have replaced it with a newer backup.
       if (stored === undefined) return;
       if (decodeCopy(stored) === undefined) throw new Error(`${name} was damaged by its upload`);
     }

@@ -7,7 +7,7 @@
  * 2. Programs never append to the roster.
  * 3. Everywhere else the event is stored, with the flag `isOfProgram`, so that it is never mistaken for a record.
  *
- * Owner: Topics. Bound: one queue for each topic to which programs are appending.
+ * `Topics` owns this class, which has at most one queue for each topic to which programs are appending.
  */
 
 import type { Appended, PackedEvents } from "@meshwork/log";
@@ -104,7 +104,8 @@ export class ProgramEvents {
 
 /**
  * Marks an event as written by a program, so that it cannot be mistaken for an internal record. An event with only a
- * body stays unmarked: every record has a key or headers, and the oldest versions could not read the mark.
+ * body is not marked, because the oldest versions could not read the flag. That is safe, because every internal record
+ * has a key or headers.
  */
 function markedAsProgram(bytes: Uint8Array): Uint8Array {
   if (!isLabelled(bytes)) return bytes;

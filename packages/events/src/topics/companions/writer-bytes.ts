@@ -2,7 +2,8 @@
  * Counts, for each writer, the bytes of a topic that survive compaction: events without a key, and the newest event of
  * each key.
  *
- * Owner: CompanionIntake. Bound: the keys of the topic. Each key counts as `ENTRY_BYTES` against its writer's quota.
+ * `CompanionIntake` owns this class, which has one entry for each key of the topic. Each key counts as `ENTRY_BYTES`
+ * against its writer's quota.
  */
 import { type Batch, eventsOf } from "@meshwork/log";
 import { decodeEvent, MAX_TIME_MS } from "@meshwork/protocol";

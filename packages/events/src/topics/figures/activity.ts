@@ -1,10 +1,10 @@
 /**
  * Records the last week's activity of a kept topic: its growth, when each writer last wrote, and each reader's
- * progress, even for disconnected readers. The data is stored in the file `activity` next to the log, so that it
+ * progress. Disconnected readers are included. The data is stored in the file `activity` next to the log, so that it
  * survives a restart of the keeper. If the file is missing, the keeper starts with empty statistics.
  *
- * Owner: a Replica. Topics calls `sample` every ten seconds. Bounds: `MAX_READERS` and `MAX_WRITERS`; the least
- * recently active entries are evicted first.
+ * A `Replica` owns this class, and `Topics` calls `sample` every ten seconds. Beyond `MAX_READERS` readers or
+ * `MAX_WRITERS` writers, the least recently active entries are evicted.
  */
 import { createHash } from "node:crypto";
 import type { Folder, Log, Position } from "@meshwork/log";
@@ -173,7 +173,7 @@ export class TopicActivity {
     this.#hasChanged = true;
   }
 
-  /** The rate of new events within the last minutes. Undefined until the keeper has watched for a minute. */
+  /** The rate of new events over the last five minutes. Undefined until the keeper has a minute of samples. */
   get eventsPerMinute(): number | undefined {
     this.#update();
     const nowMs = this.#clock.wallMs();
@@ -263,7 +263,7 @@ export class TopicActivity {
       this.#folder.replaceTextSync(FILE, JSON.stringify(stored));
       this.#hasChanged = false;
     } catch {
-      // The disk may be full. A later sample tries again.
+      // Ignore the error, such as a full disk. The file holds only statistics, and a later sample writes it again.
     }
   }
 }

@@ -65,7 +65,8 @@ export async function askForStatus(node: Requester, members: readonly DirectoryE
       if (!isStatus(status)) throw new TypeError("the answer has an unexpected format");
       answers.push({ name, status, position: positionFromText(status.position) });
     } catch {
-      // The member does not answer, answers something else, or has a version without kept topics.
+      // Count the member as silent. It has not answered, has sent an invalid answer, or runs a version without stored
+      // topics.
       silent.push(name);
     }
   });

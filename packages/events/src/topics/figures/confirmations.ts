@@ -8,7 +8,7 @@
  *
  * The record is used only for statistics and warnings. What a node pushes or deletes depends on current answers alone.
  *
- * Owner: Unconfirmed. Bound: one position for each keeper.
+ * `Unconfirmed` owns this class, which holds one position for each keeper.
  */
 import { type Folder, type Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
 import type { Replicator } from "@meshwork/replicator";
@@ -77,8 +77,8 @@ export class Confirmations {
     const { id, log, keeps } = this.#replicator.options;
     const writer = writerOf(id);
     const positions = this.update();
-    // Write no file on a keeper, which does not track unconfirmed events, or for a topic without own events, which must
-    // leave no files behind.
+    // A keeper writes no file, because it does not track unconfirmed events. Neither does a node that has never
+    // appended to the topic, because an unused topic must leave no files behind.
     if (keeps || !this.#hasChanged || log.seen.endsOf(writer).length === 0) return;
     const own = positions.map((position) => position.onlyWriter(writer));
     const text = textOf(own);
@@ -88,7 +88,7 @@ export class Confirmations {
       this.#hasChanged = false;
       this.#storedAtMs = this.#clock.nowMs();
     } catch {
-      // The disk may be full. A later call tries again.
+      // Ignore the error, such as a full disk. `#hasChanged` stays set, so a later call writes the file again.
     }
   }
 

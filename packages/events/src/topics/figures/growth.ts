@@ -7,7 +7,7 @@ const PRECISE_MS = 3_600_000;
 
 /**
  * The history of a count over the last week. The count grows, but may fall when a disk has lost events. Recent points
- * are dense, and older points are thinned out. Bound: `MAX_POINTS`.
+ * are dense, and older points are thinned out. At most `MAX_POINTS` points are kept.
  */
 export class Growth {
   readonly #points: CountAt[];
@@ -41,7 +41,10 @@ export class Growth {
     return this.#points.find((point) => point[1] > count)?.[0];
   }
 
-  /** Returns the index of the point whose neighbours are closest together, compared with its age. */
+  /**
+   * Returns the index of the point to drop. It is the point whose removal leaves the smallest time gap, relative to the
+   * point's age.
+   */
   #leastUseful(nowMs: number): number {
     let [least, found] = [Number.POSITIVE_INFINITY, 1];
     for (let at = 1; at < this.#points.length - 1; at++) {

@@ -1,5 +1,6 @@
 /**
- * Counts the events of this node that no keeper has confirmed, and tracks how long they have waited. Owner: a Replica.
+ * Counts the events of this node that no keeper has confirmed, and tracks how long they have waited. Each `Replica`
+ * owns one instance.
  */
 import { type Folder, Incarnations, type Log, Position, writerOf } from "@meshwork/log";
 import type { Keeper, Replicator } from "@meshwork/replicator";
@@ -28,8 +29,8 @@ export class Unconfirmed {
   }
 
   /**
-   * Saves what departing keepers had. Call this before the replicator learns the new keepers, because it then forgets
-   * the old ones.
+   * Remembers which events the departing keepers had confirmed. Call this before passing the new list of keepers to the
+   * replicator, which then forgets those confirmations.
    */
   beforeKeepersChange(keepers: readonly Keeper[]): void {
     this.confirmations.update();

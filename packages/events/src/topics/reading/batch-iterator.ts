@@ -1,6 +1,6 @@
 /**
- * Hands out the elements of batches, one by one or a batch at a time. An async generator could do the same, but it
- * needs several promises for each element, which is half the time of reading a long history.
+ * Iterates over the elements of batches, one by one or a batch at a time. An async generator could do the same, but it
+ * creates several promises for each element. Those promises would take half the time of reading a long history.
  */
 
 interface BatchHooks<T> {
@@ -11,8 +11,8 @@ interface BatchHooks<T> {
   /** Called when the loop has finished the elements that it got. */
   readonly onDone?: () => void;
   /**
-   * Called when the loop ends early. The hook has to cancel a wait for the next batch, because a generator's `return`
-   * does not.
+   * Called when the loop ends early. The hook must cancel any pending wait for the next batch, because calling `return`
+   * on the source generator does not interrupt that wait.
    */
   readonly onReturn?: () => void;
 }
@@ -36,7 +36,10 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
     return this;
   }
 
-  /** Counts the elements that the loop has not finished. It finishes an element by asking for the next one. */
+  /**
+   * Counts the elements of the current batch that the caller has not processed. An element counts as processed once the
+   * caller asks for the next element.
+   */
   get untaken(): number {
     return this.#batch.length - this.#taken;
   }
@@ -51,7 +54,7 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
     });
   }
 
-  /** Each step of this loop gets all elements that have arrived, at least one. */
+  /** Returns an iterator over arrays. Each array holds all elements that have arrived so far, and is never empty. */
   batches(): AsyncIterableIterator<readonly T[]> {
     const takeAll = (): readonly T[] | undefined => {
       const { onNext } = this.#hooks;
@@ -71,7 +74,10 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
     return batches;
   }
 
-  /** `take` returns undefined if the batch has nothing more. */
+  /**
+   * Resolves with the result of `take`. If `take` returns undefined, the current batch is used up, and the next batch
+   * is loaded.
+   */
   #take<R>(take: () => R | undefined): Promise<IteratorResult<R>> {
     this.#taken = this.#next;
     // A program may call `next` again before the previous call has resolved, so wait for a running load.

@@ -12,9 +12,9 @@ export interface ReadQuery extends Pacing {
   readonly key?: string | undefined;
   readonly includeExpired?: boolean | undefined;
   /**
-   * If true, each returned batch holds only its last event, whose `withEarlier` decodes all events of the batch on
-   * demand. The objects of a long read are then short-lived, which keeps the heap small. This works only without `key`,
-   * `last` and `sinceMs`, and includes expired events.
+   * If true, each returned batch holds only its last event. Call that event's `withEarlier` to decode all events of the
+   * batch on demand. The objects of a long read are then short-lived, which keeps the heap small. This works only
+   * without `key`, `last` and `sinceMs`, and includes expired events.
    */
   readonly isLazy?: boolean | undefined;
   /** A live read waits for further events. It ends without an error when its signal aborts or the node closes. */

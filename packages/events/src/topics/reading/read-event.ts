@@ -1,9 +1,9 @@
 /**
- * Turns batches into the events that a program reads, each once.
+ * Turns batches into the events that a program reads, without duplicates.
  *
  * A program may ask an event for its position much later. That position must not contain later events, because the
- * program may not have handled them yet. It is therefore computed from the reader's position before the batches, and
- * from the batches up to the event.
+ * program may not have handled them yet. So the position is computed on demand. It starts from the reader's position
+ * before these batches, and adds the events up to the event in question.
  */
 import { type Batch, eventsOf, type Position, positionToText } from "@meshwork/log";
 import {
@@ -74,16 +74,16 @@ export function newEvents(
       const run = { topic, from, batch, positions, index: runs.length, first, last };
       runs.push(run);
       if (isLazy) continue;
-      // With a key filter, report no missed events. A gap is normal then, because the keeper omits events with other
-      // keys and reports them only later.
+      // With a key filter, report no missed events. Gaps are normal then: the keeper omits events with other keys, and
+      // only later tells the reader which ranges it has omitted.
       addEvents(events, run, bodies, key === undefined ? lacking : 0, isKeyWanted, includeExpired ? undefined : clock);
     }
   }
   const lastRun = isLazy ? runs.at(-1) : undefined;
   if (lastRun !== undefined) events.push(...eventsBetween(lastRun, lastRun.last, lastRun.last));
-  // Some programs store their results only at an event whose `more` is false, so clear `more` on the last event. That
-  // event is skipped if it expires before it is delivered. If it has an expiry, clear `more` on the event before it
-  // too.
+  // Some programs store their results only at an event whose `more` is false, so clear `more` on the last event. But an
+  // event with an expiry may expire before delivery, and is then skipped. So keep clearing `more` backwards until an
+  // event has no expiry.
   for (let at = events.length - 1; at >= 0; at--) {
     events[at]!.more = false;
     if (includeExpired || events[at]!.labels?.expiresAtMs === undefined) break;
@@ -129,7 +129,10 @@ function* eventsBetween(run: Run, first: number, last: number): Generator<ReadEv
 export const isExpired = ({ expiresAtMs }: Pick<LabelledEvent, "expiresAtMs">, clock: HostClock): boolean =>
   expiresAtMs !== undefined && expiresAtMs <= clock.wallMs();
 
-/** Events are instances of a class, because objects with their own getters limit a reader to 80,000 events a second. */
+/**
+ * An event as a program reads it. This is a class so that all events share their getters. With getters on each object,
+ * a reader would be limited to 80,000 events a second.
+ */
 export class ReadEvent implements TopicEvent {
   readonly topic: string;
   readonly key: string | undefined;

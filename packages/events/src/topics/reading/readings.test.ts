@@ -1,6 +1,6 @@
 /**
- * Tests that a read with `live: false` returns each event that existed at the call exactly once, or fails with an error
- * that explains why it cannot.
+ * Tests that a read with `live: false` returns, exactly once, each event that existed at the time of the call. If that
+ * is impossible, the read must fail with an error that explains why.
  */
 import { BatchSplitter, encodePosition, Log, Position } from "@meshwork/log";
 import { testSign, testVerify } from "@meshwork/log/testing";

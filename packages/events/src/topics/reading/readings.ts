@@ -1,9 +1,9 @@
 /**
- * The reads that run on this node. Each read borrows the replica of its topic, and lets the replica's `TopicReader`
- * find the events on this disk or at keepers.
+ * Manages the reads that run on this node. Each read borrows the replica of its topic, and lets the replica's
+ * `TopicReader` find the events on this disk or at keepers.
  *
- * Owner: Topics, which ends all reads with `close`. Bounds: the loops of programs, and the positions of the last
- * `MAX_REMEMBERED` topics that were read.
+ * `Topics` owns this class, and ends all reads with `close`. It holds one entry for each running read, and the final
+ * positions of the last `MAX_REMEMBERED` topics that were read.
  */
 
 import { Position } from "@meshwork/log";
@@ -33,7 +33,10 @@ export interface ReadingsOptions {
   readonly tenants: Tenants;
   readonly linked: LinkedTopics;
   readonly replicas: Replicas;
-  /** Returns a promise if a read of this topic has to wait for something. */
+  /**
+   * Called before each read. It returns a promise if the read has to wait, for example until group records are restored
+   * from the bucket.
+   */
   readonly beforeRead: (key: string, signal: AbortSignal, share?: Share) => Promise<void> | undefined;
 }
 
@@ -55,8 +58,9 @@ interface Running {
   /** Whether the read must be allowed by the `readers` of the topic's rule. */
   readonly isChecked: boolean;
   /**
-   * How far the read has got. A later read with `last` treats these events as old. Undefined for reads of clients and
-   * peers, whose positions can claim events that do not exist yet, and of which there can be thousands.
+   * How far the read has got. A later read with `last` treats these events as old. The field is undefined for reads of
+   * clients and peers. Their positions can claim events that do not exist yet, and there can be thousands of those
+   * reads.
    */
   readonly position: Position | undefined;
 }
@@ -69,7 +73,10 @@ export class Readings {
    * events.
    */
   readonly #finished = new Map<string, Position>();
-  /** Holds the callers of `endWithNode`, each with whether it ends together with the live reads. */
+  /**
+   * The controllers that were passed to `endWithNode`. If `live` is true, `endLive` aborts the controller, and
+   * otherwise only `close` does.
+   */
   readonly #waiting = new Map<AbortController, { readonly live: boolean }>();
   #isClosed = false;
 
@@ -217,8 +224,8 @@ export class Readings {
   }
 
   /**
-   * Aborts `end` when the closing node ends its reads, or its live reads if `live` is set. Use this while waiting for
-   * something other than a read, and call the returned function when the wait is over.
+   * Aborts `end` when the node closes. If `live` is set, that happens earlier, when the node ends its live reads. Use
+   * this while waiting for something other than a read, and call the returned function when the wait is over.
    */
   endWithNode(end: AbortController, { live = false }: Pick<ReadQuery, "live"> = {}): () => void {
     if (this.#isClosed) end.abort(closing());

@@ -2,7 +2,7 @@
  * Passes appended events to their topic's replica. It keeps the events in order while the replica opens, or while the
  * node frees space on a nearly full disk.
  *
- * Owner: Topics. Bound: one counter for each topic with waiting appends.
+ * `Topics` owns this class, which holds one counter for each topic with waiting appends.
  */
 import type { Appended, PackedEvents } from "@meshwork/log";
 import type { Appending } from "@meshwork/replicator";
@@ -27,7 +27,7 @@ export class Appends {
   }
 
   add(key: string, events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
-    // An append that arrives while earlier ones wait has to wait, too.
+    // If earlier appends to this topic are still waiting, queue this append behind them to keep the order.
     const replica = this.#waiting.has(key) ? undefined : this.#replicas.ready(key);
     const isMakingRoom = replica?.space.isTight && this.#reserve.makeRoom(replica.space) !== undefined;
     const waitsForRoom = isMakingRoom && replica.space.isNearFloor;

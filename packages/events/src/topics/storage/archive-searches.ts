@@ -1,8 +1,8 @@
 /**
  * Limits how often a peer or client can make this keeper search its bucket for a topic that does not exist. Providers
- * bill each request, and a keeper with a pattern such as `*` has to search for every topic name that a reader uses.
+ * bill each request. A keeper with a pattern such as `*` has to search for every topic name that a reader uses.
  *
- * Owner: Topics, which ends it with `close`. Bound: the pool `archiveSearches`.
+ * `Topics` owns this class and ends it with `close`. The pool `archiveSearches` sets the limit.
  */
 import type { Share } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";

@@ -1,9 +1,10 @@
 /**
- * A claim is the exclusive right to write a derived topic's results at this keeper, and each new claim replaces the
+ * A claim is the exclusive right to write a derived topic's results at this keeper. Each new claim replaces the
  * previous claim. This fences off a node that ran the derivation earlier, whose last results may still be in transit
  * (`derived/result-writer.ts`).
  *
- * Owner: Topics. Bound: one claim for each open stream of results, and one for each derivation that runs on this node.
+ * `Topics` owns the claims. There is at most one for each open stream of results, and one for each derivation that runs
+ * on this node.
  */
 import { MeshError } from "@meshwork/protocol";
 

@@ -1,9 +1,9 @@
 /**
- * Monitors the free disk space of a node's topics. When a disk is low on space, the topics on it delete the events that
- * their settings allow them to delete. If that is not enough, they refuse events from other nodes, which keep the
- * events and retry later.
+ * Monitors the free disk space of a node's topics. When a disk is low on space, the node deletes old events, as far as
+ * each topic's settings allow. If that is not enough, it refuses events from other nodes. Those nodes keep the events
+ * and retry later.
  *
- * Owner: Topics. Bounds: one round of deletions at a time, and one listener for each stream of a reader.
+ * `Topics` owns this class. It runs one round of deletions at a time, and holds one listener for each reader's stream.
  */
 import { allSettled, type MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
@@ -57,8 +57,9 @@ export class DiskReserve {
   }
 
   /**
-   * Asks all topics on disks with little free space to delete what their settings allow, because one topic can occupy
-   * the space that another topic needs. Never rejects. Returns undefined if a recent attempt has freed nothing.
+   * Deletes old events on disks that are low on space, as far as each topic's settings allow. All topics take part,
+   * because one topic can occupy the space that another topic needs. Never rejects. Returns undefined if a recent
+   * attempt has freed nothing.
    */
   makeRoom({ isTight }: TopicSpace): Promise<void> | undefined {
     const dueAtMs = isTight ? this.#nextTightRoundAtMs : this.#nextRoundAtMs;

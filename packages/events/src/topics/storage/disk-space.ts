@@ -59,10 +59,10 @@ export function reserveError(path: string, space: DiskSpace, bytes = 0): MeshErr
 }
 
 /**
- * Limits the storage of a linked mesh for which the keeper has no `bytes` limit. Once that mesh stores as much as is
- * still free on the disk, the keeper refuses its further events. Other meshes are unaffected, and nothing is deleted.
+ * Limits the storage of a linked mesh for which the keeper has no `bytes` limit. The keeper refuses that mesh's events
+ * once its stored bytes equal the disk's remaining free space. Other meshes are unaffected, and nothing is deleted.
  *
- * Owner: Topics. Bound: the links of the node's meshes.
+ * `Topics` owns this class, which holds one entry for each linked mesh.
  */
 export class TenantShare {
   readonly #host: EventsHost;

@@ -1,4 +1,7 @@
-/** A node that only writes a topic frees a nearly full disk by deleting the events that a keeper holds. */
+/**
+ * Frees space on the nearly full disk of a writer that does not keep the topic. The writer deletes the events that a
+ * keeper has already stored.
+ */
 import { askKeeper, type Replicator } from "@meshwork/replicator";
 
 /** A log below this size is left alone, because it is not worth a request to the keepers. */
@@ -21,6 +24,6 @@ export async function dropConfirmed(replicator: Replicator): Promise<void> {
     await log.beginFile();
     await log.trim(0, has.held);
   };
-  // The events stay if no keeper has them.
+  // Ignore the failure if no keeper has answered or has all events. The unconfirmed events simply stay on this disk.
   await Promise.any(replicator.keepers.map(({ id }) => dropAfterAnswer(id))).catch(() => {});
 }

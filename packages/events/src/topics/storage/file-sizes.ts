@@ -1,4 +1,7 @@
-/** How large logs and their files may become. Small devices have small disks, and a log deletes only whole files. */
+/**
+ * Computes the size limits of logs and their files. A log deletes only whole files, so a small disk or a small
+ * retention limit needs small files.
+ */
 import type { DiskSpace } from "@meshwork/log";
 import type { KeepLimits } from "../../api/types.js";
 

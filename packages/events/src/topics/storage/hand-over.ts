@@ -6,7 +6,7 @@ import { Position } from "@meshwork/log";
 import type { EventsHost } from "../../host.js";
 import type { Replica } from "./replica.js";
 
-/** Other members notice within this time that a node leaves. */
+/** When a node leaves the mesh, the other members notice within this time. */
 const LEAVING_MS = 1_000;
 /** A closing keeper waits at most this long for a writer that does not acknowledge its last confirmation. */
 const CONFIRMING_MS = 1_000;

@@ -19,8 +19,8 @@ export function openArchive({ passes, fileBytes, everyMs = EVERY_MS, ...options 
   const archive = new Archive({
     ...options,
     everyMs,
-    // The events of the newest few objects cannot be deleted from the disk yet. A topic with a small size limit has
-    // small files, and needs equally small objects to stay within that limit.
+    // A keeper deletes events from its disk only after their object is final, which takes further uploads. So a topic
+    // with a small size limit needs objects as small as its log files to stay within that limit.
     objectBytes: Math.min(OBJECT_BYTES, fileBytes),
     passes: {
       askForMissing: (ids) =>

@@ -8,7 +8,7 @@
  * 4. Companion topics are removed together with the topic that owns them. A topic that is merely named like a
  *    dead-letter topic is kept.
  *
- * Owner: Topics, which ends it with `close`. Bounds: the rules of each mesh, and the topics on this disk.
+ * `Topics` owns this class and ends it with `close`. Its size is limited by the number of rules and of local topics.
  */
 import { groupOfFailed, MeshError } from "@meshwork/protocol";
 import { erase } from "../../archive/expiry.js";
@@ -97,8 +97,9 @@ export class Removals {
   }
 
   /**
-   * Registers a callback that has to stop every use of the topics for which `refusalOf` returns an error. Their files
-   * stay until the callback resolves. Returns a function that removes the callback.
+   * Registers a callback that runs when a rule deletes a topic. The callback must stop using every topic for which
+   * `refusalOf` returns an error. The topic's files are removed only after the callback has resolved. Returns a
+   * function that removes the callback.
    */
   addUser(end: () => unknown): () => void {
     this.#users.add(end);
@@ -220,8 +221,8 @@ export class Removals {
   }
 
   /**
-   * Whether the topic's files may be removed now. If a new rule has arrived during this pass, the newly deleted topic
-   * may still be in use, so all removals wait for the next pass.
+   * Whether the topic's files may be removed now. Returns false if a new rule has arrived during this round of
+   * removals. The newly deleted topic may still be in use, so all removals wait for the next round.
    */
   #isReady(key: string): boolean {
     return !this.#mustRepeat && this.#deletedWith(key) !== undefined;
@@ -256,8 +257,8 @@ export class Removals {
 }
 
 /**
- * Reads the unfinished removals. The file lists topic keys, and pairs of a key and the version of the deleting rules.
- * Earlier versions of meshwork ignore the pairs.
+ * Reads the unfinished removals. An entry in the file is either a topic key or a pair. A pair holds a topic key and the
+ * version of the rules that deleted the topic. Earlier versions of meshwork ignore the pairs.
  */
 function unfinishedIn(host: EventsHost): unknown[] {
   try {

@@ -1,7 +1,7 @@
 /**
  * A replica is this node's copy of one topic: the log, and the objects that replicate, serve and read it.
  *
- * Owner: Replicas, which ends it with `close`.
+ * `Replicas` owns each replica, and ends it with `close`.
  */
 
 import { join } from "node:path";
@@ -186,7 +186,10 @@ export class Replica {
     if (space.isShort || this.#retention?.isOverLimit) this.#retention?.apply();
   }
 
-  /** The bytes that the log has freed itself, and may fill again although its disk is low on space. */
+  /**
+   * The number of bytes that the log has freed by deleting its old events. The log may reuse this space even if its
+   * disk is low on space.
+   */
   get #freedBytes(): number {
     return Math.max(this.#retention?.bytesAtLimit ?? 0, this.#peakBytes - this.log.bytes);
   }
@@ -312,7 +315,8 @@ export class Replica {
 
   setKeepers(keepers: readonly Keeper[]): void {
     this.unconfirmed.beforeKeepersChange(keepers);
-    // A keeper that has gone may have uploaded events that it has sent to no other keeper.
+    // Check the bucket when a keeper has left or restarted. That keeper may have uploaded events that it never sent to
+    // another keeper.
     const hasGone = (old: Keeper) => !keepers.some(({ id, boot }) => id === old.id && boot === old.boot);
     if (this.archive !== undefined && this.replicator.keepers.some(hasGone)) this.archive.refresh();
     this.replicator.keepersAre(keepers);
@@ -333,8 +337,8 @@ export class Replica {
   }
 
   /**
-   * Makes readers fail once a linked mesh has refused access to its own topic for `REFUSED_MS`. Readers of topics that
-   * this mesh stores there keep waiting instead.
+   * If a linked mesh has refused access to one of its topics for `REFUSED_MS`, this makes the topic's readers fail. If
+   * the topic belongs to this mesh and is only stored there, its readers keep waiting.
    */
   #recordRefusal(error: MeshError): void {
     if (error.code !== "MESH_E_NOT_ADMITTED" || tenantOf(this.key) === undefined) return;

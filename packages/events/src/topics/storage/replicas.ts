@@ -2,8 +2,8 @@
  * Manages the replicas that a node has open. A topic without events has no files, and its replica closes when the last
  * borrower releases it.
  *
- * Owner: Topics, which ends it with `close`. Bounds: the pools `topics` and `companionTopics`, and one more replica for
- * each open stream.
+ * `Topics` owns this class and ends it with `close`. The pools `topics` and `companionTopics` limit the number of
+ * replicas. In addition, each open stream may borrow one replica of an empty topic.
  */
 import { allSettled, type Hold, MeshError, type Share, type Shares } from "@meshwork/protocol";
 import type { TopicRealms } from "../access/realms.js";
@@ -199,7 +199,7 @@ export class Replicas {
     this.#replicas.set(key, opening);
     opening.then(
       (replica) => this.#replicas.has(key) && this.#opened.set(key, replica),
-      // The next call tries again.
+      // Forget a replica that has failed to open, so that the next call tries again.
       () => this.#replicas.delete(key),
     );
     return opening;

@@ -38,7 +38,7 @@ test("a keeper reports when new events push out all earlier events within a day"
 });
 
 const FILE_BYTES = 64 * 1024;
-/** This many changes of 2 KiB fill more than the two files at which a keeper begins to compact a log. */
+/** A keeper compacts a log only once it has two files. This many changes of 2 KiB fill more than two files. */
 const CHANGES = 90;
 const valuesOn = async (node: VirtualNode) =>
   (await textsOf(node, "prices", { from: "disk" })).map((text) => text.trimEnd());

@@ -1,7 +1,8 @@
 /**
- * Applies a keeper's limits to its log: it deletes the oldest events, or compacts old values of keys away.
+ * Applies a keeper's limits to its log. It either deletes the oldest events, or compacts the log by removing the
+ * outdated values of each key.
  *
- * Owner: a Replica. Bound: one deletion at a time.
+ * A `Replica` owns this class, which runs one deletion at a time.
  */
 import type { Clock, Log, Position } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
@@ -59,7 +60,9 @@ export interface RetentionOptions {
   readonly limits: KeepLimits;
   /** Returns the retention in days that the current signed rule sets. `limits.days` can only shorten it. */
   readonly ruleDays?: () => number | undefined;
-  /** Returns the part of `limits.bytes` that this log may fill, because a topic shares them with its companions. */
+  /**
+   * Returns the part of `limits.bytes` that this log may fill, because a topic shares that limit with its companions.
+   */
   readonly partOf?: (bytes: number) => number;
   /** With `limits.archive`, only the events that this function returns may be deleted. */
   readonly settled?: () => Position | undefined;
@@ -112,8 +115,8 @@ export class Retention {
   }
 
   /**
-   * Applies the limits. Call this when the log has grown. An idle log needs no deletion, because ages count from its
-   * newest event.
+   * Applies the limits. Call this when the log has grown. An idle log needs no deletion, because an event's age is
+   * measured against the log's newest event, not against the clock.
    */
   apply(): void {
     if (this.#running !== undefined) return;
@@ -145,7 +148,8 @@ export class Retention {
   }
 
   /**
-   * Frees space. Call this when the disk is low on space, because no new event can arrive then to trigger the limits.
+   * Frees disk space. Call this when the disk is low on space. Normally each new event triggers `apply`, but a keeper
+   * that is low on space receives no new events.
    */
   async makeRoom(): Promise<void> {
     await this.#running;
@@ -172,21 +176,24 @@ export class Retention {
   }
 
   /**
-   * Trims the log to `bytes`. It also closes and deletes a newest file that is too large because the limit was higher
-   * before.
+   * Trims the log to `bytes`. The newest file may be too large by itself, because it was written under a higher limit.
+   * That file is then closed and deleted too.
    */
   async #trimTo(bytes: number): Promise<void> {
     const { log, fileBytes } = this.#options;
     await this.#trim(bytes);
     if (log.bytes <= Math.max(bytes, fileBytes)) return;
-    // Do not close a file of normal size in an archived topic. While the bucket fails, each call would create another
-    // file.
+    // In an archived topic, keep the newest file open if it has a normal size. No file can be deleted while uploads
+    // fail, so each call would only add another file.
     if (this.#options.limits.archive && log.newestFileBytes <= fileBytes) return;
     await log.beginFile();
     await this.#trim(bytes);
   }
 
-  /** Compacts without waiting until the log has doubled. Each compaction frees room for a larger one. */
+  /**
+   * Compacts the log on a disk that is low on space, without waiting until the log has doubled. It works in rounds,
+   * because a compaction needs free space, and each round frees space for the next.
+   */
   async #squeeze(): Promise<void> {
     const { log, limits, space, fileBytes } = this.#options;
     const last = this.#squeezed;
@@ -212,7 +219,8 @@ export class Retention {
     const roomBytes = COMPACTION_SHARE * space.writableBytes;
     const before = log.bytes;
     const left = await log.compact(days * DAY_MS, roomBytes);
-    // A compaction that lacks room and frees nothing must not begin again at once.
+    // If the compaction lacked disk space and freed nothing, remember the log's full size. Otherwise the next
+    // compaction would be due at once.
     this.#compactedBytes = roomBytes < before && log.bytes >= before ? before : left;
   }
 
@@ -226,16 +234,16 @@ export class Retention {
   }
 
   /**
-   * A compaction reads the whole log. It therefore waits until the log has at least two files, and twice the size that
-   * the last compaction left. It deletes only events that are older than `days`.
+   * Starts a compaction if one is due. A compaction reads the whole log, so it is due only when the log has doubled
+   * since the last compaction and fills two files. It deletes only events that are older than `days`.
    */
   #compact(days = 0): void {
     const { log, fileBytes } = this.#options;
     const isDue = () => log.bytes >= 2 * Math.max(fileBytes, this.#compactedBytes);
     if (!isDue()) return;
     this.#run(async () => {
-      // Repeat, because many events can arrive during a compaction, and no later event may come to trigger the next
-      // compaction.
+      // Repeat, because the log may have doubled again during the compaction. If the topic then went idle, no event
+      // would trigger the next compaction.
       while (isDue()) await this.#compactOnce(days);
     });
   }

@@ -6,7 +6,8 @@
  * 2. A writer asks the keepers which events they have, and expires only files that a keeper has confirmed.
  * 3. The records of groups, retained messages and sessions never expire.
  *
- * Owner: a Replica, which ends it with `close`. Bound: one check at a time, with one round of queries to the keepers.
+ * A `Replica` owns this class and ends it with `close`. Only one check runs at a time, with one round of queries to the
+ * keepers.
  */
 
 import { type Position, writerOf } from "@meshwork/log";
@@ -68,7 +69,7 @@ export class RuleDays {
     if (this.#stop.signal.aborted) return;
     this.#updateDays();
     if (this.days === undefined && rules.of(key)?.days === undefined) return;
-    // The disk may be full. A later check deletes what has expired.
+    // Ignore errors, such as a full disk. A later check deletes the expired events.
     this.#checking ??= this.#expire()
       .catch(() => {})
       .finally(() => (this.#checking = undefined));
@@ -98,9 +99,9 @@ export class RuleDays {
   }
 
   /**
-   * Asks a keeper which events it has, and tries the other kind of query if the keeper refuses the first. The query for
-   * all events is needed if this node used to be a keeper and has other writers' events, or if it has lost the right to
-   * write.
+   * Asks a keeper which events it has. There are two queries: one for this node's own events, and one for all events.
+   * If the keeper refuses one query, the other is tried. A former keeper needs the query for all events, because it
+   * holds other writers' events. So does a node that has lost the right to write.
    */
   async #confirmedBy(keeper: string): Promise<KeeperHas[]> {
     const { replicator } = this.#options;

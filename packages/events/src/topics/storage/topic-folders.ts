@@ -40,8 +40,8 @@ export class TopicFolders {
   }
 
   /**
-   * Throws an error with `code` if a linked mesh's folder was created for a different authority. This keeps a new mesh
-   * that is linked under an old name from receiving the old mesh's events.
+   * Throws an error with `code` if a linked mesh's folder was created for a different authority. An operator may reuse
+   * a link's name for another mesh, and that mesh must not receive the old mesh's events.
    */
   checkOwner(key: string, code: "MESH_E_REFUSED" | "MESH_E_DATA_DIR"): void {
     const owner = this.#realms.ownerOf(key);

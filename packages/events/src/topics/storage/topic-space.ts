@@ -5,10 +5,10 @@
  *    nodes.
  * 2. Below a smaller minimum (`floorOf`), the topic refuses all events. That minimum is left free for the node's small
  *    files and for compactions.
- * 3. A topic may reuse space that it has freed itself, as long as `LAST_BYTES` stay free. So a limit that the operator
- *    has lowered helps even if other programs have taken the rest of the disk.
+ * 3. A topic may reuse space that it has freed itself, as long as `LAST_BYTES` stay free. So if other programs have
+ *    filled the disk, the operator can lower the topic's size limit to make it accept events again.
  *
- * Owner: a Replica.
+ * Each `Replica` owns one instance.
  */
 import type { Clock, Disk, DiskFile, DiskSpace } from "@meshwork/log";
 import { CHECK_MS, checkFloor, floorOf, lacksInodes, type MeasuredFolder, mib, reserveOf } from "./disk-space.js";
@@ -20,8 +20,8 @@ const LAST_BYTES = 256 * 1024;
  */
 const TIGHT_FLOORS = 4;
 /**
- * The free space is measured again after the topic has written this fraction of it, because other topics write to the
- * same disk.
+ * After the topic has written this fraction of the free space, the space is measured again. It cannot just be
+ * calculated, because other topics write to the same disk.
  */
 const UNMEASURED_SHARE = 1 / 8;
 
@@ -115,8 +115,8 @@ export class TopicSpace {
 
   /**
    * Wraps a disk so that writes of events fail below the minimum free space (`floorOf`), as on a full disk. All events
-   * pass through this wrapper, whatever their origin. Among new files, only indexes are refused, because deletions and
-   * compactions need to create the other files.
+   * pass through this wrapper, whatever their origin. Creating an index file fails below that minimum too. Other files
+   * can still be created, because deletions and compactions need them.
    */
   guard(disk: Disk): Disk {
     const guarded = (name: string, file: DiskFile) => (name.endsWith(".log") ? this.#guardFile(file) : file);
