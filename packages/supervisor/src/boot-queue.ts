@@ -4,10 +4,12 @@
  * 1. Only a few nodes boot at the same time. Booting is limited by the CPU, so more parallel boots would only delay
  * them all.
  * 2. The first node of a mesh boots before the other nodes of that mesh, so that they have a seed.
- * 3. A node that calls another mesh waits until that mesh has a ready node, provided that one is booting or queued.
+ * 3. A node that calls another mesh waits until that mesh has a ready node, provided that a node of that mesh is
+ * booting or queued.
  * 4. If these rules let no node boot, the first node in the queue boots anyway.
  *
- * Owner: the supervisor. A queued node already counts towards `maxNodes`, which therefore limits the queue.
+ * The supervisor owns the queue. A queued node already counts towards `maxNodes`, so the queue cannot grow beyond that
+ * number.
  */
 export interface BootJob {
   readonly mesh: string;

@@ -1,6 +1,6 @@
 /**
- * Waits until a node is ready. Fails if the node reports an error, exits or exceeds the time limit.
- * Owner: NodeProcess or InlineNode.
+ * Waits until a node is ready. Fails if the node reports an error, exits or exceeds the time limit. A `NodeProcess` or
+ * `InlineNode` creates one instance for its boot.
  */
 import type { ChildMessage } from "./child-protocol.js";
 import { SupervisorError } from "./errors.js";

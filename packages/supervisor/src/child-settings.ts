@@ -1,6 +1,6 @@
 /**
  * Builds the command and the environment of each child process, including its seeds. Seeds are chosen at each start, so
- * that a restarted node joins through nodes that are still running. Owner: the supervisor.
+ * that a restarted node joins through nodes that are still running. The supervisor owns this class.
  */
 import type { ManagedChildOptions } from "./managed-child.js";
 import { baseEnvironment, nodeEnvironment } from "./node-environment.js";
@@ -70,7 +70,7 @@ export class ChildSettings {
       bind: this.#options.bind,
       intake: this.#options.intake,
       seeds: [...seedsIn(start.mesh, OWN_SEEDS), ...start.observes.flatMap((mesh) => seedsIn(mesh))],
-      // Some meshes may have no ready node yet.
+      // Omit the meshes that have no ready node yet, and therefore no seed.
       contacts: Object.fromEntries(contacts.filter(([, seeds]) => seeds.length > 0)),
     });
   }

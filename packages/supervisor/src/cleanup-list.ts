@@ -1,8 +1,7 @@
 /**
  * The list of processes, directories and files that the watchdog process cleans up if the launcher dies. The launcher
  * and the watchdog each have a copy. The launcher sends each change as a line of JSON over a pipe, and sends the whole
- * list to a restarted watchdog. Owner: Watchdog and watchdog-process. The `forget-…` operations remove entries, and the
- * list holds at most `MAX_ENTRIES`.
+ * list to a restarted watchdog. The `forget-…` operations remove entries, and the list holds at most `MAX_ENTRIES`.
  */
 import { lstatSync, rmSync } from "node:fs";
 import { isAbsolute } from "node:path";
@@ -87,6 +86,7 @@ function removeExactly(path: string, inode: number, directory: boolean): void {
     if (directory && hasEvents(path)) return;
     rmSync(path, { recursive: directory, force: true });
   } catch {
-    // The path is already gone or cannot be removed. No caller is left to report this to.
+    // Ignore a path that is already gone or cannot be removed. The launcher is exiting or dead, so nobody could handle
+    // the error.
   }
 }

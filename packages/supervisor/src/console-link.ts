@@ -3,8 +3,8 @@
  * protocol, with `kind: "rpc-…"`. Both ends can call, answer and announce events. If the channel breaks, all pending
  * calls fail at once. A new `Link` is created for a restarted console.
  *
- * Bounds: each end limits the calls that wait for an answer, the calls that it is answering, and the events that are
- * not sent yet. Above the limit, calls are rejected and events are dropped.
+ * Each end limits its pending outgoing calls, its running incoming calls, and its unsent events. Above these limits,
+ * calls are rejected and events are dropped.
  */
 import { failureOf, RemoteError, SupervisorError } from "./errors.js";
 import type { ManagedNode, NodeSpec, ReadyNode, SpawnManyResult, StopOutcome } from "./types.js";

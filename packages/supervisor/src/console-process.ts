@@ -1,7 +1,7 @@
 /**
- * Runs the console's process. The console is an ordinary node of type `console` that also serves HTTP.
- * If it dies, the nodes continue, and it is restarted within 5 s with the same port, token and identity. After `close()` it is not restarted.
- * Owner: the supervisor, which has at most one console.
+ * Runs the console's process. The console is an ordinary node of type `console` that also serves HTTP. If the console
+ * dies, the other nodes keep running. The console is then restarted within 5 s with the same port, token and identity.
+ * After `close()` it is not restarted. A supervisor has at most one console.
  */
 import type { Socket } from "node:net";
 import { parseChildMessage } from "./child-protocol.js";

@@ -1,6 +1,7 @@
 /**
- * The supervisor's errors, in the same form as the table in `@meshwork/protocol`. They are separate because this package depends only on telemetry.
- * `what` says what happened and `hint` what to do. A thrown error adds the details. docs/errors.md lists them all.
+ * The supervisor's errors, in the same form as the table in `@meshwork/protocol`. They have their own table because
+ * this package does not depend on `@meshwork/protocol`. `what` says what happened and `hint` what to do. A thrown error
+ * adds the details. docs/errors.md lists them all.
  */
 export const SUPERVISOR_ERRORS = {
   MESH_E_POOL_FULL: {

@@ -1,7 +1,7 @@
 /**
- * Runs all nodes in one process (`mesh up --inline`). The process starts with the first node, and a new one is started if it has ended.
- * A single node cannot be killed or frozen here, so these calls are rejected.
- * Owner: the supervisor. A node is removed when it stops or fails, or when the process ends.
+ * Runs all nodes in one process (`mesh up --inline`). The process starts with the first node. If the process has ended,
+ * the next node starts a new process. A single node cannot be killed or frozen here, so these calls are rejected. The
+ * supervisor owns this class. A node is removed when it stops or fails, or when the process ends.
  */
 import { BootWait } from "./boot-wait.js";
 import { parseChildMessage } from "./child-protocol.js";

@@ -2,7 +2,7 @@
  * Manages one child process of the launcher: its start, messages, signals, output and exit. The child runs in its own
  * session. Ctrl+C in the terminal therefore reaches only the launcher, which then stops its nodes gracefully. If the
  * launcher dies, the child exits by itself when the IPC channel breaks. The watchdog process kills any child that fails
- * to exit. Owner: NodeProcess, InlineHost or ConsoleProcess. The object's life ends with the process.
+ * to exit. `NodeProcess`, `InlineHost` and `ConsoleProcess` use one instance for each process that they start.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Readable } from "node:stream";
@@ -10,7 +10,9 @@ import type { ParentMessage } from "./child-protocol.js";
 import type { ExitInfo } from "./types.js";
 import type { Watchdog } from "./watchdog.js";
 
-/** SIGTERM follows the stop message after this share of the grace period, in case the child does not read its messages. */
+/**
+ * After this fraction of the grace period, the child is also sent SIGTERM, in case it has not read the stop message.
+ */
 const TERM_AT_SHARE = 0.6;
 /**
  * How long to wait for the child's last messages and output after it has exited. Without this limit, a grandchild that
@@ -74,7 +76,10 @@ export class ManagedChild {
     if (this.process.connected) this.process.send(message, () => {});
   }
 
-  /** Uses the child's handle, so the signal cannot reach another process with the same pid. */
+  /**
+   * Sends a signal through the child's handle. Unlike a signal by pid, it cannot reach another process that has reused
+   * the pid.
+   */
   signal(signal: NodeJS.Signals): void {
     if (this.pid !== undefined) this.process.kill(signal);
   }

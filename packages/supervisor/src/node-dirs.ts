@@ -111,7 +111,7 @@ export class NodeDirs {
     try {
       rmdirSync(this.root);
     } catch {
-      // Another launcher uses the directory, or it contains something else.
+      // Leave the directory if it is not empty. It may hold another launcher's nodes, or data that has to be kept.
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Tests that the launcher, however it ends, leaves behind no process, not even a frozen or unresponsive one, and no
- * private key on disk.
+ * Tests that the launcher leaves no process and no private key behind, however it ends. That includes frozen and
+ * unresponsive processes.
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";

@@ -17,7 +17,8 @@ export function connectParent() {
   process.on("disconnect", () => process.exit(EXIT_ORPHANED));
   const post = (message: ChildMessage): Promise<void> =>
     new Promise((resolve) => {
-      // The disconnect handler deals with a broken channel.
+      // Ignore errors from `send`. They mean that the channel is broken, and the `disconnect` handler above then ends
+      // this process.
       try {
         send(message, undefined, undefined, () => resolve());
       } catch {

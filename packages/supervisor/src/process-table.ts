@@ -3,9 +3,9 @@
  * waits, boots, runs, stops or restarts. The check and the additions happen without an `await` in between, so parallel
  * calls cannot exceed the limit together.
  *
- * Owner: the supervisor. The entry of a node that has ended is kept, so that a restart can reuse its identity. At most
- * `maxNodes` such entries are kept. The supervisor forgets the oldest entry first, and leaves that node's events on
- * disk.
+ * The supervisor owns the table. A node's entry is kept after the node has ended, so that a restart can reuse its
+ * identity. At most `maxNodes` such entries are kept. The supervisor forgets the oldest entry first, and leaves that
+ * node's events on disk.
  */
 import { SupervisorError } from "./errors.js";
 import type { NodeRun } from "./node-process.js";

@@ -10,7 +10,8 @@ export function hasEvents(dataDir: string): boolean {
     const entries = readdirSync(join(dataDir, "topics"), { recursive: true, withFileTypes: true });
     return entries.some((entry) => !entry.isDirectory());
   } catch (error) {
-    // A directory that cannot be read may contain events.
+    // A missing directory has no events. After any other error, assume that there are events, so that the directory is
+    // not deleted.
     return (error as NodeJS.ErrnoException).code !== "ENOENT";
   }
 }

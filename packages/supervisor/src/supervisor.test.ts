@@ -414,7 +414,7 @@ test("the start removes what crashed launchers left, but for directories that la
   add("mesh1.gateway.1", { ...crashed, lasts: true });
   storeEvent(add("mesh1.compute.2", { ...crashed, lasts: false }));
   add("mesh1.unknown.1");
-  // These directories look as version 0.1 left them.
+  // These two directories have markers in the format of version 0.1, without the field `lasts`.
   add("n9-00000000", crashed);
   add("mesh1.gateway.2", crashed);
   const outside = join(bench.dir, "outside");

@@ -39,8 +39,8 @@ const DEFAULT_MAX_NODES = 64;
 const DEFAULT_BOOT_TIMEOUT_MS = 15_000;
 const DEFAULT_STOP_GRACE_MS = 4_000;
 /**
- * The longest grace period for nodes during `close()`. The launcher has to end within 5 s. Of that time, it may need
- * half a second to notice that its parent process has died, and some more to clean up.
+ * The longest grace period for nodes during `close()`. The launcher has to end within 5 s. The remaining 1.5 s cover
+ * the cleanup, and the half second that the launcher may need to notice that its parent process has died.
  */
 const MAX_CLOSE_GRACE_MS = 3_500;
 /** After this time, `close()` no longer waits for a process that survived SIGKILL. The watchdog keeps trying. */
@@ -112,8 +112,8 @@ export class Supervisor {
   }
 
   /**
-   * Stops a node. Kills it if it has not stopped after 4 s. `restart` starts it again. Can be called again for the same node.
-   * Rejects with MESH_E_BAD_REQUEST or MESH_E_STOP_TIMEOUT.
+   * Stops a node, and kills it if it has not stopped after 4 s. Calling this twice for one node is safe. Use `restart`
+   * to start the node again. Rejects with MESH_E_BAD_REQUEST or MESH_E_STOP_TIMEOUT.
    */
   async stop(name: string, reason = "requested"): Promise<StopOutcome> {
     const entry = this.#table.find(validateRef(name));
@@ -173,8 +173,8 @@ export class Supervisor {
   }
 
   /**
-   * Freezes a node with SIGSTOP. `thaw` continues it with SIGCONT. Both can be called again for the same node.
-   * Both throw MESH_E_NO_SUCH_NODE, MESH_E_SHARED_PROCESS or MESH_E_BAD_STATE.
+   * Freezes a node with SIGSTOP. `thaw` continues it with SIGCONT. Both methods are idempotent, and can throw
+   * MESH_E_NO_SUCH_NODE, MESH_E_SHARED_PROCESS or MESH_E_BAD_STATE.
    */
   freeze(name: string): void {
     const entry = this.#requireAlone(name);
@@ -207,8 +207,8 @@ export class Supervisor {
   }
 
   /**
-   * Returns up to `count` seeds of ready nodes in a mesh, of which the console may be one. They are random, so that newcomers do not all join through the
-   * same node. `except` is the slot of the new node itself.
+   * Returns up to `count` seeds of ready nodes in a mesh, including the console's node. The seeds are chosen at random,
+   * so that new nodes do not all join through the same node. `except` is the slot of the new node itself.
    */
   readonly pickSeeds = (mesh: string, count: number, except?: string): string[] => {
     const ready = this.#table

@@ -108,7 +108,7 @@ export interface ExitInfo {
   readonly signal: string | null;
 }
 
-/** A snapshot of a node. What is not known yet is undefined. */
+/** A snapshot of a node's state. Fields that are not known yet, such as the id during the first boot, are undefined. */
 export interface ManagedNode extends NodeSpec {
   readonly slot: string;
   readonly dataDir: string;

@@ -1,8 +1,8 @@
 /**
  * The watchdog's process, which cleans up after a launcher that has died. It runs in its own session, so that no signal
- * to the launcher's process group or terminal reaches it. Its standard input is a pipe whose other end only the
- * launcher holds. If that pipe closes without a `goodbye` message, the launcher has died (SIGKILL, a crash, out of
- * memory). The watchdog then kills all the launcher's children, frozen ones included, removes the launcher's files and
+ * to the launcher's process group or terminal reaches it. Its standard input is a pipe, and only the launcher holds the
+ * other end. If that pipe closes without a `goodbye` message, the launcher has died (SIGKILL, a crash, out of memory).
+ * The watchdog then kills all the launcher's children, frozen ones included, removes the launcher's files and
  * directories, and exits.
  */
 import { createInterface } from "node:readline";

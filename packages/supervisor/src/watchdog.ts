@@ -1,7 +1,7 @@
 /**
- * Starts the watchdog process and tells it what to clean up if the launcher dies. If the watchdog dies, another one is started.
- * Node.js opens the pipe to it as close-on-exec, so no other child of the launcher keeps the pipe open.
- * Owner: the supervisor. `close()` sends a goodbye, so that the watchdog exits without cleaning up.
+ * Starts the watchdog process and tells it what to clean up if the launcher dies. If the watchdog dies, another one is
+ * started. Node.js opens the pipe to it as close-on-exec, so no other child of the launcher keeps the pipe open. The
+ * supervisor owns this class. Its `close()` sends a `goodbye` message, so that the watchdog exits without cleaning up.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { lstatSync } from "node:fs";
