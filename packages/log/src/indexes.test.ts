@@ -59,7 +59,10 @@ class Fleet {
   }
 }
 
-/** Reads as a keeper does for a reader. Returns the names of the events that the position has lacked. */
+/**
+ * Reads the log in the way that a keeper serves a reader. Returns the names of the events that were not yet in
+ * `position`.
+ */
 async function namesIn(log: Log, position: Position, key?: string): Promise<string[]> {
   const names: string[] = [];
   const before = position.copy();
@@ -81,8 +84,8 @@ async function search(log: Log, beginning: Beginning): Promise<string[]> {
 const KEYS = [undefined, "a", "a/b", "a/b/c", "b/b", "b/1/2/3/4/5", "rare/1"];
 const FILTERS = [undefined, undefined, "a", "a/#", "a/+", "+/b", "b/1/2/3/4/+", "rare/1", "rare/#", "none", "#"];
 /**
- * Returns a clock that advances at each call. A log never leaves out events that arrive at or after the time of a
- * reader's request, so the test's events need earlier times than its requests.
+ * Returns a clock that advances at each call. The test's events must arrive strictly before its read requests. A log
+ * never skips an event that arrives at or after the time of the request.
  */
 const ticking = (): NonNullable<LogOptions["clock"]> => {
   let nowMs = 0;

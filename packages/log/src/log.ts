@@ -8,8 +8,7 @@
  * 3. After a failed write, it is unknown which of its events are on the local disk, and other nodes may already have
  *    them. The ids of these events are never used again.
  *
- * Owner: the caller that opened the log, who ends it with `close`. The caller makes sure that no other process uses the
- * directory.
+ * The caller that opens a log must call `close`, and must make sure that no other process uses the directory.
  */
 
 import { randomBytes } from "node:crypto";
@@ -54,8 +53,8 @@ import { REAL_CLOCK } from "./time/clock.js";
 
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 /**
- * The size of an index block, which is the least that a search reads. Smaller blocks would enlarge the index of a topic
- * with many writers.
+ * The size of an index block. A search always reads whole blocks of a log file. Smaller blocks would enlarge the index
+ * of a topic with many writers.
  */
 const INDEX_BLOCK_BYTES = 256 * 1024;
 const LEAST_BLOCKS = 8;
@@ -63,12 +62,15 @@ const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 /** If many nodes have written within `RECENT_MS`, even an urgent write waits `GATHER_MS` for further events. */
 const RECENT_MS = 100;
 const GATHER_MS = 10;
-/** The delay before a keeper writes events that nobody waits for and nobody reads live. */
+/**
+ * A keeper delays a write by this long if no sender is waiting for a confirmation and no live reader is waiting for
+ * events.
+ */
 const LAZY_MS = 100;
 /**
  * The maximum number of keys in one batch. A reader with a key filter gets whole batches, because a signature covers a
- * whole batch. To limit the unwanted events that this reader gets, events with many keys that are appended together are
- * split into many small batches.
+ * whole batch. A write with many keys is therefore split into small batches, so that the reader gets fewer unwanted
+ * events.
  */
 const MAX_KEYS = 12;
 
@@ -176,8 +178,8 @@ export class Log implements PositionGate {
    */
   #keptEnds: readonly End[] = [];
   /**
-   * Whether events are pushed to keepers before they are on the local disk, which is the normal case. It is false from
-   * a failed write until the next successful write, so that keepers do not go on storing events whose appends fail.
+   * Whether events are pushed to keepers before they are on the local disk, which is the normal case. After a failed
+   * write, it is false until a write succeeds. Otherwise keepers would keep storing events whose appends have failed.
    */
   #pushesEarly = true;
   readonly #handles: ReadHandles;
@@ -275,7 +277,7 @@ export class Log implements PositionGate {
     return this.#files.deleted;
   }
 
-  /** The events that this log has lost at some time and has not deleted since. They may have come back. */
+  /** The events that this log has lost at some time and has not deleted since. Some may have been pulled again. */
   get lost(): Position {
     return this.#files.lost;
   }
@@ -373,11 +375,12 @@ export class Log implements PositionGate {
 
   /**
    * Numbers and signs the events, passes their batches to `send`, and stores them only after `send` has resolved. Other
-   * appends wait meanwhile, but batches from other nodes do not. Resolves with the name of the last event.
+   * appends wait meanwhile, but batches from other nodes do not. Resolves with the incarnation and number of the last
+   * event.
    */
   appendAfter(events: readonly Uint8Array[], send: (batches: readonly Batch[]) => Promise<void>): Promise<EventName> {
     return this.#turns.run(async () => {
-      // The appends that are already queued get their numbers first.
+      // Wait for the appends that are already queued, so that their events are numbered first.
       await this.#storeOwn([]);
       const batches = this.#nextBatches([...events]);
       const { incarnation, origin, last, hash } = batches.at(-1)!;
@@ -486,7 +489,7 @@ export class Log implements PositionGate {
     if (haveReturned) this.onOwnEventsRestored();
     if (own.length > 0) {
       const { incarnation, origin, last, hash } = batches.at(-1)!;
-      // The incarnations differ if `leaveCopiedIncarnation` has abandoned the current incarnation during the write.
+      // Do not update `#run` if `leaveCopiedIncarnation` has abandoned this incarnation during the write.
       if (this.#run?.incarnation === incarnation) this.#run = { incarnation, origin, last, hash };
       let n = last - own.reduce((sum, { events }) => sum + countIn(events), 0);
       for (const item of own) {
@@ -533,7 +536,8 @@ export class Log implements PositionGate {
   /**
    * Detects whether this machine was cloned or rolled back together with its memory, so that two processes use the same
    * event ids. `kept` holds the events of this node that a keeper has. If the keeper has more events of the current
-   * incarnation than this process has written, the method returns true, and the next write begins a new incarnation.
+   * incarnation than this process has written, another process must have written them. The method then returns true,
+   * and the next write begins a new incarnation.
    */
   leaveCopiedIncarnation(kept: Position): boolean {
     const run = this.#run;
@@ -553,8 +557,9 @@ export class Log implements PositionGate {
   }
 
   /**
-   * Lets a node that has lost its disk continue after its last event at a keeper. Call this before the first append,
-   * with the events of this node that the keeper has. Otherwise every restart without a disk would begin a new branch.
+   * Makes the event numbers continue after the last event that a keeper has from this node. This matters if the node
+   * has lost its disk. Call this before the first append, with the events of this node that the keeper has. Otherwise
+   * every restart without a disk would begin a new branch.
    */
   goOnAfter(kept: Position): void {
     const writer = this.#writer;
@@ -736,9 +741,9 @@ export class Log implements PositionGate {
    * Deletes each batch in which every event is superseded by a newer event with the same key. Events without a key
    * stay, and so do events that are not older than `minAgeMs`. Nothing changes if little space would be freed.
    *
-   * Resolves with the remaining size of the log, not counting events that arrived during the compaction. If only a part
-   * of the full files could be compacted, resolves with `compactedBytes`. That also happens if the new files would
-   * need more than `roomBytes` of the disk.
+   * Resolves with the remaining size of the log, not counting events that arrived during the compaction. After a
+   * partial compaction, it resolves with `compactedBytes` instead. A compaction is partial if it covers only some of
+   * the full files, for example because the new files must fit into `roomBytes`.
    */
   compact(minAgeMs = 0, roomBytes = Number.POSITIVE_INFINITY): Promise<number> {
     return withSpareRoom(this.#options.disk, () => this.#files.compact(minAgeMs, roomBytes));
@@ -773,8 +778,8 @@ export class Log implements PositionGate {
  * A group has at most `MAX_KEYS` keys. All events without a key count as one key, including packed events, which never
  * have a key.
  *
- * A group is also limited to `BATCH_BYTES`. A reader processes one batch while the next batch arrives, so a batch
- * should not be much larger than the data that a stream sends ahead.
+ * A group is also limited to `BATCH_BYTES`. That size is close to the amount of data that a stream sends ahead. The
+ * next batch can therefore arrive while a reader processes the current batch.
  */
 function groupsOf(events: readonly OwnItem["events"][]): readonly (readonly OwnItem["events"][])[] {
   const hasLabels =

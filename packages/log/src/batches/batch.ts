@@ -74,7 +74,7 @@ export interface Batch extends BatchHead {
   readonly bytes: Buffer;
   /**
    * Set if this object represents only a part of a batch. It is the number of events in `bytes` that come before
-   * `first`. Such a partial batch is only for reading.
+   * `first`. A partial batch may only be read.
    */
   readonly skipped?: number;
 }
@@ -197,8 +197,8 @@ export function batchLength(bytes: Buffer): number | undefined {
 }
 
 /**
- * Concatenates the parts. Nothing is copied if the parts are already adjacent in memory, as batches are that were read
- * from a file together.
+ * Concatenates the parts. Nothing is copied if the parts are already adjacent in memory. That is the case for batches
+ * from the same read of a file.
  */
 export function joined(parts: readonly Uint8Array[]): Buffer {
   const [first] = parts;
@@ -253,9 +253,9 @@ function countEvents(bytes: Buffer): number {
 }
 
 /**
- * Hashes a batch with Node's one-shot function, which takes a quarter of the time of `createHash` if it returns a
- * string. Most batches from sensors have a single event, so hashing is a large part of the time that it takes to read
- * them.
+ * Hashes a batch with Node's one-shot `hash` function. With a string as its result, that function is four times as fast
+ * as `createHash`. The speed matters because most batches from sensors have a single event, which makes hashing a large
+ * part of the cost of reading.
  */
 function hashOf(bytes: Buffer): string {
   return digest("sha256", bytes.subarray(AT.before), "hex").slice(0, 2 * HASH_BYTES);
@@ -292,7 +292,7 @@ export function areSigned(topic: string, batches: readonly Batch[], verify: Veri
   return [...unproven, ...lasts.values()].every((batch) => isSigned(topic, batch, verify));
 }
 
-/** This marker may follow any batch on a stream. With it, the sender asks what the receiver has on disk. */
+/** The sender may put this marker after any batch on a stream, to ask which events the receiver has on disk. */
 export const QUESTION = Buffer.from([0xb7, 0x6d, 0x6c, 0x3f]);
 /** This marker announces events that the sender left out. A length (4 bytes) and a position follow it. */
 const LEFT_OUT = Buffer.from([0xb7, 0x6d, 0x6c, 0x73]);
@@ -307,8 +307,8 @@ const MAX_LEFT_OUT_BYTES = 1024 * 1024;
  * batches. Returns an empty buffer if the position is too long; the reader may then be offered these events again.
  *
  * The item also lists each writer's earlier incarnations, back to one that is in the reader's position, `readerHas`.
- * Without that list, the reader could not tell that the events continue a branch that it knows, and would record them
- * as a new branch.
+ * From that list, the reader can tell that the events continue a known branch. Otherwise it would record them as a new
+ * branch.
  */
 export function encodeLeftOut(events: Position, readerHas?: Position): Buffer {
   const related = encodePosition(events, readerHas && POSITION_LIMITS.incarnations / 2, readerHas);
@@ -319,7 +319,9 @@ export function encodeLeftOut(events: Position, readerHas?: Position): Buffer {
   return Buffer.concat([LEFT_OUT, length, position]);
 }
 
-/** Splits a stream of bytes into batches. Owner: one stream. Holds at most one unfinished batch. */
+/**
+ * Splits a stream of bytes into batches. Each stream has its own splitter, which buffers at most one incomplete batch.
+ */
 export class BatchSplitter {
   /** Whether the last chunk contained a `QUESTION`. */
   isAsked = false;

@@ -1,7 +1,7 @@
 /**
  * Packs many events into one buffer in the format of a batch, so that no object has to be kept for each event.
  *
- * Owner: a call of `appendAll`. Bound: `PACKED_BYTES`.
+ * Each call of `appendAll` has its own packer, which holds at most `PACKED_BYTES`.
  */
 import { LENGTH_BYTES, type PackedEvents } from "./batch.js";
 
@@ -42,7 +42,8 @@ export class EventPacker {
 
   take(): PackedEvents {
     const used = this.#bytes.subarray(0, this.#length);
-    // A slow stream packs few events at a time. They are copied, so that they do not hold on to a whole buffer.
+    // If the events fill only a small part of the buffer, as with a slow stream, return a copy. A view would keep the
+    // whole buffer in memory.
     const isFew = used.length < PACKED_BYTES / 8;
     const taken = { bytes: isFew ? Buffer.from(used) : used, count: this.#count };
     if (!isFew) this.#bytes = Buffer.allocUnsafeSlow(PACKED_BYTES);

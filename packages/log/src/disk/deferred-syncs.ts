@@ -1,5 +1,5 @@
 /**
- * A disk that syncs the appends to a log's files at an interval, to spare a flash card. It weakens the promise of
+ * A disk that syncs the appends to a log's files at an interval, to reduce flash wear. It weakens the promise of
  * `DiskFile.write` for these files: a power failure can lose any part of the writes since the last sync.
  *
  * 1. A file is synced `everyMs` after its first unsynced write, and when it is closed or truncated.
@@ -9,7 +9,7 @@
  * 4. A failed sync is reported, and also fails the next append. It is not repeated, because Linux drops the failed
  *    writes and lets the next sync succeed.
  *
- * Owner: one log, which closes its files. Bound: one timer for each open file with unsynced writes.
+ * One log owns this disk and closes its files. The disk holds one timer for each open file with unsynced writes.
  */
 import type { Clock } from "../time/clock.js";
 import type { BufferedFile, BufferingDisk, Disk, DiskFile } from "./disk.js";

@@ -29,7 +29,10 @@ export interface DiskFile {
   close(): Promise<void>;
 }
 
-/** A write to this file survives a crash of the process at once, but a power failure only after `sync`. */
+/**
+ * A file whose writes are not synced automatically. A completed write always survives a crash of the process. It
+ * survives a power failure only after `sync`.
+ */
 export interface BufferedFile extends DiskFile {
   sync(): Promise<void>;
 }
@@ -60,10 +63,13 @@ export const PRIVATE_FOLDER = 0o700;
 
 /**
  * A sync fails with these codes if the file system has no such call, or if Node's permission model forbids it. Windows
- * reports a call that a file system lacks as EISDIR. After any other error, the data may not be on the disk.
+ * uses EISDIR for an unsupported call. After any other error, the data may not be on the disk.
  */
 const NO_SYNC = new Set(["EINVAL", "ENOSYS", "ENOTSUP", "EOPNOTSUPP", "EISDIR", "ERR_ACCESS_DENIED"]);
-/** Windows and some network shares refuse to sync a directory, and a process may lack the right to open a parent. */
+/**
+ * These error codes are ignored when a directory is synced. Windows and some network shares refuse to sync a directory,
+ * and a process may lack the permission to open a parent directory.
+ */
 const NO_DIRECTORY_SYNC = new Set([...NO_SYNC, "EPERM", "EACCES", "EBADF"]);
 
 export class NodeDisk implements BufferingDisk {
@@ -87,7 +93,7 @@ export class NodeDisk implements BufferingDisk {
     const openNew = async () => new NodeFile(await open(path, CREATED | SYNCED, 0o600));
     const file = await openNew().catch(async (error) => {
       if (!isMissing(error)) throw error;
-      // Somebody has deleted the directory.
+      // Somebody has deleted the directory. Create it again, and retry.
       makeDirectory(this.#directory, PRIVATE_FOLDER);
       return openNew();
     });
@@ -217,8 +223,8 @@ class NodeFile implements BufferedFile {
   }
 
   /**
-   * Issues one write call. It uses the callback API, because with the promises of `FileHandle.write` an event takes 6 %
-   * longer to be copied to another node.
+   * Issues one write call. It uses the callback API, because the promises of `FileHandle.write` make copying an event
+   * to another node 6 % slower.
    *
    * The write is deferred to the next tick, so that network messages of the current tick are sent first. The network
    * takes longer than the local disk, and waking a thread for the write would delay those messages by 20 µs.

@@ -19,8 +19,8 @@ export interface DiskSpace {
 export type Text = string | AsyncIterable<string>;
 
 /**
- * Text files are synced only on request. Without a sync, a power failure can undo their last changes.
- * `replaceText` writes a new file and renames it, so a reader never sees half of the text.
+ * A `Disk` that can also store text files. Text files are synced only on request. Without a sync, a power failure can
+ * undo their last changes. `replaceText` writes a new file and renames it, so a reader never sees half of the text.
  */
 export interface Folder extends Disk {
   /** The folder's path, for use in error and log messages. */

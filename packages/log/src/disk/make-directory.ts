@@ -1,16 +1,16 @@
 /**
- * Works like `mkdir -p`.
- * `mkdirSync` with `recursive: true` never returns in Node.js 20 if the file system answers
- * ENOENT although the parent exists (`/proc/x`). A mistyped path would then hang the command.
+ * Works like `mkdir -p`. It avoids `mkdirSync` with `recursive: true`, which can hang on a mistyped path. In Node.js
+ * 20, that call never returns if the file system reports ENOENT although the parent exists, as for `/proc/x`.
  */
 import { mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 
 /**
- * The directories that this process has created, and whose names a power failure can still lose. Their parents are
- * synced only when a file needs it, because a sync in `makeDirectory` would block the process.
+ * The directories that this process has created, but whose parents are not synced yet. A power failure can still undo
+ * their creation. `makeDirectory` does not sync the parents, because that would block the process.
  *
- * Bound: `syncNewParents` removes a directory from this set as soon as a synced file is created below it.
+ * When a synced file is created below one of these directories, `syncNewParents` syncs the parent and removes the
+ * directory from this set.
  */
 const unsynced = new Set<string>();
 
@@ -21,7 +21,7 @@ export function makeDirectory(path: string, mode: number): void {
   try {
     mkdirSync(path, { mode });
   } catch (error) {
-    // Another process may have created the directory in the meantime.
+    // Ignore the error if another process has created the directory in the meantime.
     if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw error;
   }
   unsynced.add(resolve(path));

@@ -8,11 +8,11 @@
  * file `lost` lists the events that the node wants back, and the file `deleted` lists those that it does not want. A
  * log written by an earlier version has no file `deleted` until it deletes something.
  *
- * A node that only writes deletes events because a keeper has them. The empty file `elsewhere` records that this has
- * happened, because the node wants these events back if it becomes a keeper itself.
+ * A writer that is not a keeper may delete events once a keeper has them. The empty file `elsewhere` records that this
+ * has happened, because the node wants these events back if it becomes a keeper itself.
  *
- * A new keeper can count events as deleted that it never had. The file `forgone` lists them. An earlier version ignores
- * that file, and treats these events as lost when a read misses them.
+ * A new keeper can treat some events as deleted although it never stored them. The file `forgone` lists them. An
+ * earlier version ignores that file, and treats these events as lost when a read misses them.
  */
 import type { Disk } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
@@ -158,15 +158,16 @@ export class Absences {
   async deleteOldest(file: LogFile, left: readonly LogFile[]): Promise<void> {
     let isLostStored = true;
     if (this.#lost.count > 0) {
-      // Lost events may have come back into this file. They are deleted on purpose now, so they stop counting as lost.
+      // This file may hold events that were once lost and then pulled again. These events are now deleted on purpose,
+      // so remove them from the list of lost events.
       const found = new Position();
       await checkFile(this.#disk, file, new Position(), ({ writer, incarnation, origin, first, last }) => {
         found.incarnations.learn(writer, incarnation, origin);
         found.add(writer, incarnation, first, last);
       });
       this.#lost = this.#lost.without(found);
-      // On a full disk, storing the list of lost events can fail. It is then stored below, after the removal has freed
-      // space.
+      // On a full disk, storing the list of lost events can fail. In that case, the code below retries after it has
+      // removed the log file.
       await this.#store(LOST, this.#lost).catch(() => (isLostStored = false));
     }
     // Update `deleted` before the file is removed, because other nodes may ask at any time what the log still has.

@@ -1,10 +1,11 @@
 /**
- * Group commit: all items that arrive while the disk syncs are written together afterwards, with one sync.
+ * Implements group commit. Items that arrive during a disk sync are collected, and are then written together with one
+ * sync.
  *
- * If many nodes write at the same time, a group also waits for more items. Each write wakes other threads, and that
- * costs more than adding events to a write.
+ * If many nodes write at the same time, the queue also waits for more items before each write. Fewer, larger writes
+ * cost less, because each write wakes other threads.
  *
- * Owner: a log. Bound: `maxWaitingBytes`.
+ * Each log has one queue, which holds at most `maxWaitingBytes`.
  */
 import { MeshError, setNewest } from "@meshwork/protocol";
 import type { BatchHead } from "../batches/batch.js";
@@ -16,7 +17,7 @@ import type { Clock } from "../time/clock.js";
  */
 export interface Queued {
   readonly bytes: number;
-  /** True if somebody waits for this item. */
+  /** True if a caller is waiting until this item is on disk. */
   isUrgent: boolean;
   /** Called once: without an argument when the item is on disk, or with the error that kept it from being stored. */
   done(error?: unknown): void;
@@ -146,7 +147,7 @@ type Arrival = Pick<BatchHead, "writer" | "incarnation" | "first" | "last"> & { 
 /**
  * Records when the latest batches of a log arrived, and who wrote them.
  *
- * Owner: a log. Bounds: 1,024 batches and 16 writers.
+ * Each log has one instance, which remembers at most 1,024 batches and 16 writers.
  */
 export class Arrivals {
   /** A ring buffer, in which the newest arrival overwrites the oldest. */

@@ -1,7 +1,7 @@
 /**
  * A compaction rewrites the oldest files of a log without the batches that `NewestEvents` drops. The remaining batches
- * stay whole and in order, so that their signatures stay valid and the last event of a key is still its newest.
- * `file-names.ts` explains how the new files replace the old files.
+ * stay whole, so their signatures remain valid. They also stay in order, so the last event of a key is still its
+ * newest. `file-names.ts` explains how the new files replace the old files.
  */
 import {
   type ChangeStamp,
@@ -141,10 +141,10 @@ const MAX_BATCHES = 1_000_000;
 /** The maximum number of source topics for which a compaction tracks the results that `derive` has written. */
 const MAX_SOURCES = 1_000;
 /**
- * The maximum number of separate ranges of one writer's batches that a compaction drops. Each dropped range becomes a
- * gap in the position of every reader, and of every log that copies the remaining events. A log accepts 1,000 gaps for
- * each writer, and may copy from several keepers that have dropped different ranges. So one keeper drops far fewer
- * ranges than that.
+ * A compaction drops at most this many separate ranges of each writer's batches. Each dropped range becomes a gap in
+ * the position of every reader, and of every log that copies the remaining events. A log accepts 1,000 gaps for each
+ * writer, and may copy from several keepers that have dropped different ranges. The gaps from these keepers add up, so
+ * this limit is far below 1,000.
  *
  * Beyond the limit, superseded batches stay on disk. A log therefore keeps growing if superseded batches alternate with
  * batches that must stay, such as batches without keys.
@@ -181,8 +181,8 @@ interface DroppedRange {
  * 4. A result of `derive`, until a later checkpoint marks its source events as processed. Without the results, the
  *    source events would be processed again.
  *
- * Owner: a compaction. Bounds: `MAX_KEYS` keys, and `MAX_BATCHES` candidates, which are the batches in the files to be
- * replaced. Events with keys beyond that limit are never dropped.
+ * Each compaction has its own instance. It tracks at most `MAX_BATCHES` candidates, which are the batches in the files
+ * to be replaced. It also tracks at most `MAX_KEYS` keys, and never drops events with further keys.
  */
 class NewestEvents {
   /** Maps each key to its winning event, and to the last event in the log that has the same key and time. */
@@ -197,8 +197,8 @@ class NewestEvents {
   readonly #incarnations: Pick<Batch, "writer" | "incarnation">[] = [];
   readonly #numbers = new Map<string, number>();
   /**
-   * Maps each source topic of `derive` to the batches with results that were written after the last checkpoint of
-   * `derive`. These batches stay, because only they record that their source events were processed.
+   * Maps each source topic of `derive` to the batches of results that were written after the last checkpoint. The
+   * compaction keeps these batches, because they are the only record that their source events were processed.
    */
   readonly #unsettled = new Map<string, Set<number>>();
 
@@ -286,7 +286,8 @@ class NewestEvents {
   }
 
   /**
-   * Returns how many candidates, from the first on, can be compacted into at most `bytes`. Call this after `decide`.
+   * Returns the largest n for which the surviving batches among the first n candidates fit into `bytes`. Call this
+   * after `decide`.
    */
   countWithin(bytes: number): number {
     let sum = 0;
@@ -330,8 +331,8 @@ class NewestEvents {
   }
 
   /**
-   * If there are more than `most` ranges, keeps the batches of the smallest ranges, except ranges that have a gap
-   * anyway. Returns the ranges that are still dropped.
+   * Tries to reduce the number of dropped ranges to `most`, by keeping the batches of the smallest ranges. A range with
+   * `hasGap` is always dropped, because keeping it would not avoid a gap. Returns the ranges that are still dropped.
    */
   #limit(ranges: readonly DroppedRange[], most: number): readonly DroppedRange[] {
     const surplus = ranges.length - most;
@@ -343,7 +344,10 @@ class NewestEvents {
   }
 }
 
-/** The decision about the candidates, which are the batches in the files to be replaced. They are numbered from 0. */
+/**
+ * Describes which candidates survive a compaction. The candidates are the batches in the files to be replaced, numbered
+ * from 0.
+ */
 interface Decided {
   readonly count: number;
   readonly bytes: { readonly found: number; readonly staying: number };

@@ -50,8 +50,8 @@ export async function countExpired(
       times === undefined ||
       ageOf(times.newestMs) > maxAgeMs ||
       (nowMs - times.newestMs > maxAgeMs && (await isKept(disk, file, deleted)));
-    // Only whole files can be deleted, so the log begins a new file when the oldest event of its last file has reached
-    // half the maximum age.
+    // Only whole files can be deleted, so the last file must not grow indefinitely. The log begins a new file when the
+    // oldest event in the last file reaches half the maximum age.
     if (!isOld) return { count, endsLastFile: index === files.length - 1 && ageOf(times.oldestMs) > maxAgeMs / 2 };
     if (!(await isKept(disk, file, known))) break;
     if (times !== undefined) count = index + 1;

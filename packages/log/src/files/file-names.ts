@@ -3,15 +3,15 @@
  * the file that the third compaction wrote to replace it. Earlier versions ignore names of the second form, and pull
  * the events of such files from other nodes.
  *
- * A compaction replaces the oldest files with as many or fewer new files, which take the highest sequence numbers of
- * the old files. It works in three steps:
+ * A compaction replaces the oldest files with at most as many new files. The new files reuse the highest sequence
+ * numbers: for example, new files 4 and 5 replace old files 1 to 5. A compaction works in three steps:
  *
  * 1. It writes all new files, ending with the file that has the highest sequence number.
  * 2. It removes the old file that has this sequence number.
  * 3. It removes the other old files.
  *
- * So if an old and a new file both have that sequence number, the new files may be incomplete, and the old files are
- * the valid ones.
+ * If an old and a new file both have the highest sequence number, the compaction was interrupted before step 2. The new
+ * files may then be incomplete, so the log uses the old files.
  */
 import type { Disk } from "../disk/disk.js";
 import { sumsOf } from "./signature-sums.js";

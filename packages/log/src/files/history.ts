@@ -23,8 +23,8 @@ export interface OwedEvents {
    */
   owed(): AsyncGenerator<Batch[]>;
   /**
-   * Call this at the end of a non-live read. Throws if the reader has missed archived events, for example because they
-   * expired during the read, and has no other way to notice that.
+   * Call this at the end of a non-live read. Throws if the reader would otherwise miss archived events without
+   * noticing. That can happen if events expire during the read.
    */
   checkEnd(): void;
 }

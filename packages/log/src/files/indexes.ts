@@ -4,11 +4,12 @@
  * 1. The index of the file that is being written grows in memory. It is stored when the file is full.
  * 2. A checkpoint stores that index earlier, without its last blocks. The next time that the log opens, it reads only
  * the blocks after the checkpoint.
- * 3. If a file has no index, for example because an earlier version wrote it, the first search that needs the index
- * builds it.
+ * 3. A file may have no index, for example because an earlier version wrote it. The index is then built when a search
+ * first needs it.
  * 4. The log works without stored indexes, so a failure to write an index is ignored.
  *
- * Owner: LogFiles, which calls `close`. Bounds: one header for each file, `MAX_UNSTORED` whole indexes, and the cache.
+ * `LogFiles` owns this object and calls `close`. Besides the cache, the object holds one header for each file and at
+ * most `MAX_UNSTORED` indexes that could not be stored.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";
@@ -49,7 +50,7 @@ export class Indexes {
   /** The names of the files whose indexes are only in memory, because the disk was too full to store them. */
   readonly #unstored: string[] = [];
   readonly #building = new Map<string, Promise<FileIndex>>();
-  /** This promise chain serializes builds, and all changes of index files. */
+  /** This promise chain ensures that only one index at a time is built, written or removed. */
   #working: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
@@ -69,6 +70,7 @@ export class Indexes {
     const stored = await index.blocks().catch(() => undefined);
     index.close();
     // The stored index covers the whole file if the process died after filling this file and before creating the next.
+    // In that case, leave out the last blocks, so that recovery still checks them.
     const isFull = header.size === size;
     return stored && (isFull ? { ...stored, blocks: stored.blocks.slice(0, -CHECKED_BLOCKS) } : stored);
   }
@@ -184,8 +186,8 @@ export class Indexes {
   }
 
   /**
-   * Records a file's new index. `header` is undefined if the index could not be stored. The last few unstored indexes
-   * stay in memory.
+   * Records a file's new index. `header` is undefined if the index could not be stored. Up to `MAX_UNSTORED` unstored
+   * indexes stay in memory.
    */
   #remember(file: LogFile, header: Header | undefined, snapshot: FileIndex): void {
     this.#forget(file.name);

@@ -37,7 +37,7 @@ export async function inspectLog(disk: Disk): Promise<LogSummary> {
         index === names.length - 1 && each.at + each.bytes === size && each.isWhole !== true;
       damage.push(...found.filter((each) => !isEnd(each)));
     } catch (error) {
-      // The node has deleted old events meanwhile.
+      // Skip a file that no longer exists, because a running node may delete old files during the inspection.
       if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
       expected = undefined;
     }

@@ -17,7 +17,8 @@ test("a late restart is refused if it would join many branches to a lineage that
   const seen = new Position();
   const link = batchOf(nameOf(20_000), { from: 20_000, previous: nameOf(19_999) });
   const { writer } = link;
-  // Origins that are learned in reverse order are not merged into one chain, so following them takes one step each.
+  // Add the incarnations newest first. `Incarnations` then does not merge them into one chain, so a lookup needs one
+  // step for each incarnation.
   for (let n = 19_999; n >= 2; n--) seen.incarnations.learn(writer, nameOf(n), { from: n, previous: nameOf(n - 1) });
   for (let branch = 30_001; branch <= 30_010; branch++) {
     seen.incarnations.learn(writer, nameOf(branch), { from: 20_001, previous: link.incarnation });

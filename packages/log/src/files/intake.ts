@@ -2,7 +2,7 @@
  * Decides which batches of other nodes a log accepts. The limits also count the batches that still wait for the disk,
  * so a sender cannot exceed a limit by sending many batches at once.
  *
- * Owner: a log. Bound: one entry for each writer that has waiting batches.
+ * Each log has one `Intake`, which holds one entry for each writer with waiting batches.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";

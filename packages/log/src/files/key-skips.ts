@@ -1,4 +1,4 @@
-/** Tells a reader with a key filter which parts of a file it can skip. Owner: one read of one file. */
+/** Tells a reader with a key filter which parts of a file it can skip. A read creates one instance for each file. */
 import { type Blocks, mayHaveKey } from "../indexes/file-index.js";
 import { type Span, spanDecoder } from "../indexes/spans.js";
 import type { Indexes } from "./indexes.js";

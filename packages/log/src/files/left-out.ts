@@ -32,8 +32,8 @@ export interface Beginning extends Pacing {
 /** A search by time assumes that writers' clocks are ahead of this node's clock by at most this much. */
 const MAX_AHEAD_MS = 3_600_000;
 /**
- * The maximum number of log parts without matching keys that a search remembers in `#passed`. If more such parts lie
- * between two wanted events, the reader's position gets a gap there.
+ * A search remembers at most this many parts of the log in `#passed`. If more parts without matching keys lie between
+ * two wanted events, the reader's position gets a gap there.
  */
 const MAX_PASSED = 512;
 
@@ -89,8 +89,8 @@ class Search {
       const index = await indexes.of(file);
       await this.#pause();
       if (index.newestMs >= this.#sinceMs) await this.#searchFile(file, index);
-      // Decide by the file's modification time whether to stop. Event times are not enough: a writer that was offline
-      // pushes old events late, so a file with only old events can follow a file with newer events.
+      // Decide by the file's modification time whether to stop. Event times are not enough, because a writer that was
+      // offline pushes old events late. A file with only old events can therefore follow a file with newer events.
       else if ((await withFile(disk, file.name, (open) => open.modifiedMs())) < this.#sinceMs - MAX_AHEAD_MS) break;
     }
     return { left: this.#left.trimmed(), wanted: this.#wanted };

@@ -41,7 +41,7 @@ export interface Damage {
   readonly file: string;
   readonly at: number;
   readonly bytes: number;
-  /** True if the damaged bytes are a whole batch of which only the signature is damaged. */
+  /** True if the damaged range is exactly one batch, and only that batch's signature is damaged. */
   readonly isWhole?: boolean;
 }
 
@@ -79,7 +79,7 @@ export class OpenLogFile {
   /** The offset of the first batch. */
   readonly firstBatchAt: number;
   #sums: SignatureSums | undefined;
-  /** `#sums` covers the batches in `SUMS_WINDOW_BYTES` from this offset on. */
+  /** The offset at which the window of loaded checksums (`#sums`) begins. The window is `SUMS_WINDOW_BYTES` long. */
   #sumsFrom = Number.POSITIVE_INFINITY;
 
   private constructor(disk: LogDisk, name: string, file: DiskFile, head: FileHead | number | undefined) {
@@ -201,9 +201,9 @@ async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums 
 }
 
 /**
- * Adds the checksums that the last file lacks after a crash. A crash loses at most the `MAX_BUFFERED_SUMS` checksums
- * that were in memory, so at most that many signatures are verified, at the end of the file. A file written by an
- * earlier version lacks more checksums; its other signatures are assumed to be intact.
+ * Adds the checksums that the last file lacks after a crash. A crash loses only the checksums that were buffered in
+ * memory. This function therefore verifies only the last `MAX_BUFFERED_SUMS` signatures. A file written by an earlier
+ * version lacks more checksums; its other signatures are assumed to be intact.
  */
 export async function completeSums(disk: Disk & LogDisk, name: string): Promise<void> {
   const lastAt = (await dropForeignSums(disk, name))?.lastAt ?? -1;
@@ -278,8 +278,8 @@ export const CHUNK_BYTES = 4 * (BATCH_BYTES + HEAD_BYTES);
 const SEARCH_BYTES = 4 * 1024 * 1024;
 /**
  * After damage, the log looks for the next intact batch by searching for `BATCH_MARKER`. An event's body can contain
- * that marker too, and each false match is decoded in vain. The search gives up when it may have decoded this many
- * bytes.
+ * that marker too, and each false match is decoded in vain. The search counts `MAX_BATCH_BYTES` for each false match,
+ * and gives up when the total exceeds this limit.
  */
 const MAX_TRIED_BYTES = 512 * 1024 * 1024;
 
@@ -289,7 +289,7 @@ export interface ReadBatches {
   readonly next: number;
   /** The number of bytes before `next` that hold no intact batch. If it is not 0, `batches` is empty. */
   readonly damagedBytes: number;
-  /** True if the damaged bytes are a whole batch of which only the signature is damaged. */
+  /** True if the damaged range is exactly one batch, and only that batch's signature is damaged. */
   readonly isWhole?: boolean;
 }
 
@@ -353,7 +353,8 @@ async function batchAt(file: DiskFile, at: number, end: number, pace?: ChunkPace
 
 /** Returns the offset of the next intact batch after a damaged batch, or `end` if the search finds none. */
 async function findBatch(file: DiskFile, damaged: number, end: number): Promise<number> {
-  // Most damage hits the events and leaves the length field intact, so try that length first.
+  // Most damage hits the events and leaves the batch's length field intact. So first look for the next batch at the
+  // offset that this field indicates.
   const after = damaged + lengthOf(await file.read(damaged, 8));
   if (after < end && (await batchAt(file, after, end)) !== undefined) return after;
   let triedBytes = 0;

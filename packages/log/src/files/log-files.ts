@@ -2,7 +2,7 @@
  * Manages the files of a log, from the oldest file to the file that is being written. It detects lost and damaged
  * files, even while the log is open, and deletes old files.
  *
- * Owner: a log.
+ * Each `Log` owns one instance.
  */
 
 import { invariant } from "@meshwork/protocol";
@@ -93,7 +93,7 @@ export class LogFiles {
     const log = new LogFiles(options);
     const { current, stale } = await logNames(disk);
     log.#replaced.push(...stale);
-    // A stale file that cannot be removed is ignored.
+    // A failure to remove stale files must not keep the log from opening. The next compaction tries again.
     await log.#removeReplaced().catch(() => {});
     const last = current.at(-1);
     if (last !== undefined) await completeSums(disk, last);
@@ -193,10 +193,10 @@ export class LogFiles {
     try {
       await file.write(bytes, entry.size);
     } catch (error) {
-      // The disk may be full. Whatever the failed write has left must not be read as events.
+      // The write failed, perhaps because the disk is full. Discard its bytes, so that they are not read as events.
       entry.newest = undefined;
-      // With `onEarly`, reads that push to keepers saw the failed batches before the write, and may have moved past
-      // their offset. Those reads would miss batches written at the same offset, so later batches go into a new file.
+      // If `onEarly` is set, the failed batches may already have been read for a push to a keeper. That reader has
+      // moved past their offset, and would miss new batches at the same offset. So write later batches to a new file.
       this.#beginsFile ||= onEarly !== undefined;
       await file.truncate(entry.size).catch(() => {
         this.#beginsFile = true;
@@ -241,7 +241,7 @@ export class LogFiles {
     const head = encodeFileHead(this.seen);
     const indexHead = indexHeadOf(this.seen, head.length);
     this.#current = await disk.create(name, head);
-    // Checksums may be left over from a file of the same name that somebody has deleted.
+    // Remove old checksums, which remain if somebody has deleted an earlier log file of the same name.
     await disk.remove(sumsOf(name)).catch(() => {});
     this.indexes.begin(name, indexHead);
     this.#sums = new SumsWriter(disk, name);
@@ -306,7 +306,7 @@ export class LogFiles {
       });
       return lost;
     };
-    // The scan can fail, because the file may be deleted in the meantime.
+    // The scan fails if the file is deleted in the meantime. A failed scan counts as finding no lost events.
     const found = this.#repair.then(find).catch(() => new Position());
     this.#repair = found.then((lost) => {
       if (lost.count > 0 || !(isGuess || isKnown)) this.#options.onDamage(damage, lost);
@@ -329,7 +329,8 @@ export class LogFiles {
       this.#beginsFile = true;
       await this.#writable();
     } catch {
-      // The disk may be full. The next process finds the damage again.
+      // The loss could not be recorded, perhaps because the disk is full. This flag blocks compactions, and the next
+      // process finds the damage again.
       this.#hasUnrecordedLoss = true;
     }
   }
@@ -435,8 +436,8 @@ export class LogFiles {
    * Deletes the oldest files whose events are all older than `maxAgeMs`.
    *
    * Age is measured from the current time or from the time of the newest event, whichever is earlier. So a jump of this
-   * node's clock or of a writer's clock cannot delete everything. Events from the future have no age. A file that holds
-   * only such events is deleted when a later file expires.
+   * node's clock or of a writer's clock cannot delete everything. Events with a timestamp in the future are ignored. A
+   * file that holds only such events is deleted when a later file expires.
    */
   expire(maxAgeMs: number, settled?: Position): Promise<void> {
     return this.#delete(() => this.#expire(maxAgeMs, settled));
@@ -516,8 +517,8 @@ export class LogFiles {
   }
 
   /**
-   * Deletes each batch in which every event is older than `minAgeMs` and is superseded by a newer event with the same
-   * key. The newest file is never changed.
+   * Deletes the batches that contain only obsolete events. An event is obsolete if it is older than `minAgeMs` and a
+   * newer event has the same key. The newest file is never changed.
    */
   compact(minAgeMs: number, roomBytes: number): Promise<number> {
     return this.#delete(() => this.#compact(minAgeMs, roomBytes));
@@ -540,8 +541,8 @@ export class LogFiles {
       roomBytes,
     );
     if (compaction === undefined) return bytes;
-    // Wait until the events that damage has destroyed are recorded as lost. After the compaction, the log could not
-    // tell them from deleted events.
+    // Wait until all damaged events are recorded as lost. After the compaction, the log could not tell them from
+    // deleted events.
     const done = this.#repair.then(() => this.#replace(compaction));
     this.#repair = done.then(
       () => {},
@@ -562,7 +563,7 @@ export class LogFiles {
     const lost = this.#absences.lostWithout(found.position(before.incarnations));
     const deleted = before.without(staying.position(before.incarnations)).without(lost);
     const made = await writeCompaction(disk, compaction, deleted, maxFileBytes, (name) => this.#replaced.push(name));
-    // Swap the files exclusively, so that a check for missing files does not see a mix of old and new names.
+    // Swap the files under the write lock, so that a check for missing files does not see a mix of old and new names.
     return this.#exclusively(async () => {
       if (!isCurrent()) return 0;
       await this.#absences.compacted(deleted, lost);
@@ -599,7 +600,7 @@ export class LogFiles {
     await this.#repair;
     await this.#exclusively(() => this.#finish());
     await this.indexes.close();
-    // An index that was being built may have found damage.
+    // Wait for repairs again, because an index build may have reported new damage in the meantime.
     await this.#repair;
   }
 }

@@ -2,9 +2,9 @@
  * Finds out which events a log has lost with a damaged or missing file.
  *
  * The head of a file lists the events that the log had seen before that file. The difference between two heads is
- * therefore the set of events that were stored between them. The exception is an event that was lost before: an old
- * head still lists it, although the event is now in a later file, or still missing. Such an event counts as present
- * only if its batch is found.
+ * therefore the set of events that were stored between them. This does not hold for an event that the log has lost
+ * before. An old head still lists that event, although it is now in a later file or still missing. A previously lost
+ * event therefore counts as present only if its batch is found.
  */
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
@@ -64,7 +64,7 @@ async function absentBetweenHeads({ disk, files, seen }: Snapshot, name: string)
   return expected.without(found);
 }
 
-/** Returns the files into which some of these events were written, judging by the heads. It reads no batches. */
+/** Returns the files that should contain at least one of these events. The function reads only the files' heads. */
 export async function filesWith({ disk, files, seen }: Snapshot, events: Position): Promise<LogFile[]> {
   const found: LogFile[] = [];
   let seenAfter = events.sharedWith(seen);
@@ -77,7 +77,8 @@ export async function filesWith({ disk, files, seen }: Snapshot, events: Positio
 }
 
 /**
- * Returns the subset of `events` that the head of every file lists. These events were stored before any of the files.
+ * Returns those of `events` that are listed in every file's head. These events were stored before the oldest file was
+ * created.
  */
 export async function inAllHeads(disk: LogDisk, files: readonly LogFile[], events: Position): Promise<Position> {
   let listed = events;

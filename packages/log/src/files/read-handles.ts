@@ -1,8 +1,8 @@
 /**
- * Closes deleted files that readers still hold open. A disk gets the bytes of a deleted file back only when its last
- * handle has closed, and a paused reader can hold its file for days.
+ * Closes deleted files that readers still hold open. The operating system frees a deleted file's space only when the
+ * last handle is closed, and a reader can pause for days.
  *
- * Owner: a Log. Bound: one handle for each read, and one timer for each deleted file that a read is in.
+ * Each `Log` owns one instance. It holds one handle for each read, and a timer for each handle whose file was deleted.
  */
 import { allSettled } from "@meshwork/protocol";
 import type { Disk, DiskFile } from "../disk/disk.js";

@@ -20,14 +20,14 @@ export interface ReadOptions extends Pacing {
    */
   readonly unsynced?: boolean;
   /**
-   * Called at most once for each writer, if the position names an incarnation that this log cannot relate to those it
-   * knows. The callback should query other nodes, and adopt the incarnations that they know. If no node knows the
-   * incarnation, the reader may get duplicates, but loses no event.
+   * Called if the position contains an incarnation and this log cannot tell to which branch it belongs. The callback
+   * runs at most once for each writer. It should ask other nodes for that writer's incarnations, and adopt them. If no
+   * node knows the incarnation, the reader may get duplicates, but loses no event.
    */
   readonly clarify?: (writer: string) => Promise<void>;
   /**
-   * The read may skip events whose keys do not match this filter. It adds them to the position, passes them to
-   * `onSkipped`, and yields an empty list. The caller still has to filter the batches that it gets.
+   * The read may skip events whose keys do not match this filter. It adds the skipped events to the position, passes
+   * them to `onSkipped`, and yields an empty list. The caller still has to filter the batches that it gets.
    */
   readonly key?: string | undefined;
   readonly onSkipped?: (events: readonly Span[], bytes: number) => void;
@@ -102,7 +102,7 @@ class Changes {
 }
 
 /**
- * Yields each batch that has an event that the position lacks, and adds the batch's events to the position.
+ * Yields each batch with at least one event that is not in `position`, and adds the batch's events to `position`.
  *
  * A live read on behalf of a peer or client also yields an empty list when it has caught up. That frees the previous
  * list, which the consuming loop would otherwise keep in memory while it waits.
@@ -215,7 +215,8 @@ export async function* readLog(source: LogSource, position: Position, options: R
       } finally {
         await file?.close();
       }
-      // A compaction moves events into files with lower sequence numbers, so a reader whose file is gone searches anew.
+      // If the file was removed, search again for the first unread event. A compaction may have moved unread events
+      // into a file with a lower sequence number.
       const index = source.files().indexOf(entry);
       place ??= index < 0 ? await progress.firstUnread() : beginningOf(source.files()[index + 1]);
     }
@@ -258,7 +259,7 @@ class Progress {
     this.#idleBytes = 0;
     this.#seekAfterBytes *= 2;
     if (this.#position.writerCount === 0) return beginningOf(files[0]);
-    // Only events that the log still holds matter. The reader cannot get any other events here.
+    // Search only for unread events that are still in the log's files.
     const unread = source.held().without(this.#position);
     return seek({ disk: source.disk(), files, indexes: source.indexes() }, unread, this.#options);
   }

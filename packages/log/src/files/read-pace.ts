@@ -1,8 +1,9 @@
 /**
  * Charges the memory and the time of a read to the share of the peer or client that reads.
  *
- * A slow reader can keep its chunk in memory indefinitely. Large chunks may therefore fill only a part of the share,
- * and further reads get one batch at a time. So even hundreds of slow readers leave room for another reader.
+ * A slow reader can keep its chunk in memory indefinitely. Large chunks are therefore allowed to fill only a part of
+ * the share. Once that part is full, reads get one batch at a time. So even hundreds of slow readers leave room for
+ * another reader.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 import { BATCH_BYTES, type Batch } from "../batches/batch.js";
@@ -12,8 +13,8 @@ export interface Pacing {
   /** The share to which the read is charged. Undefined for the node's own reads, which are never throttled. */
   readonly share?: Share | undefined;
   /**
-   * The memory pool to which the read's chunks are charged. Default: `readAhead`. A read in `groupJobs` never waits for
-   * memory.
+   * The memory pool to which the read's chunks are charged. Default: `readAhead`. A read that uses the pool `groupJobs`
+   * never waits for memory.
    */
   readonly pool?: "readAhead" | "groupJobs" | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -29,9 +30,7 @@ const PLENTY = 4;
 /** A decoded batch takes about this much memory besides its bytes. */
 const BATCH_OBJECT_BYTES = 700;
 
-/**
- * Reserves memory for the chunks of one read. Owner: that read, which calls `release` when it ends. Bound: one chunk.
- */
+/** Reserves memory for one chunk of a read at a time. The read owns this object, and calls `release` when it ends. */
 export class ReadPace implements ChunkPace {
   chunkBytes: number = CHUNK_BYTES;
   readonly #pacing: Pacing;
@@ -42,7 +41,10 @@ export class ReadPace implements ChunkPace {
     this.#pacing = pacing;
   }
 
-  /** Whether the read has reserved memory for whole chunks. False if only a small rest of the file was left to read. */
+  /**
+   * Whether the read has reserved memory for whole chunks. False if at most `SMALL_BYTES` of the file were left to
+   * read.
+   */
   get hasRoom(): boolean {
     return this.#hasRoom;
   }

@@ -1,11 +1,11 @@
 /**
- * Recovery finds out from the files alone which events a log has seen. It scans only the newest file with an intact
- * head and the files after it. Normally that is a single file, and only the blocks after the checkpoint of its index
- * have to be read.
+ * Recovery runs when a log opens, and determines from the files which events the log has seen. It scans only the newest
+ * file with an intact head and the files after it. Normally that is a single file, and only the blocks after the
+ * checkpoint of its index have to be read.
  *
- * An incomplete end of the last file is cut off, because its events were never confirmed. A bad batch that is followed
- * by an intact batch is damage. The intact batches stay, and the missing events become a gap, so that the node pulls
- * them from other nodes.
+ * An incomplete end of the last file is cut off, because its events were never confirmed. If an intact batch follows an
+ * unreadable batch, the file counts as damaged instead. The intact batches stay, and the missing events become a gap,
+ * so that the node pulls them from other nodes.
  */
 
 import {
@@ -98,12 +98,15 @@ export async function recover(
       await file.close();
     }
   }
-  // The process crashed while it created this file, so the file holds no events.
+  // Remove an empty last file. It results from a crash during the file's creation, and holds no events.
   if (files.at(-1)?.size === 0) await disk.remove(files.pop()!.name);
   return { files, canContinue, damage, incomplete, newestMs };
 }
 
-/** Finds the newest file with an intact head, and merges that head into `seen`. Without such a file, the index is 0. */
+/**
+ * Finds the newest file with an intact head, and merges that head into `seen`. If no head is intact, the returned
+ * `index` is 0.
+ */
 async function newestHead(disk: LogDisk, names: readonly string[], seen: Position) {
   for (let index = names.length - 1; index >= 0; index--) {
     const head = await withLogFile(disk, names[index]!, async (file) => file.head);
@@ -115,7 +118,10 @@ async function newestHead(disk: LogDisk, names: readonly string[], seen: Positio
   return { index: 0, head: undefined };
 }
 
-/** The sizes of the file's tail that `endsWhole` tries in turn. The first size is enough for most batches. */
+/**
+ * `endsWhole` looks for the last batch in this many bytes at the end of a file, and tries each size in turn. The first
+ * size is enough for most batches.
+ */
 const TAIL_BYTES = [4 * 1024, BATCH_BYTES + HEAD_BYTES, MAX_BATCH_BYTES];
 
 /** Whether a file ends with a whole batch or holds only its head. An interrupted copy of a file can end anywhere. */

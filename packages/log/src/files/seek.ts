@@ -21,8 +21,8 @@ export interface Place {
 }
 
 /**
- * Returns a file and an offset before which the log has none of the `unread` events. `unread` may contain only events
- * that the log holds at the moment of the call. Returns undefined if the log has no file.
+ * Returns a file and an offset at which a read can begin without missing any `unread` event. `unread` may contain only
+ * events that the log holds at the moment of the call. Returns undefined if the log has no file.
  */
 export async function seek(log: IndexedLog, unread: Position, pacing: Pacing): Promise<Place | undefined> {
   const files = [...log.files];

@@ -75,7 +75,8 @@ export class SignatureSums {
     while (this.#next > 0 && this.#batchOffsetOf(this.#next - ENTRY_BYTES) >= at) this.#next -= ENTRY_BYTES;
     while (this.#batchOffsetOf(this.#next) < at) this.#next += ENTRY_BYTES;
     if (this.#batchOffsetOf(this.#next) !== at) return false;
-    // If the hash differs, the checksum belongs to another batch. That happens after a backup was restored.
+    // If the hash differs, ignore the checksum, because it belongs to another batch. That happens after a backup was
+    // restored.
     const isSame = this.#bytes.compare(bytes, SIGNATURE.to, SIGNATURE.to + 4, this.#next + 4, this.#next + 8) === 0;
     return isSame && this.#bytes.readInt32BE(this.#next + 8) !== sumOf(bytes);
   }
@@ -90,7 +91,7 @@ const lastEntry = (bytes: Buffer): number => (Math.floor(bytes.length / ENTRY_BY
 /**
  * Appends the checksums of new batches to a checksum file.
  *
- * Owner: a log, for the file that it writes. Bound: `MAX_BUFFERED_SUMS` entries in memory.
+ * A log has one instance for its current file. The instance buffers at most `MAX_BUFFERED_SUMS` entries.
  */
 export class SumsWriter {
   readonly #disk: Pick<Disk, "open" | "create">;

@@ -1,9 +1,9 @@
 /**
  * Frees space on a full disk by removing index and checksum files. A log works without these files.
  *
- * The space is needed because deleting events requires a small write first: a list of missing events, the head of a new
- * file, or the events that a compaction keeps. If the disk has run out of inodes, index and checksum files are also
- * removed so that new log files can be created.
+ * The space is needed because deleting events requires a small write first. The log has to store a list of missing
+ * events, the head of a new file, or the events that a compaction keeps. If the disk has run out of inodes, index and
+ * checksum files are also removed so that new log files can be created.
  */
 import type { Disk } from "../disk/disk.js";
 import { isNoSpace } from "../disk/no-space.js";
@@ -12,8 +12,8 @@ import { logNames } from "./file-names.js";
 import { sumsOf } from "./signature-sums.js";
 
 /**
- * Whether the error means that the disk has no free inodes. Such a disk fails to open a new file, whereas a disk
- * without free bytes fails only at the write.
+ * Whether the error means that the disk has no free inodes. Without free inodes, `open` fails for a new file. Without
+ * free bytes, only the later `write` fails.
  */
 export const isNoInode = (error: unknown): boolean =>
   isNoSpace(error) && (error as NodeJS.ErrnoException).syscall === "open";

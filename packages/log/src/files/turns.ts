@@ -2,7 +2,7 @@
  * A lock on the numbering of a log's events. While one caller holds the lock (has its turn), other appends wait in the
  * order of their arrival.
  *
- * Owner: a log. Bound: `maxWaitingBytes`.
+ * Each log has one lock. The waiting appends may total at most `maxWaitingBytes`.
  */
 export class Turns {
   readonly #maxWaitingBytes: number;

@@ -1,8 +1,8 @@
 /**
  * Builds the index of a file from its batches, while they are written or read.
  *
- * Owner: `Indexes`. Bound: the index of one file, which is about a twentieth of the file if each block has 300 writers
- * and keys.
+ * `Indexes` owns the builder, which holds the index of one file in memory. With 300 writers and keys in each block, the
+ * index is about a twentieth of the file's size.
  */
 import { likelyKeyOf } from "@meshwork/protocol";
 import { type Batch, labelledEventsOf } from "../batches/batch.js";

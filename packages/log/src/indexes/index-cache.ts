@@ -1,7 +1,7 @@
 /**
  * Caches the most recently used parts of index files. All logs of a node can share one cache.
  *
- * Owner: whoever opens the logs. Bound: `MAX_BYTES`. A log removes its parts when it closes.
+ * The code that opens the logs owns the cache, which holds at most `MAX_BYTES`. A log removes its parts when it closes.
  */
 const MAX_BYTES = 8 * 2 ** 20;
 /** An entry takes about this much memory besides its bytes. */

@@ -1,6 +1,6 @@
 /**
  * A Bloom filter of the key hashes of one file. All four bits of a hash lie in one word, so a search reads one page of
- * the filter, however many keys the file has. About one search in a hundred finds a hash that the file lacks.
+ * the filter, however many keys the file has. The false-positive rate is about 1 %.
  */
 import { HASH_BYTES } from "./key-hashes.js";
 
@@ -27,8 +27,8 @@ export function filterOf(lists: readonly Buffer[]): Buffer {
       words[hash % words.length]! |= bitsOf(hash);
     }
   }
-  // Halve the filter while it stays sparse. Its first size counted a key once for each block that has the key, and is
-  // usually far too large.
+  // Halve the filter while it stays sparse. The initial size is usually far too large, because a key that occurs in
+  // many blocks was counted many times.
   while (words.length > 1) {
     const all = words;
     const half = all.subarray(all.length / 2).map((word, at) => word | all[at]!);

@@ -36,7 +36,7 @@ function authorAt(authors: Buffer, at: number): Author {
 /**
  * Numbers the authors of one file. An author is one incarnation of a writer.
  *
- * Owner: an index builder. Bound: the batches of the file.
+ * An `IndexBuilder` owns the list, which has at most one entry for each batch of the file.
  */
 export class AuthorList {
   readonly #indexes = new Map<string, number>();
@@ -77,10 +77,7 @@ export class SpanList {
    * event.
    */
   readonly #fields: number[] = [];
-  /**
-   * For each incarnation of a writer, the index in `#fields` that holds the last event number of that incarnation's
-   * latest span.
-   */
+  /** Maps each incarnation to its latest span. The value is the index in `#fields` of that span's last event number. */
   readonly #latest = new Map<number, number>();
 
   add(author: number, first: number, last: number): void {

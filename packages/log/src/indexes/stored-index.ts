@@ -46,7 +46,10 @@ export function fingerprintOf(
   });
 }
 
-/** Resolves with undefined if the log's file has no index that belongs to it. */
+/**
+ * Reads the header of a log file's index. Resolves with undefined if the index is missing, is damaged, or was built
+ * from a different file.
+ */
 export async function readHeader(disk: Pick<Disk, "open">, name: string): Promise<Header | undefined> {
   try {
     const header = decodeHeader(await withFile(disk, indexNameOf(name), (file) => file.read(0, HEADER_BYTES)));
@@ -126,7 +129,7 @@ export class StoredIndex implements FileIndex, Summary {
     return part;
   }
 
-  /** Frees the cached parts. A search that still has this object can go on. */
+  /** Frees the cached parts. A search that is still using this index can continue. */
   close(): void {
     this.#isClosed = true;
     this.#options.cache.forget(this);

@@ -1,8 +1,6 @@
 /**
- * Collects many events of a log, and builds a position from all of them at once, which costs less than adding them one by
- * one.
- *
- * Owner: the caller that fills it.
+ * Collects many events of a log, and then builds a position from all of them at once. That is faster than adding them
+ * to a position one by one. The caller that fills the object owns it.
  */
 
 import { Gaps } from "./gaps.js";

@@ -1,12 +1,12 @@
 /**
- * The gaps of one end of a position: an immutable set of ascending, disjoint ranges.
+ * Holds the gaps in one branch of a position, as an immutable set of ascending, disjoint ranges.
  *
- * A group can have hundreds of thousands of gaps, and changes one of them for each event. The ranges are therefore kept
- * in an AVL tree. A change builds new nodes along one path, about 20 for a million gaps, and shares all other nodes
- * with the set that it was made from. All changes are built on `join` (Blelloch et al. 2016, "Just Join for Parallel
- * Ordered Sets").
+ * A group's position can have hundreds of thousands of gaps, and each processed event changes one gap. The ranges are
+ * therefore kept in an AVL tree. A change creates new tree nodes only along one path, about 20 for a million gaps. The
+ * old and the new set share all other nodes. All changes are built on `join` (Blelloch et al. 2016, "Just Join for
+ * Parallel Ordered Sets").
  *
- * Owner: the ends that refer to it. Each gap costs about 80 bytes.
+ * A set lives as long as an `End` refers to it. Each gap costs about 80 bytes.
  */
 import { type Range, type Ranges, rangeWork } from "./ranges.js";
 
@@ -85,7 +85,7 @@ export class Gaps {
   /** Returns the gaps of this set up to and including event `n`, and the gaps of `later` after that event. */
   followedBy(later: Gaps, n: number): Gaps {
     const gaps = new Gaps(concat(upTo(this.#root, n), after(later.#root, n)));
-    // Two gaps that touch become one.
+    // If one gap ends at `n` and the next begins at `n + 1`, merge them.
     return gaps.around(n) === undefined ? gaps : gaps.with(n, n);
   }
 

@@ -8,8 +8,8 @@
  *
  * A walk along a lineage takes one step for each chain (`origin-table.ts`), and not for each incarnation.
  *
- * Owner: a log. The incarnations that a reader's position names are kept in a separate instance, which is dropped with
- * the reader.
+ * Each log owns one instance. Each reader has a separate instance for the incarnations in its position, which is
+ * dropped when the read ends.
  */
 import { OriginTable } from "./origin-table.js";
 
@@ -112,7 +112,7 @@ export class Incarnations {
 
   /**
    * Returns the chain that ends with an incarnation. The incarnation counts as unknown unless its first event is less
-   * than `below`. That keeps a walk finite even if wrong origins form a cycle.
+   * than `below`. A walk from chain to chain therefore always ends, even if wrong origins form a cycle.
    */
   #chainOf(writer: string, name: number, below = Number.POSITIVE_INFINITY): Chain {
     const table = this.#tableWith(writer, name);
@@ -288,8 +288,8 @@ export class Incarnations {
 }
 
 /**
- * Returns the last event that two chains can share, or undefined if they have no incarnation in common. `later` does not
- * begin before `earlier`.
+ * Returns the last event that two chains can share, or undefined if they have no incarnation in common. `later` must
+ * not begin before `earlier`.
  */
 function forkOf(later: Chain, earlier: Chain): number | undefined {
   const [{ table, start, end }, other] = [later, earlier.table];

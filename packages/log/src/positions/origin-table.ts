@@ -1,11 +1,12 @@
 /**
- * Stores the origins of one writer's incarnations, as numbers in one array. A box that restarts three times a day has a
- * thousand incarnations after a year, and objects would take six times as much memory.
+ * Stores the origins of one writer's incarnations, as numbers in one array. A machine that restarts three times a day
+ * has a thousand incarnations after a year, and objects would take six times as much memory.
  *
  * Entries that follow each other in the array and in the writer's log form a chain. A writer whose disk was never
- * restored has one chain, so comparing two of its incarnations takes one step, however many lie between them.
+ * restored has only one chain. Comparing any two incarnations of that writer therefore takes one step.
  *
- * Owner: an instance of `Incarnations`. Each entry takes about 35 bytes, and 12 more once an old one is searched.
+ * An instance of `Incarnations` owns the table. Each entry takes about 35 bytes. The first search for an old entry
+ * builds a hash table, which adds 12 bytes per entry.
  */
 import { randomInt } from "node:crypto";
 
@@ -74,7 +75,8 @@ export class OriginTable {
     const goesOn = last >= 0 && previous === this.nameAt(last) && from > this.fromAt(last);
     const link = goesOn ? this.chainStartOf(last) : NO_PREVIOUS - 1 - (previous ?? -1);
     if (!goesOn) this.chainCount++;
-    // Most tables have one entry, and `push` would reserve room for several more.
+    // Use an array literal for the first entry. Most tables never get a second entry, and `push` would reserve room for
+    // several more.
     if (last < 0) this.#fields = [name, from, link];
     else this.#fields.push(name, from, link);
     if (this.#slots === undefined) return;

@@ -9,7 +9,7 @@
  * plus 1 if there are gaps.
  *
  * A string names the last three incarnations of each branch. A keeper must know one of them to tell which events the
- * reader has read. With only two, that fails more often at a keeper that has lost its disk.
+ * reader has read. If a string named only two, a keeper that has lost its disk would more often know neither.
  */
 import { DecodeError } from "@meshwork/protocol";
 import { Gaps } from "./gaps.js";
@@ -66,9 +66,9 @@ export function bytesOfPosition(given: Uint8Array | string): Uint8Array {
 }
 
 /**
- * Encodes a position as bytes, and lists at most `namedIncarnations` incarnations for each branch. After the first
- * three, a branch's list stops at an incarnation that is already listed for another branch, or that the receiver knows
- * according to `receiverHas`.
+ * Encodes a position as bytes, and lists at most `namedIncarnations` incarnations for each branch. Beyond the first
+ * three incarnations, a list stops as soon as it reaches an incarnation that the receiver knows. The receiver knows the
+ * incarnations in `receiverHas`, and those already listed for another branch.
  */
 export function encodePosition(
   position: Position,
@@ -101,9 +101,9 @@ export function encodePosition(
 }
 
 /**
- * Returns the number of the last event that lies both on the branch of `end` and on a branch of the receiver. Only a
- * few of the receiver's branches are compared, so the result may be too low. The encoded position then lists more
- * incarnations than necessary, which is harmless.
+ * Returns the number of the last event that lies both on the branch of `end` and on a branch of the receiver. At most
+ * `COMPARED_BRANCHES` of the receiver's branches are compared, so the result may be too low. The encoded position then
+ * lists more incarnations than necessary, which is harmless.
  */
 function lastSharedWith(receiver: Position, { incarnations }: Position, writer: string, end: End): number {
   const sharedBy = ({ incarnation, n }: End) =>
@@ -187,8 +187,8 @@ export function decodePosition(
 }
 
 /**
- * Whether other nodes could still decode the position if this writer, whose ends are `own`, got a further branch. To leave a margin for more
- * branches, the position may use only half of each limit.
+ * Whether other nodes could still decode the position if this writer got one more branch. `own` lists the writer's
+ * current branches. To leave a margin for more branches, the position may use only half of each limit.
  */
 export function hasRoomForBranch(
   position: Position,
@@ -214,8 +214,9 @@ export function areDecodable(incarnations: Incarnations, writer: string, ends: r
 }
 
 /**
- * Counts the steps needed to walk back through the incarnations of a writer's branches. Callers limit this count,
- * because comparing positions takes these steps, and a few bytes could describe very many long branches.
+ * Counts the steps needed to walk back through the incarnations of a writer's branches. Each comparison of positions
+ * takes these steps, so callers limit the count. Otherwise a small encoded position with many long branches could cost
+ * a lot of CPU time.
  */
 function countSteps(incarnations: Incarnations, writer: string, branches: Iterable<string>): number {
   let steps = 0;

@@ -2,8 +2,8 @@
  * Limits the complexity of positions that come from outside. The weight of a position estimates the time needed to
  * compare and merge it. A position may be only a little heavier than the log that it is used with.
  *
- * A position that is too heavy is refused as a whole. It is never reduced to the events that the log has, because a
- * reader that is ahead of this log would then silently get events twice.
+ * A position that is too heavy is refused as a whole. Reducing it to the log's events would be wrong: a reader that is
+ * ahead of this log would silently get events twice.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Incarnations } from "./incarnations.js";
@@ -17,8 +17,8 @@ import { bytesOfPosition, decodePosition, type EndShape } from "./position-text.
 export const WEIGHT_MARGIN = 10_000;
 /**
  * The weight (estimated processing cost) of one gap in a position. It is low, because a gap is quick to process and
- * honest readers collect many gaps. For example, a table on a machine that is off at night gets up to 250 gaps per
- * writer from each compaction that it misses.
+ * honest readers collect many gaps. For example, a table misses compactions while its machine is off at night. Each
+ * missed compaction adds up to 250 gaps per writer to the table's position.
  */
 const GAP_WEIGHT = 1 / 10;
 /**
@@ -28,8 +28,9 @@ const GAP_WEIGHT = 1 / 10;
 const FREE_INCARNATIONS = 3;
 const INCARNATION_WEIGHT = 1 / 4;
 /**
- * The weight of each incarnation beyond `FREE_INCARNATIONS` in a position that a program passes as a string. It is high
- * because such positions may be merged, and a merge walks the incarnations once for each branch.
+ * In a position string from a program, each incarnation beyond `FREE_INCARNATIONS` adds this much weight (estimated
+ * processing cost). The value is high because these positions may be merged, and a merge walks the incarnations once
+ * for each branch.
  */
 const PROGRAMS_INCARNATION_WEIGHT = 10;
 /**

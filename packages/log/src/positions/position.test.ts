@@ -153,7 +153,7 @@ test.each(["one process", "a restart", "a fork"])("with %s, one event costs litt
     for (let n = from; n <= EVENTS; n += 2) {
       rangeWork.steps = 0;
       change(incarnationAt(n), n);
-      // Leave out the first event of the new branch, because adding it has to walk all gaps.
+      // Do not count the steps for the first event of the new branch, because adding that event has to visit all gaps.
       if (n !== EVENTS / 2 + 2) mostSteps = Math.max(mostSteps, rangeWork.steps);
     }
   };

@@ -2,14 +2,14 @@
  * A position is a set of events, such as the events that a reader has read or that a log has seen.
  *
  * An event is named by its writer, the writer's incarnation and its number. A position has one end for each branch of a
- * writer's log, so normally one end for each writer. An end stands for its own event and all earlier events on its
- * branch, except for the events in its gaps.
+ * writer's log, so normally one end for each writer. An end names the last event of a branch. It represents that event
+ * and all earlier events on the branch, except for the events in its gaps. Two invariants hold:
  *
  * 1. No end lies on the branch of another end.
  * 2. An event that two branches share is in a gap of both ends or of neither.
  *
- * Ends are immutable, so copies of a position share them. `missing`, `add` and `remove` cost the logarithm of the number
- * of gaps. The methods that take another position walk all gaps.
+ * Ends are immutable, so copies of a position share them. `missing`, `add` and `remove` take O(log g) time for g gaps.
+ * The methods that take another position walk all gaps.
  */
 import { Gaps } from "./gaps.js";
 import { Incarnations } from "./incarnations.js";
@@ -97,8 +97,9 @@ export class Position {
   }
 
   /**
-   * Returns the ends that may share events with a branch. If a writer has many branches, most of them began again at
-   * event 1 after a lost disk, and share nothing.
+   * Returns the ends that may share events with a branch. A writer with many branches has usually lost its disk many
+   * times, and restarted at event 1 each time. Those branches share no events with each other, so most of them can be
+   * skipped.
    */
   #relatives(writer: string, { incarnations, incarnation }: Branch): readonly End[] {
     const ends = this.endsOf(writer);
@@ -163,7 +164,10 @@ export class Position {
     for (const end of ends) this.#join(writer, end);
   }
 
-  /** Returns, for each end of the writer, the last number that the end shares with the branch up to event `n`. */
+  /**
+   * Compares each of the writer's branches with the branch that ends at event `n` of `incarnation`. Returns the number
+   * of the last shared event for each.
+   */
   #sharedByEach(writer: string, incarnation: string, n: number): number[] {
     const ends = this.endsOf(writer);
     if (ends.length <= 1)
@@ -243,8 +247,9 @@ export class Position {
 
   /**
    * Returns a position with the same events, in which no branch ends with a gap. This matters because an encoded
-   * position lists only the last incarnations of each branch. A long trailing gap can contain earlier incarnations, and
-   * a reader could not tell that their events belong to this branch.
+   * position lists only the last incarnations of each branch. After a long trailing gap, the last included event may
+   * belong to an earlier incarnation that is not listed. A reader could then not tell that this incarnation's events
+   * belong to the branch.
    */
   trimmed(): Position {
     const { incarnations } = this;
@@ -362,9 +367,9 @@ function lackedBy(end: End, shared: number, first: number, last: number): Ranges
 }
 
 /**
- * Returns the ends that are inconsistent with the end at index `nearest`: they lie on its branch, or disagree with it
- * about the gaps in shared events. That happens if two branches turn out to be related only after both were added.
- * `shared` is the result of `#sharedByEach`.
+ * Returns the ends that are inconsistent with the end at index `nearest`. An end is inconsistent if it lies on the
+ * branch of `ends[nearest]`, or has different gaps among their shared events. That happens if two branches turn out to
+ * be related only after both were added. `shared` is the result of `#sharedByEach`.
  */
 function endsBreakingRules(ends: readonly End[], shared: readonly number[], nearest: number): End[] {
   return ends.filter(({ n, gaps }, at) => {

@@ -1,7 +1,7 @@
 /**
  * A set of integers that arrive one by one, nearly in order. Each gap costs the memory of two numbers.
  *
- * Owner: a pair of sender and receiver.
+ * The chaos and soak tests own these sets, and use them to record the numbers that a receiver got from a sender.
  */
 import { countOf, type Ranges } from "./ranges.js";
 

@@ -84,7 +84,8 @@ async function keeperWithHistory(): Promise<{ keeper: Log; all: string[] }> {
   for (const name of ["a3", "a4", "a5"]) await run(till, TILL, name);
   await run(backup, TILL, "b1");
   await run(newDisk(), SCALE, "c1", 200);
-  // Both branches grow after the last position was stored, so that the positions name only old incarnations.
+  // Restart the writer many more times on both branches. The stored positions then refer only to incarnations that are
+  // long past.
   for (let count = 1; count <= LATER_RESTARTS; count++) await run(count % 2 === 0 ? till : backup, TILL, `d${count}`);
   await keeper.close();
   return { keeper: await openKeeper(), all };

@@ -7,7 +7,10 @@ export interface Life {
   /** Called when the simulated disk reports a crash, for example in the middle of a write. */
   readonly crash: () => void;
   readonly writeMs: () => number;
-  /** Returns a promise while the process is frozen, for example because a program computes without a break. */
+  /**
+   * While the process is frozen, returns a promise that resolves when it runs again. A freeze simulates a long
+   * synchronous computation, for example.
+   */
   readonly whileFrozen?: () => Promise<void> | undefined;
 }
 

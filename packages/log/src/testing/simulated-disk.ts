@@ -144,7 +144,7 @@ export class SimulatedDisk implements BufferingDisk {
     this.#removed.set(name, content);
     this.#files.delete(name);
     await this.#operate();
-    // `crash` may have been called during the await.
+    // Check again, because `crash` may have been called during the await.
     this.#checkRuns();
     this.#removed.delete(name);
   }
@@ -178,7 +178,7 @@ export class SimulatedDisk implements BufferingDisk {
         content.bytes.set(bytes.subarray(0, written), at);
         for (let step = 0; step < WRITE_STEPS; step++) await undefined;
         await this.#operate();
-        // `crash` may have been called during the await.
+        // Check again, because `crash` may have been called during the await.
         this.#checkRuns();
         if (written < bytes.length) throw failure("ENOSPC", "no space left on device");
         this.writes++;

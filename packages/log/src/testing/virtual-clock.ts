@@ -7,7 +7,7 @@ import { EventQueue } from "@meshwork/protocol/testing";
 import type { Clock } from "../time/clock.js";
 
 export class VirtualClock implements Clock {
-  /** Called after each timer, when all that the timer has triggered has run. */
+  /** Called after each timer, once the promise callbacks that it triggered have run. */
   onStep: (() => void) | undefined;
   #nowMs = 0;
   readonly #timers = new EventQueue<{ run: (() => void) | undefined }>();
