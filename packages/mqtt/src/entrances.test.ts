@@ -95,7 +95,7 @@ test("no entrance lets a program set the headers of the product", { timeout: 60_
     for (const { qos, retain, properties } of got)
       expect([qos, retain, properties?.responseTopic]).toEqual([1, false, undefined]);
   }
-  // Programs still get the headers that were given.
+  // A program that reads the events must still see the headers that their writer set.
   for (const name of ["append", "derive", "device"])
     for await (const { headers } of node.read("devices", { key: `named/${name}` })) {
       expect(headers["idempotency-key"]).toBe(`alarm/${name}`);

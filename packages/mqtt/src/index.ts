@@ -26,8 +26,8 @@ export { type MqttOptions, mqttSettings, valueTopicsOf } from "./options.js";
 export { deleteRetained, listRetained } from "./retained/for-operators.js";
 
 /**
- * Serves MQTT clients until the node closes. Resolves with the port, or with undefined without `mqtt`. Throws
- * MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND.
+ * Serves MQTT clients until the node closes. Resolves with the port, or with undefined if the option `mqtt` is not set.
+ * Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND.
  */
 export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<number | undefined> {
   const settings = mqttSettings(options);
@@ -36,7 +36,7 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
   const { name, directory } = node;
   const tell = (text: string, detail?: string) =>
     process.emitWarning(`MQTT clients of ${name}: ${text}`, { type: "MeshworkWarning", ...(detail && { detail }) });
-  // A MeshError explains itself. Any other error may be a bug, which its stack helps to find.
+  // The message of a MeshError is enough. Any other error may be a bug, so the warning includes its stack trace.
   const warn = warningOnce((error) => tell(error.message, error instanceof MeshError ? undefined : error.stack));
   const events = eventsOf(node);
   const clients = new KnownClients(node.dataDir, warn, tell);

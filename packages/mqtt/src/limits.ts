@@ -76,7 +76,7 @@ export function readLimits(given: Readonly<Record<string, number | string>> | st
   return limits;
 }
 
-/** A client has reached a limit that the operator can raise. */
+/** This error is thrown when a client reaches a limit that the operator can raise. */
 export class LimitError extends PacketError {
   readonly limit: LimitName;
 

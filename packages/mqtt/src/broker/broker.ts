@@ -6,7 +6,7 @@
  * subscribed sessions, which queue it for sending (`sessions/send-queue.ts`). `session-registry.ts` opens and closes
  * sessions.
  *
- * Owner: `serveMqtt`, which ends it with `end`. Bounds: see the modules above.
+ * `serveMqtt` owns the broker and stops it with `end`. Each of the modules above describes its own memory limits.
  */
 
 import type { Events } from "@meshwork/events";
@@ -123,7 +123,7 @@ export class Broker {
       ...{ ...options, clock, onError, sessions: sessionsTopic },
       figures: () => this.#systemFigures(),
       // When another hub appears, write the pending retained messages to `<topic>.retained` at once. A new hub skips
-      // the earlier events of the main topic, so it can learn those messages only from there.
+      // the earlier events of the main topic, so it can learn those messages only from `<topic>.retained`.
       onHub: () => dispatcher.retained.writes.hurry(),
       announce: (message) => dispatcher.announce(message),
     });

@@ -4,8 +4,8 @@
  *
  * A read never overtakes the feed, because messages with QoS 0 come only from the feed and must stay in order.
  *
- * Owner: the dispatcher, whose signal ends it. Bound: the sessions of connected clients. A session whose queue is full
- * leaves the read, and joins a later read.
+ * `Dispatcher` owns this object, and stops it by aborting `signal`. The object holds only sessions of connected
+ * clients. A session whose send queue is full leaves the read, and joins a later read.
  */
 
 import { backOff, type HostClock, type ReadEvent, type Topic } from "@meshwork/events";
@@ -99,7 +99,8 @@ export class CatchUps {
       const handle = (event: ReadEvent) => {
         if (event.isIn(limit)) match(event, readers, (session, delivery) => offer(session, delivery, event));
       };
-      // Update the positions whenever the loop yields the CPU, because a session can end during that pause.
+      // Update the sessions' positions whenever the loop yields the CPU. A session can end during that pause, and its
+      // position must be current when it is stored.
       await inSlices(events, handle, (last) => {
         const reached = last.isIn(limit) ? last.reached : limit;
         for (const session of readers) session.behind!.merge(reached);

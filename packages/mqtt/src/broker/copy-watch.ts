@@ -2,7 +2,7 @@
  * Warns the operator when publishing devices are blocked because no other hub confirms their messages
  * (`--mqtt-copies`). It also reports when confirmations resume.
  *
- * Owner: the broker, which ends it with `close`.
+ * `Broker` owns this object and calls `close`.
  */
 const PATIENCE_MS = 10_000;
 

@@ -1,8 +1,12 @@
 /**
- * Decides which sessions receive a message. Messages come from three sources: the live read of the topic (`Feed`), the
- * log for sessions that are behind, and directly from this hub's clients (`Intake`).
+ * Decides which sessions receive a message. Messages come from three sources:
  *
- * Owner: the broker, which ends it with `close`. Bounds: see the classes that it owns.
+ * - the live read of the topic (`Feed`);
+ * - the log, for sessions that are behind (`CatchUps`);
+ * - this hub's own clients (`Intake`).
+ *
+ * `Broker` owns the dispatcher and calls `close`. The classes that the dispatcher uses describe their own memory
+ * limits.
  */
 import { type HostClock, isExpired, Queue, type ReadEvent, type Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
@@ -22,8 +26,8 @@ import { Mailboxes, type Missed } from "./mailboxes.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
 
 /**
- * How many of each writer's last events `recallRetained` reads. Hubs store their retained values at least every 2,000
- * events.
+ * `recallRetained` reads this many of each writer's latest events. That covers all unstored retained values, because a
+ * hub stores these values at least every 2,000 events.
  */
 const RECALLED_EVENTS = 4_000;
 
@@ -58,7 +62,10 @@ export class Dispatcher {
   readonly #contents: EventContents;
   /** The numbers of this node's events that were already delivered directly, without waiting for the log. */
   readonly #passedOn = new Queue<number>();
-  /** For each session, the MQTT topics whose newest retained message it has been offered in place of older messages. */
+  /**
+   * A session that catches up can be offered a topic's newest retained message instead of older ones. This map records
+   * those MQTT topics for each session, so that the offer is not repeated.
+   */
   readonly #replacements = new WeakMap<Session, Set<string>>();
 
   constructor(options: DispatcherOptions) {
@@ -88,15 +95,15 @@ export class Dispatcher {
   }
 
   /**
-   * Replays the latest retained messages after a restart, because other hubs may not have stored them as retained
-   * values yet.
+   * After a restart, scans the latest events of the main topic for retained messages. The hubs that received these
+   * messages may not have written them to `<topic>.retained` yet.
    */
   async recallRetained(stored: Position): Promise<void> {
     const after = stored.copy();
     for (const writer of stored.writers)
       for (const { incarnation, n } of stored.endsOf(writer))
         after.remove(writer, incarnation, Math.max(1, n - RECALLED_EVENTS + 1), n);
-    // Skip events that this disk has deleted, so that a hub can start without its archive.
+    // Skip events that were deleted from the local disk, so that a hub can start even if its archive is unreachable.
     after.merge(await this.#options.topic.deleted());
     const isNew = ({ key = "", changedAtMs }: ReadEvent) => changedAtMs > this.retained.changedAtMs(key);
     const query = { after, from: "disk", includeExpired: true, signal: this.signal } as const;
@@ -111,15 +118,15 @@ export class Dispatcher {
     }
   }
 
-  /** Begins to hand out the events that this position lacks. */
+  /** Starts the live feed, which dispatches all events that are not in `position`. */
   follow(position: Position): void {
     const prepare = (events: readonly ReadEvent[]) => this.#contents.load(events);
     this.feed = new Feed({ ...this.#options, signal: this.signal, prepare, onEvent: this.#offerEvent }, position);
   }
 
   /**
-   * Resets the state after the topic was deleted: the retained messages, and the remembered event numbers, which
-   * restart at 1 in a new log.
+   * Clears the retained messages after the topic was deleted. Also forgets which event numbers were delivered directly,
+   * because numbers restart at 1 in a new log.
    */
   topicDeleted(): void {
     this.retained.clear();
@@ -199,7 +206,8 @@ export class Dispatcher {
   #matchRead(event: ReadEvent, readers: ReadonlySet<Session>, offer: (session: Session, delivery: Delivery) => void) {
     const { from, time, changedAtMs } = event;
     const content = this.#contents.take(event);
-    // Most events are for other clients, and need not be decoded.
+    // Skip the event without decoding it if none of these sessions subscribes to its topic. That is true of most
+    // events.
     if (!this.subscriptions.isWanted(content.key ?? "", (session) => readers.has(session))) return;
     const found = this.#options.history.has(event) ? undefined : messageOf(content);
     const message = found && this.lifetimes.limit(found, time);
@@ -251,8 +259,9 @@ export class Dispatcher {
       const { message, eventId } = delivery;
       if (changedAtMs !== undefined && this.isReplaced(message, eventId!, changedAtMs)) replaced.push(message.topic);
       else session.outbox.queue.add(delivery, session.behind && since);
-      // A message that the last connection left unacknowledged is resent even if it is outdated, because the client may
-      // already hold its packet id. If another hub has changed the retained message last, offer that change afterwards.
+      // Unacknowledged messages from the previous connection are resent even if they are outdated, because the client
+      // may already hold their packet ids. If the topic's newest retained message came from another hub, offer that
+      // message afterwards.
       const isLeftover = changedAtMs === undefined && message.retain && delivery.qos > 0;
       if (isLeftover && !this.retained.isChangedHere(message.topic)) replaced.push(message.topic);
     }
@@ -261,7 +270,7 @@ export class Dispatcher {
     else this.catchUps.add(session);
   }
 
-  /** Queues the retained messages that match now. */
+  /** Queues the current retained messages that match `filter` for the session. */
   offerRetained(session: Session, filter: string): void {
     const own = filter.startsWith("$SYS") ? this.#options.systemTopics(filter) : [];
     const deliveries = this.#deliveriesOf(session, filter, [own, this.retained.matching(filter)]);

@@ -3,7 +3,8 @@
  * The subscriptions stay in the dispatcher's index meanwhile. Removing thousands of them, reading them from the store
  * and adding them again would delay all other clients.
  *
- * Owner: the session registry. Bound: the subscriptions of one session, until the running callback ends.
+ * `SessionRegistry` owns this object. It holds the subscriptions of at most one session, and only until a microtask
+ * releases them.
  */
 import type { Session } from "../sessions/session.js";
 import type { Subscribed } from "../sessions/subscription-set.js";
@@ -31,8 +32,8 @@ export class Handover {
   }
 
   /**
-   * Keeps the subscriptions that `pagesFor` has returned in the index. From now on, the caller is responsible for
-   * removing them.
+   * Takes over the subscriptions that `pagesFor` returned, so that they stay in the index. From now on, the caller is
+   * responsible for removing them.
    */
   accept(pages: Pages | undefined): void {
     if (pages === this.#offered?.pages) this.#offered = undefined;

@@ -7,7 +7,7 @@
  *    the disk is full. It is stored later, for other hubs and for programs, and the live read skips it.
  * 3. All messages are appended to the log in the order of their arrival.
  *
- * Owner: the broker, which ends it with `close`. Bound: each connection limits its messages that are not stored yet.
+ * `Broker` owns the intake and calls `close`. Each connection limits how many of its messages can wait here.
  */
 import { Queue, type Topic } from "@meshwork/events";
 import type { Appended } from "@meshwork/log";
@@ -28,8 +28,8 @@ import { WriteBatches } from "./write-batches.js";
  */
 const COPIES_MS = 2 ** 31 - 1;
 /**
- * Append settings that wait for no copies. Events leave this node only once stored, so that a refused message reaches
- * no other hub.
+ * The options for an append that does not wait for other keepers. The event is pushed to other nodes only after it is
+ * stored locally, so a refused message never reaches another hub.
  */
 const WITHOUT_COPIES = { copies: 0, timeoutMs: COPIES_MS, hooks: { staysUntilStored: true } } as const;
 /**
@@ -56,7 +56,7 @@ export type Published = Pick<Publish, "topic" | "payload" | "qos" | "retain" | "
 export interface Publishing {
   /** For a will, the Unix time at which its client was last heard. Undefined for other messages. */
   readonly heardAtMs?: number;
-  /** Called when the message is on this disk, or has failed. */
+  /** Called when the message is on the local disk, or when its write has failed. */
   readonly onStored?: () => void;
   /**
    * Called when the message is stored locally and the required number of keepers has confirmed it. It receives the
@@ -221,12 +221,12 @@ export class Intake {
     else topic.append(encodeEvent({ body: undefined, expiresAtMs: 1 }), { copies, timeoutMs: COPIES_MS }, done);
   }
 
-  /** Whether subscribers were offered all messages that had arrived when `count` had this value. */
+  /** Whether the first `count` messages with QoS 1 or 2 have all been dispatched to subscribers, or have failed. */
   isOffered(count: number): boolean {
     return count <= this.#offered;
   }
 
-  /** Calls `run` when subscribers were offered all messages that have arrived so far. */
+  /** Calls `run` once all messages received so far have been dispatched to subscribers. */
   afterAll(run: () => void): void {
     if (this.#offered === this.count && this.#waiting.size === 0) run();
     else this.#waiting.push({ count: this.count, run });
@@ -239,7 +239,10 @@ export class Intake {
     while (this.#writes < wanted) await new Promise<void>((resolve) => this.#onWritten.push(resolve));
   }
 
-  /** Finds the retained messages whose events were stored before a crash, and whose values were not. */
+  /**
+   * Restores retained messages after a crash. The hub may have stored a message as an event, but crashed before writing
+   * it to `<topic>.retained`.
+   */
   async restoreRetained(signal: AbortSignal): Promise<void> {
     const { topic, self, dispatcher } = this.#options;
     const { retained } = dispatcher;

@@ -1,12 +1,13 @@
 /**
- * Buffers in memory the messages for persistent sessions whose client is offline. A battery device that wakes then gets
- * its commands at once, however many messages other clients have exchanged meanwhile. A mailbox begins with the
+ * Buffers in memory the messages for persistent sessions whose client is offline. When a battery-powered device wakes
+ * up, it gets its commands at once, because the hub need not search the log for them. A mailbox begins with the
  * messages that the client had not acknowledged, so they keep their order.
  *
  * A mailbox is only a cache. If it is full or the hub has restarted, the session reads the missing messages from the
  * log.
  *
- * Owner: the dispatcher. Bounds: the pool `mqttMailboxes`, and `ONE_BOX_BYTES` of new messages for each mailbox.
+ * `Dispatcher` owns the mailboxes. The pool `mqttMailboxes` limits their total memory, and each mailbox collects at
+ * most `ONE_BOX_BYTES` of new messages.
  */
 
 import type { ReadEvent } from "@meshwork/events";
@@ -68,8 +69,8 @@ export const letsMessagesWait = ({ qos, earlier, filter }: Subscribed | StoredSu
 export class Mailboxes {
   readonly #subscriptions = new Subscriptions<Mailbox>();
   /**
-   * The newest mailbox, whose subscriptions are not in the index yet. Indexing is deferred because a client that
-   * replaces its own connection removes its mailbox again at once.
+   * The newest mailbox, whose subscriptions are not in the index yet. Indexing is deferred because it may be wasted: if
+   * the client is only replacing its connection, the mailbox is removed immediately.
    */
   #unindexed: Mailbox | undefined;
   readonly #boxes = new Map<string, Mailbox>();

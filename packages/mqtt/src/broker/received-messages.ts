@@ -1,7 +1,8 @@
 /**
  * Tracks incoming messages with QoS 2, so that each is stored once despite broken connections, full disks and crashes.
  *
- * Owner: the broker. Bound: `MAX_CLIENTS` clients that have disconnected before their messages were stored.
+ * `Broker` owns this object. It remembers at most `MAX_CLIENTS` clients that disconnected before their messages were
+ * stored.
  */
 import type { Topic } from "@meshwork/events";
 import { decodeEvent, headersForHub, setNewest } from "@meshwork/protocol";

@@ -1,7 +1,7 @@
 /**
  * Begins, stores and ends the sessions of a hub, with their subscriptions and wills.
  *
- * Owner: the broker, which ends it with `close`. Bound: one session for each connection.
+ * `Broker` owns the registry and calls `stop`. The registry holds one session for each connection.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -24,15 +24,15 @@ import type { SharedSubscriptions } from "./shared-subscriptions.js";
 import { delayMsOf, type LastWill, Wills } from "./wills.js";
 
 /**
- * The interval at which the sessions' progress is stored. After a crash, clients get the QoS 1 and 2 messages since
- * then again.
+ * The interval at which the sessions' progress is stored. After a crash, the hub resends the QoS 1 and 2 messages that
+ * it delivered since the last checkpoint.
  */
 const CHECKPOINT_MS = 5_000;
 /** If only QoS 0 messages arrive, the sessions' progress is stored only once in this many intervals. */
 const QUIET_CHECKPOINTS = 120;
 /**
- * If a will's delay has run out while the hub was down, the will still waits up to this long after the hub's start, so
- * that its client can reconnect.
+ * A will's delay can run out while the hub is down. After a restart, the hub holds that will for up to this long, so
+ * that the client has time to reconnect.
  */
 const RETURN_MS = 60_000;
 const DRAIN_CHECK_MS = 20;
@@ -69,7 +69,7 @@ export class SessionRegistry {
     this.wills = new Wills(options.shares, (last) => this.#publishWill(last));
   }
 
-  /** Takes over the sessions that the last run of the hub has left. */
+  /** Restores the sessions that were stored before the hub restarted, and starts the periodic checkpoint. */
   start(): void {
     const { store, dispatcher } = this.#options;
     for (const record of store.unfinished()) this.#endEarlier(record);
@@ -82,8 +82,8 @@ export class SessionRegistry {
   }
 
   /**
-   * Ends a session of the previous run. The node crashed while its client was connected, or stopped while its will was
-   * delayed.
+   * Ends a session that the hub's previous process left unfinished. Either the hub crashed while the client was
+   * connected, or it stopped while the client's will was still delayed.
    */
   #endEarlier({ will: stored, heardAtMs = 0, ...record }: SessionRecord): void {
     const { store } = this.#options;
@@ -145,8 +145,8 @@ export class SessionRegistry {
       if (!maySubscribe(filter)) throw new Error("the user has lost the right to it");
       this.#attach(session, subscription, false)?.catch(giveUp);
     } catch (error) {
-      // Drop the messages that were buffered while the client was offline, because some may have matched only this
-      // subscription.
+      // The subscription cannot be restored. Drop the client's offline buffer, because some of its messages may have
+      // matched only this subscription. Messages for the other subscriptions are then read from the log.
       this.#options.dispatcher.mailboxes.remove(session.clientId);
       giveUp(error);
     }
@@ -303,8 +303,8 @@ export class SessionRegistry {
   }
 
   /**
-   * Stores how far each offline session's messages have been checked, so that the session need not read that part of
-   * the log after a restart.
+   * Stops the checkpoints, and advances each offline session's stored position past the events that did not match its
+   * subscriptions. After a restart, the session then need not read those events.
    */
   stop(): void {
     const { store, dispatcher } = this.#options;

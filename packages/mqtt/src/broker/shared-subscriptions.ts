@@ -4,7 +4,8 @@
  * client, and waits in the log while no client is connected. `UnusedGroups` deletes the group when no session has the
  * subscription any more.
  *
- * Owner: the broker. Bound: the hub's limit of shared subscriptions. The hub leaves a group that has no client here.
+ * `Broker` owns this object, whose size is bounded by the hub's limit on shared subscriptions. The hub leaves a group
+ * when its last local subscriber has gone.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Groups, Joining, Membership, Topic } from "@meshwork/events";
@@ -100,8 +101,8 @@ export class SharedSubscriptions {
   #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
     const { groups, topic, unwanted } = this.#options;
     const { account } = session.share;
-    // Limit memory as well as the number of subscriptions. A client can unsubscribe immediately, which frees its slot
-    // while the group is still starting.
+    // Limit memory as well as the number of subscriptions. The count alone is not enough: a client can unsubscribe at
+    // once, which frees the slot while the group's start still uses memory.
     if (isNew && !account.hasRoom("overhead", BEGINNING_BYTES)) throw noRoom(account, "overhead", BEGINNING_BYTES);
     const slot = account.tryHold("mqttSharedSubscriptions");
     if (slot === undefined)
@@ -150,7 +151,7 @@ export class SharedSubscriptions {
         if (isWanted()) group.membership = groups.join(topic, joining);
         return;
       } catch {
-        // The topic is still deleted.
+        // `join` throws while the topic is still deleted, so the loop tries again.
       }
     }
   }

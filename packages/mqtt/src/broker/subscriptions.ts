@@ -1,7 +1,8 @@
 /**
- * Finds the subscribers that want a message. Shared subscriptions are not among them.
+ * Finds the subscribers that want a message. Shared subscriptions are not in this index.
  *
- * Owner: the dispatcher for connected clients, and the mailboxes for absent ones. Bound: the limits of each session.
+ * `Dispatcher` owns one index for connected clients, and `Mailboxes` owns one for offline clients. Each session's
+ * limits bound the size of the index.
  */
 import type { ReadEvent } from "@meshwork/events";
 import { FilterTree } from "../packets/filters.js";

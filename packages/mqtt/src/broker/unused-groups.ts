@@ -2,7 +2,7 @@
  * Deletes the groups of shared subscriptions that no client has any more, so that no messages pile up for them. The hub
  * that leads the groups does this for all sites.
  *
- * Owner: the broker, which ends it with `close`. Bound: the groups and sessions of the topic, during a check.
+ * `Broker` owns this object and calls `close`. It holds the topic's groups and sessions in memory only during a check.
  */
 import type { Events } from "@meshwork/events";
 import { MeshError } from "@meshwork/protocol";
@@ -15,8 +15,9 @@ import { isSharedGroup, sharedFilters } from "./shared-groups.js";
  */
 const UNUSED_MS = 100_000;
 /**
- * The sessions of a hub that never comes back are never marked as ended. So a group is also deleted once it has been
- * idle for longer than this time, and for longer than the expiry interval of every session with that subscription.
+ * The sessions of a hub that never comes back are never marked as ended. So a group is also deleted if it has been idle
+ * for longer than this time. The idle time must also exceed the expiry interval of every session that has the
+ * subscription.
  */
 const ABANDONED_MS = 31 * 86_400_000;
 const ANSWER_MS = 5_000;
@@ -33,7 +34,8 @@ export class UnusedGroups {
 
   constructor(options: UnusedGroupsOptions) {
     this.#options = options;
-    // If other hubs do not answer, their clients may still use the group, so leave it to the next check.
+    // A check fails if other hubs do not answer. Their clients may still use a group, so nothing is deleted until a
+    // later check succeeds.
     this.#timer = setInterval(() => void this.look().catch(() => {}), UNUSED_MS).unref();
   }
 

@@ -1,8 +1,9 @@
 /**
- * Holds the wills of clients that have disconnected unexpectedly, until their delay has passed. Publishing them also
- * counts against each MQTT user's CPU time, because hundreds of wills are due at once when a network fails.
+ * Holds the wills of clients that have disconnected unexpectedly, until their delay has passed. Publishing a will
+ * counts against its MQTT user's CPU time, because hundreds of wills are due at once when a network fails.
  *
- * Owner: the session registry, which ends it with `close`. Bound: one will for each client, and the pool `stored`.
+ * `SessionRegistry` owns this object and calls `close`. It holds at most one will for each client, and charges the
+ * wills' memory to the pool `stored`.
  */
 import { clientUser, type Hold, type Shares } from "@meshwork/protocol";
 import type { Will } from "../packets/packet.js";

@@ -1,10 +1,11 @@
 /**
- * Writes the messages with QoS 0 in batches, because each write costs an SD card about 18 kB, however little it holds.
+ * Writes the messages with QoS 0 in batches, because even the smallest write makes an SD card write about 18 kB.
  *
- * A quiet hub writes at once, so that a switch reaches a lamp at another site without delay. A busy hub writes once in
- * `batchMs`.
+ * A quiet hub writes at once, so that a switch's message reaches a lamp at another site without delay. A busy hub
+ * writes once in `batchMs`.
  *
- * Owner: the intake, which flushes it before each other write and at the end. Bounds: `MAX_EVENTS` and `MAX_BYTES`.
+ * `Intake` owns this object, and flushes it before any other write and on close. A batch is also flushed when it
+ * reaches `MAX_EVENTS` or `MAX_BYTES`.
  */
 const MAX_EVENTS = 1_000;
 const MAX_BYTES = 256 * 1024;

@@ -1,6 +1,6 @@
 /**
- * What the console shows of a node's MQTT clients: their number, and details of the most troubled or most active
- * clients.
+ * Builds the statistics about a node's MQTT clients for the console. They contain the number of clients, and details of
+ * the clients that have problems or are most active.
  */
 import { type Position, positionFromText } from "@meshwork/log";
 import type { MqttClientFigures, MqttFigures } from "@meshwork/protocol";

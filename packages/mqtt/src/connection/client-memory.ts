@@ -1,12 +1,12 @@
 /**
  * Charges the memory of one connection to its MQTT user. If the user's memory is used up, the hub closes the user's
- * connection that holds the most.
+ * connection that holds the most memory.
  *
  * A message to many clients exists in memory only once, but a small message can keep a large chunk of the log alive. So
  * each large buffer is charged once per user, however many of the user's connections refer to it. Finding these buffers
  * requires a scan of all queued messages (`#walk`). Between two scans, the sizes of new messages are simply added.
  *
- * Owner: a connection, which ends it with `close`.
+ * Each `Connection` owns one instance and calls `close`.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 

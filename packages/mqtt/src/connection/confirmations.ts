@@ -1,7 +1,8 @@
 /**
  * Acknowledges a client's messages in the order of their arrival, as the MQTT standard requires.
  *
- * Owner: a connection. Bound: the Receive Maximum that the client was told.
+ * Each connection has one instance. The Receive Maximum that the hub announced to the client bounds the pending
+ * acknowledgements.
  */
 import type { Ack } from "../packets/packet.js";
 

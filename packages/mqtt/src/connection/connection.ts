@@ -1,8 +1,9 @@
 /**
- * The connection of one client. It logs the client in, passes its packets to the parts that handle them, and encodes
- * what the client gets.
+ * Handles the connection of one client. It logs the client in, passes incoming packets to their handlers, and encodes
+ * outgoing packets.
  *
- * Owner: the server, until the connection ends. Bounds: those of `Input` and `Output`, and its user's memory.
+ * `Server` owns a connection until it ends. `Input` and `Output` limit the connection's buffers, and its memory counts
+ * against the MQTT user's share.
  */
 
 import type { Duplex } from "node:stream";
@@ -93,7 +94,10 @@ export class Connection implements SessionClient {
   #maximumPacketSize = Number.POSITIVE_INFINITY;
   #silenceMs = Number.POSITIVE_INFINITY;
   #excusedUntilMs = 0;
-  /** The CONNECT of a client that has already left. It is handled only if another packet needs the session. */
+  /**
+   * Holds a deferred CONNECT from a client that has already disconnected. The CONNECT is handled only if a later packet
+   * needs the session.
+   */
   #lateConnect: Connect | undefined;
   #isLoginPrepared = false;
   #isClosed = false;
@@ -375,8 +379,8 @@ export class Connection implements SessionClient {
   // The following methods end the connection.
 
   /**
-   * Called when the socket has closed. The connection's slot no longer covers its memory then, but received packets may
-   * still be queued, so this method charges that memory separately.
+   * Called when the socket has closed. Closing the socket releases the connection's slot, which covered its memory. The
+   * connection lives on until its queued packets are handled, so this method charges that memory separately.
    */
   #lingers(): void {
     const { session } = this;

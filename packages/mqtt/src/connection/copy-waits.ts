@@ -3,7 +3,7 @@
  * a device that gets no answer reconnects and resends its messages. So the messages are charged to the MQTT user's
  * long-lived share, which outlasts the connection.
  *
- * Owner: a connection's `Publications`. Bound: the pool `mqttCopyWaits`.
+ * A connection's `Publications` owns this object. The pool `mqttCopyWaits` limits the memory of the waiting messages.
  */
 import { type Hold, isThenable, type Share } from "@meshwork/protocol";
 
@@ -13,7 +13,7 @@ const WAIT_BYTES = 2 * 1024;
 export class CopyWaits {
   readonly #share: Share;
   readonly #messages: Hold;
-  /** The room that is reserved for the next message. */
+  /** The memory that is reserved for the next message. */
   #room: Hold | undefined;
   #closedConnection: Hold | undefined;
 

@@ -5,7 +5,8 @@
  * The end of the stream is handled only after all packets. A battery sensor publishes and disconnects without waiting
  * for an answer, and its last packets must not be lost.
  *
- * Owner: a connection. Bounds: one incomplete packet, and `MAX_AHEAD_BYTES` behind a waiting packet.
+ * Each `Connection` owns one `Input`. It buffers at most one incomplete packet, and reads at most `MAX_AHEAD_BYTES`
+ * ahead while a packet waits.
  */
 
 import type { Duplex } from "node:stream";
@@ -18,8 +19,8 @@ import { FILTER_BYTES } from "./subscribing.js";
 const MAX_AHEAD_BYTES = 256 * 1024;
 const LARGE_BYTES = 128 * 1024;
 /**
- * The most that Node buffers unnoticed for a paused socket. It reads until it has 16 KiB, and the last read can add 64
- * KiB.
+ * The maximum number of bytes that Node buffers internally for a paused socket. Node reads until it has 16 KiB, and the
+ * last read can add 64 KiB.
  */
 const READ_BYTES = 80 * 1024;
 /** A chunk takes about this much memory besides its bytes. */
@@ -53,8 +54,8 @@ export interface InputOptions {
 
 export class Input {
   /**
-   * When fresh bytes last arrived, by the monotonic clock. Bytes that were buffered during a pause do not update it. It
-   * becomes the timestamp of the client's will.
+   * When fresh bytes last arrived, by the monotonic clock. Bytes that were buffered during a pause do not update it.
+   * This time becomes the timestamp of the client's will.
    */
   heardMs: number = performance.now();
   /** The start of the keep-alive timeout: when the hub last read any bytes, or resumed reading after a pause. */
@@ -104,7 +105,7 @@ export class Input {
     });
   }
 
-  /** The memory of all that has arrived and is not handled. */
+  /** The memory of the received data that has not been handled yet. */
   get bytes(): number {
     const { splitter, stream } = this.#options;
     // A waiting packet is in memory twice: as received bytes, and in decoded form.

@@ -1,4 +1,7 @@
-/** Authenticates MQTT clients and determines their rights. Owner: the server. Bound: see `PasswordChecks`. */
+/**
+ * Authenticates MQTT clients and determines their rights. `Server` owns this object, whose only growing state is
+ * limited by `PasswordChecks`.
+ */
 
 import {
   type Client,
@@ -31,7 +34,10 @@ export class Logins {
     return this.#passwords.size;
   }
 
-  /** Returns a promise if a password that the operator has chosen must be checked before `accessOf`. */
+  /**
+   * Starts the check of a password that the operator has chosen. If this method returns a promise, wait for it before
+   * calling `accessOf`.
+   */
   prepare({ username, password }: Connect, share: Share): Promise<void> | undefined {
     const user = this.#named(username);
     try {
@@ -48,7 +54,7 @@ export class Logins {
     if (!this.#clients.isValid(user))
       throw new PacketError(Reason.badUserOrPassword, `the password of ${user.name} has expired at ${expiryOf(user)}`);
     if (!mayUseId(user, clientId)) throw new PacketError(Reason.notAuthorized, "its user may not have this client id");
-    // Rights can change while the client is connected.
+    // Look the rights up on each use, because they can change while the client is connected.
     const rights = () => {
       const now = this.#clients.now(user);
       return now !== undefined && mayUseId(now, clientId) ? now : undefined;

@@ -1,8 +1,8 @@
 /**
  * Buffers the bytes that are sent to a client.
  *
- * Owner: the client's connection. Bounds: messages are sent only while `hasRoom` is true. If a client does not read its
- * responses, the hub stops handling its packets (`untilTaken`).
+ * Each `Connection` owns one `Output`. The buffer stays bounded, because messages are sent only while `hasRoom` is
+ * true. If a client does not read its responses, the hub stops handling its packets (`untilTaken`).
  */
 import type { Duplex } from "node:stream";
 
@@ -117,7 +117,10 @@ export class Output {
     this.#options.onRoom();
   };
 
-  /** Returns a promise if the client has to read its answers before it gets further ones. */
+  /**
+   * Returns a promise if too many responses are waiting for the client to read them. The promise resolves when the
+   * buffer has drained.
+   */
   untilTaken(): Promise<void> | undefined {
     if (this.#answerBytes < this.#maxBytes) return undefined;
     return new Promise((resolve) => {

@@ -5,8 +5,8 @@
 import type { Hold, Share } from "@meshwork/protocol";
 
 /**
- * A large packet waits for the memory of other large packets that are still arriving. It stops waiting if the hub
- * receives little data for this long, because those packets must then be on slow connections.
+ * A large packet waits until other large packets have fully arrived and released their memory. If the hub receives
+ * little data for this long, those packets must be on slow connections, and the wait ends.
  */
 const WAIT_MS = 3_000;
 const MAX_WAITS = 10;

@@ -5,7 +5,7 @@ import type { Packet, Version } from "../packets/packet.js";
 import type { Session } from "../sessions/session.js";
 import type { Access } from "./access.js";
 
-/** The state of a logged-in client that the packet handlers of its connection share. */
+/** The state of a logged-in client. All packet handlers of the connection share this object. */
 export interface Peer {
   readonly broker: Broker;
   readonly session: Session;

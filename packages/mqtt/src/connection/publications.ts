@@ -1,8 +1,8 @@
 /**
  * Passes a client's published messages to the broker (`Intake`), and acknowledges them in order.
  *
- * Owner: a connection. Bounds: `MAX_UNSTORED_BYTES`, the hub's limits of unconfirmed messages and topic aliases, and
- * the 65,535 packet ids of QoS 2 messages that await their PUBREL.
+ * Each `Connection` owns one instance. `MAX_UNSTORED_BYTES` and the hub's limits on unacknowledged messages and topic
+ * aliases bound its memory. At most 65,535 messages with QoS 2 can await their PUBREL, one for each packet id.
  */
 
 import type { MeshError } from "@meshwork/protocol";
@@ -75,10 +75,7 @@ export class Publications {
     this.#copyWaits?.close(connectionBytes + outbox.memoryBytes + (will === undefined ? 0 : memoryOfWill(will)));
   }
 
-  /**
-   * Whether the packet needs a confirmation from other hubs while too many messages of the same MQTT user are already
-   * waiting for one.
-   */
+  /** Whether this packet would exceed its MQTT user's limit on messages that wait for other hubs' confirmations. */
   exceedsCopyWaits(packet: ClientPacket): boolean {
     return packet.type === "publish" && packet.qos > 0 && this.#copyWaits?.hasRoom === false;
   }
@@ -187,7 +184,8 @@ export class Publications {
         confirm!(error === undefined ? Reason.success : Reason.quotaExceeded);
       });
     else if (confirm !== undefined) confirm(Reason.success);
-    // If the first copy of this resent message arrived on the same connection, its PUBREC is already queued.
+    // The first copy of this message is still being stored. Queue a PUBREC, unless that copy arrived on this connection
+    // and so already has one queued.
     else if (known !== undefined && !this.#own.has(known)) {
       this.#own.add(known);
       known.onEnd = this.#confirmations.begin("pubrec", packetId);

@@ -1,10 +1,10 @@
 /**
- * Makes a publisher wait while its MQTT user has too much pending work: bytes that wait for the disk, or deliveries
- * that the hub has yet to make. The hub dispatches all messages through one queue, so this limits how long one user can
- * delay other users.
+ * Makes a publisher wait while its MQTT user has too much pending work. Pending work means unwritten bytes and
+ * outstanding deliveries to subscribers. The hub dispatches all messages through one queue, so this limits how long one
+ * user can delay other users.
  *
- * Owner: a connection's `Publications`. Messages outlive their connection, so they are charged to the user's long-lived
- * share.
+ * A connection's `Publications` owns this object. Messages outlive their connection, so they are charged to the user's
+ * long-lived share.
  */
 import { type Hold, isThenable, type Share } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
@@ -22,7 +22,10 @@ export class PublishPace {
   readonly #share: Share;
   readonly #broker: Broker;
   readonly #unstored: Hold;
-  /** The room that is reserved for the next message. The connection's share holds it until the message is handled. */
+  /**
+   * The next message's reservation in the pool `diskQueue`. It is charged to the connection's share until the message
+   * is handled.
+   */
   #forBytes: Hold | undefined;
   #forDeliveries: Hold | undefined;
   /** Counts the memory of the unstored messages after the connection has ended. */

@@ -1,8 +1,8 @@
 /**
- * Logs each refusal, at a limited rate. The first time that each limit is hit, it also emits a warning, which the
- * operator sees even if logging is off.
+ * Logs each refusal, at a limited rate. When a limit of the hub is hit for the first time, this class also emits a
+ * warning. The operator sees that warning even if logging is off.
  *
- * Owner: the server. Bounds: see `LimitedLog`.
+ * `Server` owns this object, and `LimitedLog` bounds its memory.
  */
 import { LimitedLog } from "@meshwork/clients";
 import { type Fault, LimitError, type LimitName } from "../limits.js";

@@ -1,7 +1,8 @@
 /**
- * All MQTT connections of a node. The server ends those that are silent for too long, or have lost their rights.
+ * Manages all MQTT connections of a node. It closes a connection if the client is silent for too long, or has lost its
+ * rights.
  *
- * Owner: `serveMqtt`, which ends it with `close`. Bound: the listeners' limit of connections.
+ * `serveMqtt` owns the server and calls `close`. The listeners limit the number of connections.
  */
 
 import { randomBytes } from "node:crypto";

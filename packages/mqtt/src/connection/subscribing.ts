@@ -3,7 +3,7 @@
  * the session is stored. Consecutive packets share one write. Packets of other types wait until these acknowledgements
  * are sent.
  *
- * Owner: a connection. Bound: `MAX_UNANSWERED` packets.
+ * Each `Connection` owns one instance, in which at most `MAX_UNANSWERED` packets wait for their acknowledgement.
  */
 
 import { noRoom } from "../limits.js";
@@ -29,7 +29,10 @@ export class Subscribing {
   /** Resolves when all packets so far are answered. */
   #answered: Promise<void> = Promise.resolve();
 
-  /** Resolves when a packet with many filters has taken effect. Undefined while no packet waits for CPU time. */
+  /**
+   * A packet with many filters may have to pause and wait for CPU time. This promise resolves when that packet has
+   * taken effect. Undefined if no packet is paused.
+   */
   #working: Promise<void> | undefined;
   /** The memory of the packet that waits for CPU time. */
   bytes = 0;
@@ -101,7 +104,9 @@ export class Subscribing {
     this.#forEach(subscriptions, subscribeTo, () => this.#answer(session.isStored, joining, send));
   }
 
-  /** Throws a PacketError. Returns a promise only for a shared subscription. */
+  /**
+   * Adds one subscription, or throws a PacketError if it is refused. Returns a promise only for a shared subscription.
+   */
   #add(subscription: Subscription, identifier: number | undefined): Promise<unknown> | undefined {
     const { broker, session, access, share, isBridge } = this.#peer;
     const refusal = session.subscriptions.refusalOf(subscription.filter, broker.limits.subscriptions);
@@ -132,7 +137,7 @@ export class Subscribing {
   #answer(mustStore: boolean, joining: readonly Promise<unknown>[], send: () => void): void {
     const { broker, session, fail } = this.#peer;
     if (!mustStore && joining.length === 0 && this.#unanswered === 0) return void send();
-    // Acknowledge the packet even if the disk is full. The hub stores the session when it can.
+    // Acknowledge the packet even if the disk is full. The hub stores the session later, when the disk has space again.
     const store = () => (mustStore ? broker.sessions.saved(session).catch(broker.store.warn) : undefined);
     const stored = Promise.all(joining).then(store);
     this.#unanswered++;

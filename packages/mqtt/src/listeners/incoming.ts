@@ -1,4 +1,4 @@
-/** Describes a new connection to the broker, whether it uses TCP, TLS or WebSocket. */
+/** Defines how a listener hands a new connection to the broker, whether it uses TCP, TLS or WebSocket. */
 import type { Duplex } from "node:stream";
 import type { Client } from "@meshwork/clients";
 
@@ -31,8 +31,11 @@ export interface Incoming {
   /** Whether this user may log in on this connection. A web page's origin must be among the user's `origins`. */
   readonly isOpenTo: (client: Client) => boolean;
   /**
-   * Call this right after the login, before any `await`. Until then the connection has 10 seconds, may send 128 KiB,
-   * and is closed if too many connections wait to log in. Returns false if the user has too many connections.
+   * Marks the connection as logged in. Call this right after the login, before any `await`. Returns false if the user
+   * has too many connections.
+   *
+   * Without this call, a connection is closed after 10 seconds or 128 KiB, or if too many connections are waiting to
+   * log in.
    */
   readonly trust: (user: string, isReplacing?: boolean) => boolean;
 }

@@ -138,7 +138,7 @@ test("a stranger may send little before it has logged in", async () => {
   const socket = connect(listeners.port, "127.0.0.1");
   socket.on("error", () => {});
   socket.resume().write(Buffer.alloc(200_000));
-  // The hub may close with a reset, at which `once` would reject.
+  // Do not use `events.once` here, because it would reject if the hub resets the connection.
   await new Promise((resolve) => socket.once("close", resolve));
   // The limit on bytes before the login must stop an endless WebSocket frame, although the bytes of that frame never
   // reach the broker.

@@ -1,4 +1,4 @@
-/** Opens the TCP, TLS and WebSocket listeners of a node's broker. Owner: `serveMqtt`, which ends them with `close`. */
+/** Opens the TCP, TLS and WebSocket listeners of a node's broker. `serveMqtt` owns the listeners and calls `close`. */
 
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";

@@ -2,7 +2,7 @@
  * Limits the number of MQTT connections. Before its login, a connection has tight limits on time and memory, so that
  * unauthenticated clients cannot exhaust the hub.
  *
- * Owner: the listeners. A connection frees its slot when its socket closes.
+ * All listeners of a hub share one instance. A connection frees its slot when its socket closes.
  */
 
 import type { Socket } from "node:net";
@@ -13,8 +13,8 @@ import { type Fault, LimitError } from "../limits.js";
 import { Reason } from "../packets/packet.js";
 
 /**
- * At most this many connections may wait for their login, and at most half of the connection limit. That lets all
- * devices of a user reconnect at once.
+ * At most this many connections may wait for their login. The number is high, so that all devices of a user can
+ * reconnect at once. It is also capped at half of the connection limit.
  */
 const MAX_STRANGERS = 2_048;
 const LOGIN_MS = 10_000;
@@ -81,7 +81,8 @@ export class Places {
         stream.on("data", count);
       },
       trust: (user, isReplacing = false) => {
-        // A sensor may have disconnected by the time that its password is checked. Its packets are still handled.
+        // A sensor may disconnect before its password is checked. Accept the login without a slot, so that the packets
+        // that it sent are still handled.
         if (socket.destroyed) return true;
         const share = this.#shares.open(clientUser(user));
         const slot = isReplacing ? share.count("mqttConnections", 1) : share.tryHold("mqttConnections");

@@ -17,11 +17,11 @@ const SUBPROTOCOLS = ["mqtt", "mqttv3.1"];
  */
 const PACKETS_OF_FRAME = 2;
 const FRAME_HEAD_BYTES = 6;
-/** The answer to a ping takes about this much memory while the client does not read it. */
+/** A pong frame takes about this much memory until the client reads it. */
 const PONG_BYTES = 600;
 /** The approximate memory overhead of one buffered WebSocket fragment, or of one chunk from the socket. */
 const PIECE_BYTES = 250;
-/** Libraries cut a message into fragments of at least this size. */
+/** Common WebSocket libraries split a message into fragments of at least this size. */
 const USUAL_FRAGMENT_BYTES = 4 * 1024;
 /** The approximate CPU time that the WebSocket library needs for one frame. */
 const FRAME_MS = 0.001;
@@ -32,7 +32,7 @@ const FRAME_MS = 0.001;
  */
 const waitingForTime = new WeakSet<WebSocket>();
 
-/** Returns false if the node has no HTTP port. */
+/** Serves MQTT over WebSocket on the node's HTTP port. Returns false if the node has no HTTP port. */
 export function acceptWebSockets(
   node: MeshNode,
   places: Places,
@@ -74,8 +74,8 @@ export function acceptWebSockets(
           return place.trust(user, isReplacing);
         },
       });
-      // Count the bytes that a client sends before its login on the socket, because the WebSocket's stream does not see
-      // incomplete frames.
+      // Apply the pre-login byte limit to the TCP socket, because the WebSocket's stream does not see incomplete
+      // frames.
       place.limit(socket);
     });
   };
@@ -145,7 +145,10 @@ function streamOf(webSocket: WebSocket): Duplex {
     },
   });
   stream.on("error", () => {});
-  /** The frames of one read are passed on together, because a client can send each byte as a frame. */
+  /**
+   * Combine all frames from one socket read into one chunk. Otherwise a client that sends each byte as a frame would
+   * create one chunk per byte.
+   */
   const frames: Buffer[] = [];
   const flush = () => {
     if (frames.length === 0) return;

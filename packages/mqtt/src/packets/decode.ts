@@ -47,12 +47,14 @@ export function versionOf(connect: Buffer): Version {
   return level === 3 || level === 4 ? level : 5;
 }
 
-/** `first` is the first byte of the packet, `body` what follows the remaining length. */
+/**
+ * Decodes one packet. `first` is the packet's first byte, and `body` holds the bytes after the Remaining Length field.
+ */
 export function decodePacket(first: number, body: Buffer, version: Version, maxFilters = MAX_FILTERS): ClientPacket {
   const type = first >> 4;
   const reader = new FieldReader(body);
   if (type === PacketType.publish) return decodePublish(first, reader, version);
-  // MQTT 3.1 does not reserve the flags.
+  // Check the flags only from MQTT 3.1.1 on, because MQTT 3.1 does not prescribe their values.
   if (version > 3 && (first & 15) !== flagsOf(type)) throw new PacketError(wrongFlags(type), "the flags are reserved");
   const packet = decodeBody(type, reader, version, maxFilters);
   reader.end();
@@ -60,8 +62,8 @@ export function decodePacket(first: number, body: Buffer, version: Version, maxF
 }
 
 /**
- * Returns the reason code for invalid flags. The standard says "malformed packet", but these exceptions follow
- * Mosquitto, against which clients are tested.
+ * Returns the reason code for invalid flags. The standard prescribes "malformed packet". For some packet types, this
+ * function returns Mosquitto's code instead, because clients are tested against Mosquitto.
  */
 function wrongFlags(type: number): number {
   if (type === PacketType.connect) return unanswered;

@@ -28,9 +28,9 @@ const returnCodes: ReadonlyMap<number, number> = new Map([
 const nothing: Buffer = Buffer.alloc(0);
 
 /**
- * Encodes a packet. The result is empty if the MQTT version has no such packet, so that the client sees only the
- * connection close. Before MQTT 5, that applies to AUTH, a DISCONNECT with a reason, and a CONNACK whose reason has no
- * return code.
+ * Encodes a packet. The result is empty if the client's MQTT version cannot express the packet. The client then sees
+ * only that the connection closes. Before MQTT 5, that applies to AUTH, a DISCONNECT with a reason, and a CONNACK whose
+ * reason has no return code.
  *
  * Throws a RangeError if a string has more than 65,535 bytes, or the packet more than 256 MB.
  */
@@ -141,7 +141,10 @@ function optionsOf(subscription: Subscription, version: Version): number {
   return version < 5 ? qos : qos | (noLocal ? 4 : 0) | (retainAsPublished ? 8 : 0) | (retainHandling << 4);
 }
 
-/** Encodes a reason code and properties. Empty properties are omitted, and then a reason code of 0 is omitted too. */
+/**
+ * Encodes a reason code and properties. Empty properties are omitted. If the reason code is also 0, the result is
+ * empty.
+ */
 function reasonAndProperties(reason: number, properties: Properties = noProperties, version: Version): Buffer {
   if (version < 5) return nothing;
   if (propertiesSize(properties) > 0) return Buffer.concat([Buffer.of(reason), propertyBytes(properties, version)]);

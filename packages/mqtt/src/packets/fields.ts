@@ -10,7 +10,7 @@ const MAX_VARIABLE = 268_435_455;
  */
 const MAX_EXCESS_BYTES = 8_192;
 
-/** Reads the fields of one packet. Whatever is missing or malformed throws a PacketError. */
+/** Reads the fields of one packet. Each method throws a PacketError if its field is missing or malformed. */
 export class FieldReader {
   /** The reason code to throw if a following field is missing or malformed. */
   failure: number;

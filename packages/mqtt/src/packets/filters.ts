@@ -28,7 +28,10 @@ export function parseShared(filter: string): { group: string; filter: string } |
   return parts ? { group: parts[1]!, filter: parts[2]! } : undefined;
 }
 
-/** Returns a test for the filter. Unlike in `keyMatcher`, a leading wildcard does not match topics such as `$SYS/…`. */
+/**
+ * Returns a function that tests whether an MQTT topic matches the filter. Unlike in `keyMatcher`, a leading wildcard
+ * does not match topics such as `$SYS/…`.
+ */
 export function topicMatcher(filter: string): (topic: string | undefined) => boolean {
   const matches = keyMatcher(filter);
   return /^[+#]/.test(filter) ? (topic) => topic?.[0] !== "$" && matches(topic) : matches;
@@ -46,9 +49,10 @@ interface Node<T> {
 }
 
 /**
- * Finds the filters that match a topic. The cost depends on the filters that match the first levels of the topic.
+ * Finds the filters that match a topic. A search visits only the filters whose leading levels match the topic.
  *
- * Owner: whoever adds filters also removes them, and limits their number. A level without filters is removed.
+ * The caller that adds filters must also remove them, and must limit their number. A tree node is removed when no
+ * filter uses it any more.
  */
 export class FilterTree<T> {
   readonly #root: Node<T> = {};
@@ -112,7 +116,8 @@ export class FilterTree<T> {
   }
 
   /**
-   * Like `count`, plus an amount for a long search. Many filters that fail only at their last level make a search long.
+   * Estimates the work of `match`. The result is `count`, plus a surcharge if the search visits many tree nodes. That
+   * happens if many filters match all levels of the topic except the last.
    */
   cost(topic: string): number {
     let count = 0;

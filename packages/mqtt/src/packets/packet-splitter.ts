@@ -8,10 +8,11 @@ const PUBLISH_HEAD_BYTES = 65_539;
 const nothing: Buffer = Buffer.alloc(0);
 
 /**
- * Splits the bytes of a connection into packets. Owner: a connection. Bound: one packet.
+ * Splits the bytes of a connection into packets. Each connection has its own splitter, which buffers at most one
+ * packet.
  *
  * A packet within one chunk is decoded in place. A packet that spans chunks is collected in a buffer that doubles as
- * data arrives, so that an announced length alone takes no memory.
+ * data arrives. A client therefore cannot use up memory just by announcing a large length.
  *
  * Before MQTT 5, a client cannot know the size limit, and would resend an oversized PUBLISH after each reconnect. So
  * the splitter skips the payload of such a packet, and marks the packet as too large.

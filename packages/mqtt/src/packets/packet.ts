@@ -83,7 +83,7 @@ export interface Publish {
   /** A message with QoS 0 has no packet id. */
   readonly packetId: number | undefined;
   readonly properties: Properties;
-  /** The packet was larger than the limit, so its payload is cut off. */
+  /** True if the packet exceeded the size limit. Its payload is then truncated. */
   readonly isTooLarge?: boolean;
 }
 
@@ -185,7 +185,10 @@ const NOT_IN = {
   disconnect: [0x84, 0x85, 0x86, 0x88, 0x8c, 0x91, 0x92],
 };
 
-/** Returns the reason if this packet may have it (sections 3.2.2.2 and 3.14.2.1), and otherwise a general one. */
+/**
+ * Returns `reason` if MQTT 5 allows it in this packet type (sections 3.2.2.2 and 3.14.2.1). Otherwise returns a more
+ * general reason code.
+ */
 export function reasonFor(type: keyof typeof NOT_IN, reason: number): number {
   if (!NOT_IN[type].includes(reason)) return reason;
   return reason === Reason.serverShuttingDown ? Reason.serverUnavailable : Reason.protocolError;

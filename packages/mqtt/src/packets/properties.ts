@@ -73,7 +73,8 @@ const PROPERTIES: readonly Property[] = [
   { id: 0x2a, name: "sharedSubscriptionAvailable", kind: "flag", places: ["connack"] },
 ];
 /**
- * The most user properties that are decoded. No event has room for this many, and a packet of 4 MiB could have 800,000.
+ * At most this many user properties are decoded. Without a limit, a packet of 4 MiB could have 800,000. No storable
+ * message is affected, because even 2,000 do not fit into an event.
  */
 const MAX_PAIRS = 2_000;
 
@@ -83,7 +84,7 @@ const byName = new Map<string, Property>(PROPERTIES.map((property) => [property.
 /** Shared by all packets without properties. */
 export const noProperties: Properties = Object.freeze({});
 
-/** Reads the properties of a client's packet, with their length. */
+/** Reads the length prefix and then the properties of a client's packet. */
 export function readProperties(reader: FieldReader, place: Place): Properties {
   const length = reader.variable();
   if (length === 0) return noProperties;
@@ -108,8 +109,8 @@ export function readProperties(reader: FieldReader, place: Place): Properties {
 }
 
 /**
- * Returns the reason code for a property in the wrong packet. The standard says "malformed packet", but this follows
- * Mosquitto, against which clients are tested.
+ * Returns the reason code for a property in the wrong packet. The standard prescribes "malformed packet". This function
+ * returns Mosquitto's code instead, because clients are tested against Mosquitto.
  */
 function misplaced(place: Place): number {
   return place === "subscribe" || place === "unsubscribe" ? Reason.malformedPacket : Reason.protocolError;
@@ -143,7 +144,7 @@ function isInRange(kind: Kind, value: Value): boolean {
   return value !== 0 || !kind.startsWith("positive");
 }
 
-/** The bytes of all properties, without their length. */
+/** Returns the encoded size of all properties, excluding their length prefix. */
 export function propertiesSize(properties: Properties): number {
   let size = 0;
   for (const name in properties) {

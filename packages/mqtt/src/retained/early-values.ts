@@ -6,8 +6,8 @@
  * The event may never come, for example because retention has deleted it during a long outage. After a timeout, the
  * value is then sent to subscribers instead.
  *
- * Owner: RetainedMessages, which ends it with `close`. Bounds: `MAX_VALUES` and `MAX_BYTES`; beyond them, the oldest
- * values are sent without further waiting.
+ * `RetainedMessages` owns this object and calls `close`. If the waiting values exceed `MAX_VALUES` or `MAX_BYTES`, the
+ * oldest values are sent at once.
  */
 import { writerOfId } from "@meshwork/protocol";
 import type { Value } from "../topics/stored-values.js";
@@ -20,7 +20,7 @@ const MAX_BYTES = 32 * 2 ** 20;
 export class EarlyValues {
   readonly #onDue: (topic: string, value: Value) => void;
   readonly #values = new Map<string, { readonly value: Value; readonly atMs: number }>();
-  /** Holds when each hub's last event has arrived, and when that hub had written it. */
+  /** For each hub, the time at which its latest event arrived here, and the time at which that hub wrote the event. */
   readonly #progress = new Map<string, { readonly atMs: number; readonly writtenMs: number }>();
   #bytes = 0;
   #timer: NodeJS.Timeout | undefined;

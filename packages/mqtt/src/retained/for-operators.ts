@@ -1,9 +1,9 @@
 /**
  * Lists and deletes retained messages from a node that need not be a hub. A deletion is appended to `<topic>.retained`,
- * so it needs the right to append to the hubs' topic. Hubs send the deletion to their subscribers after waiting in vain
- * for a matching event (`early-values.ts`).
+ * so the node needs the right to append to the hubs' topic. The deletion has no matching event in the main topic, so
+ * hubs send it to subscribers only after a timeout (`early-values.ts`).
  *
- * Owner: one call. Bound: the first `TEXT_BYTES` of each retained message.
+ * During a call, only the first `TEXT_BYTES` of each retained message stay in memory.
  */
 import { checkWritable, type Events, isExpired } from "@meshwork/events";
 import { isLaterChange } from "@meshwork/protocol";

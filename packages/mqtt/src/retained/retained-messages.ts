@@ -5,7 +5,7 @@
  * 2. The state changes only at the moment in which subscribers are offered the change. So a new subscriber gets each
  *    change either as a retained message or as a live message, and misses none.
  *
- * Owner: the dispatcher, which ends it with `close`. Bounds: the hub's limits for retained messages.
+ * `Dispatcher` owns this object and calls `close`. The limits `retainedMessages` and `retainedBytes` bound its size.
  */
 
 import {
@@ -50,7 +50,7 @@ function ownerOf(self: string, { id, headers }: Pick<Value, "headers" | "id">): 
   return writerOfId(id) === self ? user : { name: `${user.name} at ${writerOfId(id)}` };
 }
 
-/** An empty payload deletes the retained message. */
+/** Converts the event of a retained message into its stored value. An empty payload becomes a deletion. */
 export const retainedValue = ({ body, headers, expiresAtMs }: KeyedEvent, changedAtMs: number, id: string): Value => ({
   ...{ body: body.length === 0 ? undefined : body, headers, expiresAtMs },
   ...{ changedAtMs, id },
@@ -137,12 +137,12 @@ export class RetainedMessages {
   }
 
   /**
-   * Returns a timestamp for a new retained message that is later than all known changes of the topic. Call `ended`
-   * afterwards.
+   * Returns the timestamp for a new retained message. The timestamp is later than all known changes of the MQTT topic.
+   * Call `ended` afterwards.
    *
-   * For a will, pass `heardAtMs`, the time at which its client was last heard. The will is dated then, or just after
-   * this hub's own last change. So if the device has since moved to another hub and published there, the will does not
-   * override that message.
+   * For a will, pass `heardAtMs`, the time at which its client was last heard. The will gets that timestamp, or one
+   * just after this hub's own last change if that is later. So if the device has since moved to another hub and
+   * published there, the will does not override that message.
    */
   begin(topic: string, heardAtMs?: number): number {
     const { self, clock } = this.#options;
@@ -162,7 +162,10 @@ export class RetainedMessages {
     this.#coming.delete(topic);
   }
 
-  /** Applies and stores a change of this hub whose value was not written before a crash. */
+  /**
+   * Applies and stores a retained message that this hub accepted before a crash, but did not write to
+   * `<topic>.retained`.
+   */
   restore(topic: string, value: Value): void {
     this.#values.take(topic, value);
     this.writes.add(topic, value, true);
@@ -189,7 +192,7 @@ export class RetainedMessages {
     return newest?.id === value.id && newest.body !== undefined ? { ...message, payload: newest.body } : message;
   }
 
-  /** Whether another site than `node` has changed the topic after this time. */
+  /** Whether a node other than `node` has changed this MQTT topic's retained message after `changedAtMs`. */
   isReplaced(topic: string, node: string, changedAtMs: number): boolean {
     const newest = this.#values.lastOf(topic);
     return newest !== undefined && writerOfId(newest.id) !== node && isNews(newest, { changedAtMs, id: `${node}/` });

@@ -2,7 +2,7 @@
  * Provides the topics below `$SYS`, which report a hub's statistics and the state of the other hubs that it knows. They
  * behave like retained messages, but exist only at this hub and are never stored.
  *
- * Owner: the broker, which ends it with `close`. Bound: a fixed list of topics, and one topic for each known hub.
+ * `Broker` owns this object and calls `close`. It holds a fixed list of topics, plus one topic for each known hub.
  */
 import type { Events } from "@meshwork/events";
 import type { NodeDirectory } from "@meshwork/node";
@@ -92,7 +92,8 @@ export class SystemTopics {
     const expiresAtMs = clock.wallMs() + KNOWN_MS;
     const known = this.#hubs.get(`${self}/hub`);
     const isCurrent = nameIn(known?.body) === name && expiresAtMs - (known?.expiresAtMs ?? 0) < DAY_MS;
-    // If the disk is full, a later update tries again.
+    // Write the name at most once per `UPDATE_MS`. If the write fails, for example on a full disk, a later update
+    // retries it.
     if (isCurrent || performance.now() - this.#renewedAtMs < UPDATE_MS) return;
     this.#renewedAtMs = performance.now();
     this.#hubs.set(`${self}/hub`, { body: Buffer.from(JSON.stringify({ version: 1, name })), expiresAtMs }, () => {});

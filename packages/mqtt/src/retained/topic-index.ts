@@ -1,7 +1,8 @@
 /**
  * A tree of topic names, which finds the names that match a filter without scanning all names.
  *
- * Owner: RetainedMessages, which adds and removes the names. A level without names is removed.
+ * `RetainedMessages` owns the tree, and adds and removes the names. A tree node is removed when no name uses it any
+ * more.
  */
 interface Node {
   /** The topic name that ends at this level, if any. */
@@ -41,9 +42,9 @@ export class TopicIndex {
   }
 
   /**
-   * Yields all topic names that match. Names deeper than `MAX_DEPTH` may be yielded without matching. It yields
-   * undefined for every other tree node that it visits, so that the caller can pause a long search. Names may be added
-   * and removed meanwhile.
+   * Yields all topic names that match. Names deeper than `MAX_DEPTH` may be yielded without matching. For each visited
+   * tree node without a match, it yields undefined, so that the caller can pause a long search. Names may be added and
+   * removed meanwhile.
    */
   candidates(filter: string): Generator<string | undefined> {
     return candidatesBelow(this.#root, filter.split("/"), 0);

@@ -2,7 +2,7 @@
  * Writes the retained messages of this hub's clients to `<topic>.retained`, after they were appended to the main topic.
  * If the hub crashes in between, it recovers the changes from its last events in the main topic.
  *
- * Owner: RetainedMessages, which ends it with `close`. Bound: one change for each retained topic.
+ * `RetainedMessages` owns this object and calls `close`. It holds at most one unwritten change for each MQTT topic.
  */
 import type { StoredValues, Value } from "../topics/stored-values.js";
 

@@ -23,7 +23,10 @@ export interface Delivery {
 }
 
 export interface Share {
-  /** Called once. If `isDone` is false, another client may get the message. */
+  /**
+   * Called once, when the delivery ends. If `isDone` is false, the message returns to its group, and another client may
+   * get it.
+   */
   readonly onEnd?: (isDone: boolean) => void;
 }
 

@@ -3,10 +3,10 @@
  * history here, and are not delivered to the hub's clients.
  *
  * At first, the decision is based on timestamps. But another hub's clock may be far behind, and its new messages must
- * not be mistaken for history. So after its first complete pull from a node, this hub records which events of that node
- * it has. Events of that node that arrive later are never history.
+ * not be mistaken for history. So when this hub completes its first pull from a node, it records which of that node's
+ * events it now holds. Events of that node that arrive later are never history.
  *
- * Owner: the broker, which ends it with `close`. Bounds: one position, and `MAX_MET` nodes.
+ * `Broker` owns this object and calls `close`. It holds one position and the ids of at most `MAX_MET` nodes.
  */
 import type { ReadEvent, Topic } from "@meshwork/events";
 import { Incarnations, Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
@@ -88,10 +88,10 @@ export class History {
       for await (const _ of topic.read({ last: 0, signal }));
       this.#meet(others.slice(0, MAX_MET), await topic.position());
     } catch {
-      // A keeper has not answered. The pull is retried below.
+      // The pull fails if a keeper does not answer. The timer below retries it.
     }
     this.#isPulling = false;
-    // Another keeper may have come meanwhile.
+    // Check again even after a successful pull, because a new keeper may have joined in the meantime.
     if (!signal.aborted) this.#retry = setTimeout(() => void this.#pull(), RETRY_MS).unref();
   }
 
@@ -102,8 +102,8 @@ export class History {
   }
 
   /**
-   * Treats all events of a newly seen node that is not a keeper as new, without a pull. This is skipped while a new
-   * keeper may still deliver old events of that node.
+   * Handles the first sight of a node that is not a keeper. All of that node's events count as new, and no pull is
+   * needed. The method does nothing while a new keeper may still deliver old events of that node.
    */
   #meetIfProgram(id: string): void {
     if (this.#met.size === 0 || this.#met.size >= MAX_MET) return;

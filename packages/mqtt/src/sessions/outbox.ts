@@ -1,8 +1,8 @@
 /**
  * Sends the queued messages to a client, and tracks which of them the client has not acknowledged.
  *
- * Owner: a session, as long as its client is connected. Bounds: the client's Receive Maximum, `MAX_IN_FLIGHT`, and the
- * hub's limit of queued bytes.
+ * A `Session` owns the outbox while its client is connected. The client's Receive Maximum and `MAX_IN_FLIGHT` limit the
+ * number of unacknowledged messages, and the hub's `queuedBytes` limits their size.
  */
 import type { HubLimits } from "../limits.js";
 import { bytesOf, type Delivery } from "./delivery.js";
@@ -44,7 +44,10 @@ interface Sent {
 export interface OutboxOptions {
   readonly limits: Pick<HubLimits, "queuedMessages" | "queuedBytes">;
   readonly receiveMaximum: number;
-  /** The packet ids that an earlier connection has left in use, by the ids of their events. */
+  /**
+   * Maps event ids to the packet ids with which an earlier connection sent those events. These packet ids are still in
+   * use.
+   */
   readonly earlier: Map<string, number>;
   /** The QoS 2 packet ids from an earlier connection for which the client has sent a PUBREC, but no PUBCOMP. */
   readonly unreleased: Set<number>;
@@ -187,8 +190,8 @@ export class Outbox {
   }
 
   /**
-   * Frees the packet ids of an earlier connection whose messages were not queued again, for example because they have
-   * expired. Call this when the session has caught up with the log.
+   * Frees the packet ids that an earlier connection used, unless their messages are queued again. An expired message,
+   * for example, is not queued again. Call this when the session has caught up with the log.
    */
   forgetEarlier(): void {
     const { earlier } = this.#options;

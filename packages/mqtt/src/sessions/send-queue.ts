@@ -9,7 +9,8 @@
  * 3. The first retained messages of a subscription are looked up at once, and the rest only when the search reaches the
  *    front of the queue. A topic that has changed by then is left out, because its change follows in the queue.
  *
- * Owner: an outbox. Bounds: the hub's limits for queues, one search for each filter, and `MAX_LATEST` changes.
+ * Each `Outbox` owns one queue, which the limits `queuedMessages` and `queuedBytes` bound. In addition, the queue holds
+ * at most one search for each filter, and at most `MAX_LATEST` retained changes.
  */
 import { Queue } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
@@ -17,8 +18,8 @@ import type { HubLimits } from "../limits.js";
 import { bytesOf, type Delivery, hasEvent } from "./delivery.js";
 
 /**
- * The most events in the queue; further events wait in the log. The limit keeps the session's stored position small, in
- * which each queued event is a gap.
+ * The queue holds at most this many events, and further events wait in the log. Each queued event is a gap in the
+ * session's stored position, so this limit keeps that position small.
  */
 const MAX_EVENTS = 1_000;
 const MAX_LATEST = 50_000;
@@ -50,7 +51,9 @@ interface Entry {
   run: RetainedRun | undefined;
   /** While this is true, nothing behind the entry is sent. */
   isBarrier?: boolean;
-  /** The size that counts towards the limits, or 0. */
+  /**
+   * The bytes that this entry counts towards the queue's limits. It is 0 for an entry that is exempt from the limits.
+   */
   readonly bytes: number;
   /** If the entry is held back, these are the events that must be sent before it. */
   readonly after: Position | undefined;

@@ -2,7 +2,7 @@
  * Indexes which stored sessions are persistent, and which shared subscriptions they have. So neither a CONNECT nor a
  * SUBSCRIBE has to read the records of all other sessions.
  *
- * Owner: the session store. Bound: one entry for each record.
+ * `SessionStore` owns the index, which has one entry for each stored session.
  */
 import { clientUser, type Hold, type Shares } from "@meshwork/protocol";
 import { parseShared } from "../packets/filters.js";
@@ -18,7 +18,7 @@ interface Entry {
 export class SessionIndex {
   readonly #shares: Shares;
   readonly #entries = new Map<string, Entry>();
-  /** Holds the keys of the records by their shared subscriptions. */
+  /** Maps each shared subscription to the keys of the stored sessions that have it. */
   readonly #sharing = new Map<string, Set<string>>();
 
   constructor(shares: Shares) {

@@ -1,7 +1,7 @@
 /**
- * Encodes the parts of a session that would make its stored record too large: further pages of subscriptions, and
- * unacknowledged QoS 2 messages that cannot be reread from the log. Each part is stored under its own key, and the
- * session's record lists its parts.
+ * Encodes the parts of a session that would make its stored record too large. These parts are further pages of
+ * subscriptions, and unacknowledged QoS 2 messages that cannot be reread from the log. Each part is stored under its
+ * own key, and the session's record lists its parts.
  */
 import type { Delivery } from "./delivery.js";
 import {

@@ -33,8 +33,8 @@ export interface SessionRecord {
   readonly endedAtMs?: number | undefined;
   readonly subscriptions: readonly StoredSubscription[];
   /**
-   * If the subscriptions do not all fit into this record, the number of separately stored pages that hold the rest
-   * (`session-parts.ts`).
+   * The number of separately stored pages of subscriptions (`session-parts.ts`). It is set only if the subscriptions do
+   * not all fit into this record.
    */
   readonly pages?: number | undefined;
   /** The total number of subscriptions. It is set only if some of them are stored outside this record (`pages`). */
@@ -104,7 +104,7 @@ type Written = Pick<Value, "body" | "changedAtMs">;
 
 /**
  * Returns the position of a stored session. The hub's shared checkpoint applies only to clients that were connected
- * when the checkpoint was written, because a client that connected later may still have been catching up.
+ * when the checkpoint was written. A client that connected later may still have been catching up.
  */
 export function reachedIn(record: SessionRecord, changedAtMs: number, checkpoint: Written | undefined): Position {
   const reached = positionFromText(record.position);

@@ -1,7 +1,8 @@
 /**
  * Stores the sessions of a hub's clients as values of the topic `<topic>.sessions`.
  *
- * Owner: the broker, which ends it with `close`. Bounds: the pools `mqttSessions` and `mqttSessionBytes`.
+ * `Broker` owns the store and calls `close`. The pools `mqttSessions` and `mqttSessionBytes` limit the number and the
+ * size of the sessions.
  */
 
 import { type Position, positionToText } from "@meshwork/log";
@@ -81,7 +82,10 @@ export class SessionStore {
     this.#values = new StoredValues({ ...options, filter: `${options.self}/#`, isPrivate: true, owners, onKey });
   }
 
-  /** Indexes a record that has not come through `save`: at the start, or from another node after a lost disk. */
+  /**
+   * Indexes a record that was read from the topic instead of being passed to `save`. That happens at startup, and when
+   * another node restores the records after this node has lost its disk.
+   */
   #indexStored(key: string): void {
     const record = readSession(this.#bodyOf(key));
     if (record === undefined) this.#index.delete(key);
@@ -201,7 +205,7 @@ export class SessionStore {
       throw new LimitError(Reason.quotaExceeded, "its user has too many persistent sessions", "sessions");
   }
 
-  /** Calls `done` when the record is on the disk. The parts that have changed are written before it. */
+  /** Stores a session's record, and calls `done` when the record is on disk. The changed `parts` are written first. */
   save(record: SessionRecord, done?: (error?: unknown) => void, parts: Parts = new Map()): void {
     const { clientId, endedAtMs, expirySeconds, will } = record;
     const key = this.#keyOfClient(clientId);
@@ -260,7 +264,7 @@ export class SessionStore {
     });
   }
 
-  /** Tries again to store what the disk has refused. */
+  /** Retries the writes that have failed, for example on a full disk. */
   retry(): void {
     for (const [key, saving] of this.#saving) if (saving.hasFailed) this.#write(key, saving, () => {});
   }

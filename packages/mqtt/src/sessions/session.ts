@@ -4,7 +4,8 @@
  * A session either follows the live feed or is behind. A session that is behind reads the log until it has caught up.
  * So no message with QoS 1 or 2 is dropped while a client sleeps or is slow.
  *
- * Owner: the registry, until the connection ends. Bounds: those of its subscriptions and its outbox.
+ * `SessionRegistry` owns a session until its connection ends. `SubscriptionSet` and `Outbox` limit the session's
+ * memory.
  */
 
 import type { ReadEvent, SharedWrite } from "@meshwork/events";
@@ -45,7 +46,7 @@ export interface ReceivedMessage {
   /** The number of the event that holds the message in this node's log. Undefined until the message is stored. */
   n: number | undefined;
   /**
-   * Whether the hub has found the message in its log after a crash. Other hubs may not have a copy of such a message.
+   * Whether the hub has found the message in its log after a crash. Other hubs may not have a copy of the message yet.
    */
   readonly isRecalled?: boolean;
   /** Answers the client when the write ends. It is set if the client has resent the message meanwhile. */
@@ -213,8 +214,8 @@ export class Session {
   }
 
   /**
-   * Returns the sent QoS 2 messages that the session could not read from the log again, by packet id. They must be
-   * resent with the same id, and those of a shared subscription must not go to another client (MQTT-4.8.2-4 and -5).
+   * Returns the QoS 2 messages that were sent and cannot be reread from the log, by packet id. Each must be resent with
+   * the same id. A message of a shared subscription must also not go to another client (MQTT-4.8.2-4 and -5).
    */
   get pinned(): ReadonlyMap<number, Delivery> {
     const waiting = this.outbox.queue
@@ -235,7 +236,10 @@ export class Session {
     return new Map(all.filter(([, each]) => each.eventId === undefined && each.qos === 2 && fits(each)));
   }
 
-  /** Returns the messages with QoS 1 and 2 that the client lacks, in their order, if all of them are in memory. */
+  /**
+   * Returns the QoS 1 and 2 messages that the client still lacks, in order. Returns undefined if some of them are not
+   * in memory.
+   */
   get leftovers(): Delivery[] | undefined {
     const { inFlight, queue } = this.outbox;
     if (this.behind !== undefined || [...queue.filters].length > 0) return undefined;
@@ -279,9 +283,9 @@ export class Session {
       received: [...this.received].flatMap(([packetId, { n, isRecalled }]) =>
         n === undefined || isRecalled ? [] : [[packetId, n] as const],
       ),
-      // `hasCrashed` makes the hub search the log for QoS 2 messages that this record lacks. It is set after a crash,
-      // and when the connection ends while a message is still being stored, because the hub could stop before it
-      // updates this record.
+      // `hasCrashed` makes the hub search the log for QoS 2 messages that this record lacks. It is set after a crash.
+      // It is also set if the connection ends while a message is being stored, because the hub could stop before
+      // updating this record.
       ...((this.hasCrashed || (endedAtMs !== undefined && isStoring)) && { hasCrashed: true }),
       ...(this.will !== undefined && { will: toStored(this.will), heardAtMs: this.client.heardAtMs }),
     };

@@ -3,7 +3,8 @@
  * subscriptions as with ten thousand. The first page is part of the session's record. That page also holds all shared
  * subscriptions, because other hubs look for them there.
  *
- * Owner: a session. Bounds: the hub's limit of subscriptions, and an average size for their filters.
+ * Each `Session` owns one set. The hub's limit `subscriptions` bounds the number of filters, and `AVERAGE_BYTES` bounds
+ * their average size.
  */
 
 import { type Position, positionFromText, positionToText } from "@meshwork/log";
@@ -33,8 +34,8 @@ export interface Subscribed extends Omit<StoredSubscription, "after" | "earlier"
 }
 
 /**
- * Converts a stored subscription. It lists each field, because a spread would take a tenth of the time of resuming a
- * session.
+ * Converts a stored subscription. The fields are listed one by one, because an object spread would account for a tenth
+ * of the time needed to resume a session.
  */
 export function subscribedOf(stored: StoredSubscription): Subscribed {
   const { filter, qos, noLocal, retainAsPublished, retainHandling, identifier, sinceMs, after } = stored;

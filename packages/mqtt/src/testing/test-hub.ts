@@ -28,7 +28,7 @@ export class TestHub {
   readonly node: MeshNode;
   readonly dataDir: string;
   readonly warnings: unknown[] = [];
-  /** Holds why clients and their messages were refused. */
+  /** The reasons for which the hub has refused clients or their messages. */
   readonly faults: string[] = [];
   /** Counts the appends to each topic, by its name. */
   readonly appends: Record<string, number> = {};
@@ -74,7 +74,7 @@ export class TestHub {
     });
   }
 
-  /** Returns the node's events, with topics whose appends fail while the disk counts as full. */
+  /** Returns a wrapper of the node's `Events` in which every append fails while `isDiskFull` is true. */
   #events(): BrokerOptions["events"] {
     const events = eventsOf(this.node);
     const topic: Events["topic"] = (...names) => {
@@ -135,7 +135,7 @@ export interface Answer {
 export class TestClient {
   readonly #stream: ReturnType<typeof duplexPair>[0];
   readonly #version: 4 | 5;
-  /** Whether the client confirms what it gets. */
+  /** Whether the client acknowledges the messages that it receives. */
   confirms: boolean;
   #data: Buffer = Buffer.alloc(0);
   readonly answers: Answer[] = [];

@@ -2,8 +2,8 @@
  * The feed is the hub's single live read of its topic. It passes each event to the dispatcher once, so that all clients
  * see the same order.
  *
- * Owner: the dispatcher, which ends it with `close`. Bound: two waiting callbacks for each unacknowledged message of a
- * client.
+ * `Dispatcher` owns the feed, and stops it on close. The feed holds at most two `afterOwn` callbacks for each
+ * unacknowledged message of a client.
  */
 
 import { follow, type HostClock, Queue, type ReadEvent, type Topic } from "@meshwork/events";
@@ -31,7 +31,10 @@ export class Feed {
   readonly #options: FeedOptions;
   readonly #waiting = new Queue<{ readonly n: number; readonly run: () => void }>();
   #position: Position;
-  /** The last event that was handed out, if `#position` lacks it. A position is computed only when it is needed. */
+  /**
+   * The last dispatched event, if `#position` does not include it yet. `#position` is updated only when the getter
+   * `position` is called.
+   */
   #last: ReadEvent | undefined;
   #ownN: number;
 

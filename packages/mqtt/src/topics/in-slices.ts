@@ -5,7 +5,7 @@ import { SLICE_MS } from "@meshwork/protocol";
  * Handles items in their order, and lets other work run after each `SLICE_MS`. `afterSlice` gets the last item of each
  * slice, and returns false to stop. Returns a promise only if the items take more than one slice.
  *
- * The hub uses this for work that serves all users, which must not wait because one user has used up its CPU time.
+ * The hub uses this for work that serves all users. That work must continue even if one user has used up its CPU time.
  */
 export function inSlices<T>(
   items: readonly T[],

@@ -102,8 +102,8 @@ export interface EventContentsOptions {
 }
 
 /**
- * Reassembles messages that are split across several events. Owner: the dispatcher. Bound: the batches that are being
- * handled.
+ * Reassembles messages that are split across several events. `Dispatcher` owns this object, which caches only the
+ * messages of the batches that are being dispatched.
  */
 export class EventContents {
   readonly #options: EventContentsOptions;
@@ -129,8 +129,8 @@ export class EventContents {
   }
 
   /**
-   * Returns the whole message, and drops it from the cache, because an idle reader can keep its last events alive for
-   * long.
+   * Returns the event's whole message, and drops it from the cache. An idle read can keep its last events alive for a
+   * long time, and the cached payloads would stay in memory with them.
    */
   take(event: ReadEvent): KeyedEvent {
     const { key, body, labels } = event;

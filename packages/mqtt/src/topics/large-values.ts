@@ -1,8 +1,10 @@
 /**
  * Stores values beyond 1 MiB as several part events and a final head event (`large-events.ts`). The head has the
- * value's key, and each part has a key derived from it, so compaction removes the parts of an earlier value.
+ * value's key, and each part has a key derived from it. A new value therefore reuses the same keys, so compaction
+ * removes the parts of the earlier value.
  *
- * Owner: StoredValues. Bounds: one unfinished value of each writer, and one number for each key with a large value.
+ * `StoredValues` owns this object. It holds at most one incomplete value for each writer, and one number for each key
+ * with a large value.
  */
 import { createHash } from "node:crypto";
 import type { ReadEvent } from "@meshwork/events";
@@ -24,7 +26,10 @@ export class LargeValues {
     this.#prefix = prefix;
   }
 
-  /** Returns the events that store a value. They also delete the parts that an earlier, larger value would leave. */
+  /**
+   * Returns the events that store a value. If the key's previous value had more parts, the result also includes
+   * deletions of the surplus parts.
+   */
   encode(event: LabelledEvent & { readonly key: string }): Uint8Array[] {
     const { key, changedAtMs } = event;
     const part = (index: number) => `${this.#prefix}+part/${createHash("sha256").update(key).digest("hex")}/${index}`;
@@ -36,8 +41,8 @@ export class LargeValues {
   }
 
   /**
-   * Call this with each event of the topic. Returns the value that the event completes. Returns undefined for a part of
-   * a large value, and if compaction has already removed the value's parts.
+   * Call this with each event of the topic. Returns the value that the event completes. Returns undefined if the event
+   * is only one part of a large value, or if compaction has already removed the value's parts.
    */
   decode(event: ReadEvent): Content | undefined {
     const { key = "", headers, labels, from, changedAtMs } = event;

@@ -41,9 +41,18 @@ export interface Message {
 }
 
 /**
- * The JSON in the header `mqtt`. Its fields are the sender (`s`), the expiry for shared subscriptions (`e`), the QoS
- * (`q`), the retain flag (`r`), the packet id of QoS 2 (`n`), the payload format (`f`), user properties (`p`),
- * correlation data (`c`), the response topic (`t`), and a will's time (`d`).
+ * The JSON in the header `mqtt`. It has these fields:
+ *
+ * - `s`: the sender
+ * - `e`: the expiry time, for shared subscriptions
+ * - `q`: the QoS
+ * - `r`: the retain flag
+ * - `n`: the packet id of a QoS 2 message
+ * - `f`: the payload format
+ * - `p`: the user properties
+ * - `c`: the correlation data
+ * - `t`: the response topic
+ * - `d`: the timestamp of a retained will (`Message.datedMs`)
  */
 interface Marks {
   readonly s?: string;
@@ -78,7 +87,8 @@ const plainMarks = (
 });
 
 /**
- * Builds the header `mqtt` for a message without properties directly as a string, to avoid an object for each message.
+ * Builds the header `mqtt` for a message that has no properties. It writes the JSON directly, to avoid allocating an
+ * object for each message.
  */
 function plainText(
   sender: string,
@@ -171,8 +181,8 @@ export function messageOf({ key, body, headers, expiresAtMs }: KeyedEvent): Mess
 }
 
 /**
- * Whether a string may be sent to a client. A client that gets U+0000 disconnects, and would do so again after each
- * reconnect.
+ * Whether a string may be sent to a client, which requires that it contains no U+0000. A client disconnects when it
+ * receives that character, and would be sent the same message again after each reconnect.
  */
 const isText = (text: string | undefined): boolean => text?.includes("\0") === false;
 

@@ -1,9 +1,10 @@
 /**
  * A key-value store on top of a topic, which holds the newest bytes and headers of each key. Retained messages and
- * sessions use it, so they need no files of their own, and can be recovered from other keepers after a lost disk.
+ * sessions are stored this way. They therefore need no files of their own, and can be recovered from other keepers
+ * after a disk is lost.
  *
- * Owner: its creator, which ends it with `close`. Bounds: `maxKeys` and `maxBytes`. Beyond them, a change by this node
- * is refused, and a change by another node is ignored.
+ * The code that creates a store must call `close`. A store holds at most `maxKeys` keys and `maxBytes` bytes. When it
+ * is full, it refuses changes by this node and ignores changes by other nodes.
  */
 import {
   follow,
@@ -26,8 +27,8 @@ const MAX_BYTES = 256 * 2 ** 20;
 const ENTRY_BYTES = 200;
 const RETURN_MS = 5_000;
 /**
- * If there are more than `FEW_VALUES` values, the pause between two calls of `sweep` is at least this multiple of the
- * last sweep's duration.
+ * After a sweep, the next sweep waits for this many times the last sweep's duration. The wait applies only if the store
+ * has more than `FEW_VALUES` values.
  */
 const SWEEP_REST = 50;
 const FEW_VALUES = 1_000;
@@ -134,7 +135,8 @@ export class StoredValues {
     const { topic, clock, waitMs = RETURN_MS, onChange, onError } = this.#options;
     let after = await this.#catchUp({ from: "disk" });
     this.wasOnDisk = after !== undefined;
-    // After a lost disk, other nodes have the values. Clients must not connect before the values are back.
+    // If the disk has no values, it may have been replaced, so try to read them from other keepers. Clients must not
+    // connect before the values are restored.
     if (waitMs > 0) after ??= await this.#catchUp({ timeoutMs: waitMs }).catch(() => undefined);
     const options = { clock, onError, retriesRefusals: true };
     this.#following = follow(topic, { ...this.#query, after }, (events) => this.#takeAll(events, onChange), options);
@@ -203,7 +205,9 @@ export class StoredValues {
     return this.#latest.nextTime(key, this.#ownMs) ?? MAX_TIME_MS;
   }
 
-  /** Calls `done` when the change is on the disk and in memory, or with the reason why it is not. */
+  /**
+   * Changes a key. Calls `done` when the change is on disk and in memory, or with an error if the change has failed.
+   */
   set(key: string, change: Change, done: (error?: unknown) => void): void {
     const { topic, self } = this.#options;
     const { body, headers = {}, expiresAtMs, changedAtMs = this.nextMs(key) } = change;
