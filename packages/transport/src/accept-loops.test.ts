@@ -76,7 +76,7 @@ test("a loop that spins on a closed channel: every accept loop ends at the first
   await settle(10);
   expect(accepts.asked()).toBe(1);
   expect(gossip.asked()).toEqual([1, 1, 0]);
-  // The transport asks once for the stream of the hello, and then gives up.
+  // The transport must try only once to accept the stream that carries the hello.
   expect(meshwork.asked()).toEqual([0, 1, 0]);
   gossip.link.close(0, "");
   await transport.close();
@@ -90,7 +90,7 @@ test("a connection that ended during its hello is not registered", async () => {
     recv: { read: async () => frame, stop: () => {} },
     send: {
       write: async () => {},
-      // The connection ends before the exchange has returned.
+      // End the connection while the hello exchange is still running.
       finish: async () => end({ by: "lost", code: -1, reason: "" }),
       reset: async () => {},
     },

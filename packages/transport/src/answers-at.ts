@@ -1,9 +1,11 @@
 /**
- * Checks whether a node answers at one address, for host names that lead to several nodes.
+ * Checks whether a given node answers at a given address. This is needed if a host name resolves to the addresses of
+ * several nodes.
  *
- * iroh sends to all known addresses of a peer at once and takes the first answer. If another node answers first, the dial fails with
- * `wrong-id`, and iroh remembers the wrong address for another minute. Each check therefore uses an endpoint of its own, with a key of its
- * own, and the caller passes on only the address that passed. Eight checks at once take 0.2 to 1 s.
+ * iroh sends to all known addresses of a peer at once and takes the first answer. If another node answers first, the
+ * dial fails with `wrong-id`, and iroh remembers the wrong address for another minute. Each check therefore uses a
+ * temporary endpoint with its own key. The caller gives the node's real endpoint only the address at which the right
+ * node answered. Eight checks at once take 0.2 to 1 s.
  */
 
 import { bindIrohEndpoint } from "./bind-iroh.js";

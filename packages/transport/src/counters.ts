@@ -42,7 +42,10 @@ export class TransportCounters {
    */
   pingsUnanswered = 0;
   unknownTags = 0;
-  /** Streams refused because the peer had too many open on one connection (probes, gossip topics). */
+  /**
+   * The number of probe and gossip streams that were refused because the peer had too many of them open on one
+   * connection.
+   */
   refusedStreams = 0;
   droppedFrames = 0;
   /** How often peers broke the protocol. Each case also emits a `violation` event. */

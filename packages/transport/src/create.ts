@@ -18,7 +18,10 @@ export interface IrohTransportOptions extends Pick<TransportOptions, "hello" | "
   readonly alpns?: readonly string[];
 }
 
-/** Binds the sockets and starts. Rejects with MESH_E_BAD_ADDRESS, MESH_E_PORT_TAKEN, MESH_E_BIND or MESH_E_DUPLICATE_IDENTITY. */
+/**
+ * Binds the sockets and starts a transport on them. Rejects with MESH_E_BAD_ADDRESS, MESH_E_PORT_TAKEN, MESH_E_BIND or
+ * MESH_E_DUPLICATE_IDENTITY.
+ */
 export async function createIrohTransport(options: IrohTransportOptions): Promise<Transport> {
   const { secretKey, bind, binding, alpns = [ALPN_MESHWORK, ALPN_GOSSIP], ...rest } = options;
   const endpoint = await bindIrohEndpoint({ secretKey, alpns, bind, binding, clock: rest.clock });

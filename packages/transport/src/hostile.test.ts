@@ -37,7 +37,7 @@ async function sendRaw(link: LinkConnection, bytes: Uint8Array): Promise<void> {
     await stream.write(bytes);
     await stream.finish();
   } catch {
-    // The victim refused the stream.
+    // The write fails if the victim refuses the stream, which is a valid response to bad input.
   }
 }
 
@@ -79,7 +79,7 @@ test("garbage on every tag: the victim keeps running and serves the next peer", 
           await stream.send.write(Uint8Array.of(tag, ...bytes));
           await stream.send.finish();
         } catch {
-          // The victim refused the stream.
+          // The write fails if the victim refuses the stream, which is a valid response to bad input.
         }
         stream.recv.stop(0);
       },
@@ -235,7 +235,7 @@ test("ten thousand streams with unknown tags: each is refused, then the connecti
       await stream.write(Uint8Array.of(0x7f));
     }
   } catch {
-    // The victim has closed the connection.
+    // This error is expected: the victim closes the connection, and the test checks the reason below.
   }
   expect((await link.closed).reason).toBe("protocolViolation");
   expect(opened).toBeLessThan(10_000);

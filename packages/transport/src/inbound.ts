@@ -99,7 +99,7 @@ export class Inbound {
     tag: number,
     rest: Uint8Array | undefined,
   ): void {
-    // A unidirectional probe stream cannot carry an answer.
+    // Treat a unidirectional probe stream like a stream with an unknown tag, because it cannot carry an answer.
     const handler = tag === StreamTag.probe ? undefined : this.#options.handlerOf(tag);
     if (handler === undefined) {
       this.#options.counters.unknownTags += 1;
@@ -108,8 +108,8 @@ export class Inbound {
       return;
     }
     const stream = this.#options.channels.accepted(connection, recv, send, tag, rest);
-    // Charge each stream's memory to the peer. QUIC's stream limit does not bound that memory: a stream that the peer
-    // has reset no longer counts towards the limit, but can still be waiting here for CPU time.
+    // Charge each stream's memory to the peer. QUIC's stream limit does not bound that memory. Once the peer resets a
+    // stream, QUIC stops counting it, although it can still be waiting here for CPU time.
     if (stream.share.tryHold("overhead", STREAM_BYTES) === undefined) {
       stream.recv.stop(CloseCode.overCapacity);
       stream.send?.reset(CloseCode.overCapacity);
@@ -157,7 +157,10 @@ export class Inbound {
     return true;
   }
 
-  /** Sends a datagram, or opens a probe stream if datagrams do not fit the path. Throws if the connection has ended. */
+  /**
+   * Sends a ping as a datagram, or on a probe stream if the datagram cannot be sent. Throws if the connection has
+   * ended.
+   */
   sendProbe(connection: PeerConnection, ping: Uint8Array): void {
     if (connection.closing) throw new MeshError("MESH_E_UNREACHABLE", `${connection.peerId}: the connection ended`);
     if (this.#sendDatagram(connection, ping)) return;

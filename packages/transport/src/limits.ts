@@ -42,7 +42,7 @@ export const DEFAULT_LIMITS = {
   peerBufferBytes: 16 << 20,
   /** Like `peerBufferBytes`, for all peers together. */
   totalBufferBytes: 64 << 20,
-  /** While other long frames wait for buffer space, a long frame may take at most this long to arrive. */
+  /** A long frame must arrive completely within this time if other long frames are waiting for its buffer space. */
   longFrameMs: 60_000,
   /** Gossip frames and bytes that may wait for one dial. */
   dialQueueFrames: 256,
@@ -55,11 +55,14 @@ export const DEFAULT_LIMITS = {
    */
   maxProbeStreams: 128,
   /**
-   * The maximum number of frames per probe stream and direction. The protocol uses one frame; the rest is reserved for
-   * future kinds.
+   * The maximum number of frames per probe stream and direction. The protocol uses only one frame today; the higher
+   * limit leaves room for future extensions.
    */
   maxProbeFrames: 16,
-  /** A probe stream is ended after this time. An answer may take 4.5 s; this is twice that, plus the time to open the stream. */
+  /**
+   * A probe stream is ended after this time. The value is twice the 4.5 s that an answer may take, plus time to open
+   * the stream.
+   */
   probeStreamMs: 10_000,
   /** A stream's first frame (or first bytes) must arrive within this time. */
   headerTimeoutMs: 5_000,

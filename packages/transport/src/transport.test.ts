@@ -317,7 +317,7 @@ describe.each(implementations())("transport on $name", (implementation) => {
       hub.sendGossip(guest.id, new Uint8Array(32).fill(i), Uint8Array.of(i), false);
       await guest.close();
     }
-    // The hub learns of a closed connection first, and its stream readers end shortly after.
+    // Poll, because the stream readers of `hub` end shortly after it learns that their connection has closed.
     await expect.poll(() => hub.sizes()).toEqual(before);
   });
 });

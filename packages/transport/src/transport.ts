@@ -3,7 +3,7 @@
  * exchange hellos, route streams and gossip frames, and answer probes. The registry decides which connections stay
  * open.
  *
- * Owner: the node. `close()` takes at most 2 s and leaves no timer or handle behind.
+ * The node owns the transport. `close()` takes at most 2 s and leaves no timer or handle behind.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Hello, MeshError, Shares, type UplinkCounters } from "@meshwork/protocol";
@@ -271,7 +271,7 @@ export class Transport {
     if (current !== undefined) return Promise.resolve(current);
     if (this.#gate.isRevoked(peerId)) return Promise.reject(refusedPeer(peerId, "revoked"));
     return this.#inOwnContext(() => this.#dialer.dial(peerId, forCalls)).then(
-      // Another connection may have replaced the dialled one meanwhile.
+      // Prefer the current connection, because it may have replaced the dialled connection in the meantime.
       (dialled) => this.#current(peerId, forCalls) ?? dialled,
       (error: unknown) => {
         const other = this.#current(peerId, forCalls);
@@ -353,8 +353,9 @@ export class Transport {
   }
 
   /**
-   * Queues one gossip frame for a peer and topic, and dials if necessary. Frames that wait for the dial are bounded.
-   * If a peer's queue makes no progress for `stallMs`, its connection is closed. `final` marks a Disconnect: the stream ends after it.
+   * Queues one gossip frame for a peer, and dials if necessary. `topic` is the id of the gossip swarm. Only a limited
+   * number of frames can wait for the dial. If a peer's queue makes no progress for `stallMs`, its connection is
+   * closed. `final` marks a Disconnect: the stream ends after it.
    */
   sendGossip(peerId: string, topic: Uint8Array, frame: Uint8Array, final: boolean): void {
     if (this.#closing !== undefined) {
@@ -402,12 +403,13 @@ export class Transport {
   }
 
   /**
-   * Sets the only handler for a tag. Streams with an unhandled tag are reset with `unknownTag` and counted.
-   * If a handler throws or rejects, both halves of its stream are ended. Failures of the stream itself (`LinkError`,
-   * `DecodeError`, `MeshError`) are expected and stop there. Any other error surfaces as an uncaught exception.
+   * Sets the only handler for a tag. Streams with an unhandled tag are reset with `unknownTag` and counted. If a
+   * handler throws or rejects, both halves of its stream are ended. Failures of the stream itself (`LinkError`,
+   * `DecodeError`, `MeshError`) are expected, and are not reported. Any other error surfaces as an uncaught exception.
    *
-   * The probe tag is special: the handler gets only streams whose first frame is of kind 2 or more. Such a stream carries one question
-   * and one answer, in frames of at most MAX_PROBE_FRAME_BYTES. After 10 s it is ended with `stalled`, whichever side opened it.
+   * The probe tag is special: the handler gets only streams that begin with an indirect probe or an obituary (frame
+   * kind 2 or higher). Such a stream carries one question and one answer, in frames of at most MAX_PROBE_FRAME_BYTES.
+   * After 10 s it is ended with `stalled`, whichever side opened it.
    */
   handleStreams(tag: number, handler: StreamHandler): void {
     if (tag === StreamTag.gossip || !Number.isInteger(tag) || tag < 0 || tag > 0xff) {
@@ -427,9 +429,10 @@ export class Transport {
   }
 
   /**
-   * Call this about once a second to keep `lastHeardMs` of a peer up to date. Returns false without a connection.
-   * While the peer is healthy, QUIC acknowledgements suffice. A ping goes out if the peer was silent, and every `PING_EVERY_MS` to
-   * check that its own code still answers. With `asNeighbor`, these pings tell the peer that we watch it (event `probed` there).
+   * Call this about once a second to keep `lastHeardMs` of a peer up to date. Returns false without a connection. While
+   * the peer is healthy, QUIC acknowledgements suffice. A ping is sent if the peer has been silent. One is also sent
+   * every `PING_EVERY_MS`, to check that the peer's application code still answers. With `asNeighbor`, these pings tell
+   * the peer that this node watches it, and the peer emits the event `probed`.
    */
   heartbeat(peerId: string, asNeighbor: boolean): boolean {
     const connection = this.#registry.current(peerId);
@@ -468,8 +471,8 @@ export class Transport {
   }
 
   /**
-   * Whether a peer may take part in this gossip topic (64 hex digits). Returns true for this node's id, and false for a
-   * peer without a connection.
+   * Whether a peer may join the gossip swarm whose id is `topic` (64 hex digits). Returns true for this node's id, and
+   * false for a peer without a connection.
    */
   mayUse(peerId: string, topic: string): boolean {
     return peerId === this.id || this.#registry.connections(peerId).some((connection) => connection.mayUse(topic));
@@ -477,7 +480,7 @@ export class Transport {
 
   /**
    * Asks the gatekeeper about all peers again after a charter has changed. Closes the connections of peers that have
-   * lost access to a gossip topic.
+   * lost access to a gossip swarm.
    */
   judgeAgain(): void {
     for (const peerId of [...this.#registry.peerIds()]) {
@@ -507,7 +510,7 @@ export class Transport {
   }
 
   async #shutDown(): Promise<void> {
-    // `close()` must have assigned `#closing` before the rest runs.
+    // Yield once, so that `close()` has assigned `#closing` before the shutdown begins.
     await Promise.resolve();
     this.#prober.fail(new MeshError("MESH_E_CLOSED", ""));
     const deadlineMs = this.#clock.now() + this.#limits.closeMs;

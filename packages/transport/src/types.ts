@@ -1,6 +1,6 @@
 /**
- * The public interface of the transport. Callers name a peer by its id and never hold a connection.
- * Dialling, accepting, replacing, capping and closing connections happens behind it (`transport.ts`, `connections/`).
+ * The public interface of the transport. Callers name a peer by its id and never hold a connection. The transport
+ * dials, accepts, replaces, limits and closes connections internally (`transport.ts`, `connections/`).
  */
 import type { Hello, Refusal, Share } from "@meshwork/protocol";
 import type { LinkedPeer } from "./admission/gatekeeper.js";
@@ -51,7 +51,10 @@ export type FrameKind = keyof typeof StreamTag | "hello";
 
 export interface PeerInfo {
   readonly id: string;
-  /** The hello that the peer sent, without topics in which it may not take part. Peers on `/iroh-gossip/1` send none. */
+  /**
+   * The hello that the peer sent, without the gossip swarms that the peer may not join. Undefined for peers on
+   * `/iroh-gossip/1`, which send no hello.
+   */
   readonly hello: Hello | undefined;
   /** The peer's type, if a pass for this node's own mesh proves it. */
   readonly provenType?: string | undefined;
@@ -172,7 +175,7 @@ export interface ConnectOptions {
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
   /**
-   * True if the peer belongs to another mesh, and this node only calls it. The hello then lists no gossip topics, so
+   * True if the peer belongs to another mesh, and this node only calls it. The hello then lists no gossip swarms, so
    * the connection carries no gossip, even if both meshes have the same name. The peer needs no pass for this node's
    * mesh.
    */

@@ -1,22 +1,22 @@
 /**
- * Decides which peers may connect, and in which gossip topics they may take part. The node implements this interface
- * with the charters of its meshes. The transport consults the gatekeeper before it answers a hello, so a refused peer
- * learns nothing.
+ * Decides which peers may connect, and which gossip swarms they may join. The node implements this interface with the
+ * charters of its meshes. The transport consults the gatekeeper before it answers a hello, so a refused peer learns
+ * nothing.
  */
 import type { Hello, HelloCredential, Refusal } from "@meshwork/protocol";
 
 export interface Judgement {
   /** The reason for the refusal, if the peer may not connect at all. */
   readonly refused?: Refusal | undefined;
-  /** This node's gossip topics in which the peer may not take part, each as 64 hex digits. */
+  /** The gossip swarms of this node that the peer may not join. Each is identified by 64 hex digits. */
   readonly deniedTopics: ReadonlySet<string>;
   /** The peer's type, if a pass for this node's own mesh proves it. */
   readonly provenType?: string | undefined;
   /** Set if the peer belongs to none of this node's meshes, but has proven that it belongs to a linked mesh. */
   readonly linked?: LinkedPeer | undefined;
   /**
-   * Whether the link lets the peer call this node. If this permission is withdrawn, the connection is closed, because
-   * the peer may still have open streams.
+   * Whether the link between the two meshes lets the peer call this node. If this permission is withdrawn, the
+   * connection is closed, because the peer may still have open streams.
    */
   readonly isOffered?: boolean;
 }
@@ -36,7 +36,10 @@ export interface Gatekeeper {
   judge(peerId: string, hello: Hello | undefined): Judgement;
   /** Whether this node should never dial the peer. */
   isRevoked(peerId: string): boolean;
-  /** Whether the peer is in a directory. When too many peers connect at once, unknown peers are dropped first. */
+  /**
+   * Whether the peer is listed in one of this node's member directories. When too many peers connect at once, unknown
+   * peers are dropped first.
+   */
   isKnown(peerId: string): boolean;
   /** True if the peer's charter may be newer than that of this node. */
   mayBeNewer(credential: HelloCredential): boolean;

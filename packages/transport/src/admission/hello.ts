@@ -3,8 +3,8 @@
  * its hello. The acceptor answers with its own hello on the same stream.
  *
  * If a node's mesh has an authority, the node sends the mesh's charter after its hello. The receiver reads that charter
- * only if it may be newer than the receiver's own charter. Each end then judges the other end by the newest charter.
- * The acceptor judges before it answers, so a refused peer learns nothing.
+ * only if it may be newer than the receiver's own charter. Each end then uses the newest charter to decide whether to
+ * admit the other end. The acceptor decides before it sends its hello, so a refused peer learns nothing about it.
  *
  * A connection whose hello is malformed is closed with `protocolViolation`. If no hello arrives in time, the connection
  * is closed with `helloTimeout`.
@@ -55,8 +55,8 @@ export async function exchangeHello(exchange: HelloExchange): Promise<Greeting> 
       link.close(CloseCode.protocolViolation, closeToken(CloseCode.protocolViolation));
       throw new MeshError("MESH_E_PROTOCOL", `invalid hello from ${link.remoteId}: ${error.message}`, { cause: error });
     }
-    // If the peer has closed the connection, its reason may not have arrived yet. Closing at this end too would hide
-    // that reason.
+    // If the peer has closed the connection, do not close it here too. The peer's close reason may not have arrived
+    // yet, and a local close would hide it.
     const hasEnded = error instanceof LinkError && error.code === "closed";
     if (!hasEnded) link.close(CloseCode.helloTimeout, closeToken(CloseCode.helloTimeout));
     const refusal = refusalOf(await link.closed);

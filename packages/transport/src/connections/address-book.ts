@@ -1,8 +1,9 @@
 /**
  * The known addresses of peers: the newest first, at most `maxAddresses` per peer.
  *
- * Owner: the transport. Entries leave by `forget`, or when the book is full; the peer learned longest ago goes first. Addresses do not
- * expire. An outdated address costs one failed attempt, but without any address the peer cannot be reached.
+ * `Transport` owns the address book. `forget` removes a peer, and a full book evicts the peer that was updated least
+ * recently. Addresses do not expire. An outdated address costs one failed attempt, but without any address the peer
+ * cannot be reached.
  */
 import { isNodeId, isRelayUrl, isSocketAddress, setNewest } from "@meshwork/protocol";
 

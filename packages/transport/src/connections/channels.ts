@@ -133,8 +133,8 @@ export class Channels {
   ): StreamWriter {
     const kind = kindOfTag(tag);
     return new StreamWriter(stream, {
-      // Only streams that this node has opened have a prefix. Their queue may briefly grow to 16 times its limit, which
-      // is enough for 1,024 requests of 16 KiB.
+      // A `prefix` means that this node has opened the stream. The queue of such a stream may briefly grow to 16 times
+      // its limit, which is enough for 1,024 requests of 16 KiB.
       maxQueuedBytes: this.#limits.streamQueueBytes,
       maxBurstBytes: (prefix === undefined ? 1 : 16) * this.#limits.streamQueueBytes,
       prefix,

@@ -1,14 +1,14 @@
 /**
  * Dials peers, one dial per peer at a time. If a peer refuses because it is busy, the dialer retries for up to a
- * second. Strangers who keep a node busy can therefore delay its members, but cannot keep them out.
+ * second. A flood of unknown callers can therefore delay the mesh's members, but cannot keep them from connecting.
  *
  * The dialer tries `/meshwork/1` first, and `/iroh-gossip/1` if the peer refuses that protocol. A timeout is not a
  * refusal. The order is reversed for a peer that is known to be foreign, that is, to run another implementation. The
  * timeout adapts to how fast peers answer (`DialTimeout`).
  *
  * A node that is just starting may refuse the first protocol and accept the second a moment later. A node registers
- * both protocols at once, so the dialer then tries `/meshwork/1` again. A peer counts as foreign only if it refuses
- * that protocol twice.
+ * both protocols together, so by then it would also accept the first. The dialer therefore tries `/meshwork/1` again. A
+ * peer counts as foreign only if it refuses that protocol twice.
  *
  * If either side does not admit the other, further dials to the peer fail at once until a pause is over (`#refused`).
  *
@@ -20,8 +20,8 @@
  *
  * A connection that was dialled with `forCalls` carries no gossip, so a caller that needs gossip starts another dial.
  *
- * Owner: the transport. A dial is removed when it settles, or when a dial to newer addresses replaces it. It lasts at
- * most twice `dialTimeoutMaxMs`, plus the timeouts of the look-up and the hello.
+ * `Transport` owns the dialer. A dial is removed when it settles, or when a dial to newer addresses replaces it. A dial
+ * lasts at most twice `dialTimeoutMaxMs`, plus the timeouts of the look-up and the hello.
  */
 import { DialTimes, MeshError, setNewest } from "@meshwork/protocol";
 import { isRefusal } from "../admission/refusals.js";
@@ -71,7 +71,7 @@ interface Target extends Wanted {
   readonly deadlineMs: number;
 }
 
-/** One side does not admit the other. The dialer tries again after a pause. */
+/** Records that a dial failed because one side did not admit the other. The dialer tries again only after `untilMs`. */
 interface Refusal {
   readonly error: MeshError;
   readonly pauseMs: number;
@@ -133,7 +133,7 @@ export class Dialer {
     if (running !== undefined) reached.promise.then(running.reached.resolve, running.reached.reject);
     this.#dials.set(peerId, dial);
     this.#attemptAnywhere({ peerId, addresses, forCalls: dial.forCalls }).then(reached.resolve, (error: unknown) => {
-      // This dial was resolved by another connection, or replaced by a newer dial.
+      // Ignore the failure if another connection has already resolved this dial, or a newer dial has replaced it.
       if (this.#dials.get(peerId) !== dial) return;
       this.#options.onFailed(peerId, error instanceof LinkError || error instanceof MeshError ? error.code : "failed");
       reached.reject(asMeshError(peerId, error));
@@ -276,11 +276,11 @@ function asMeshError(peerId: string, error: unknown): MeshError {
 }
 
 /**
- * The timeout for dials. It is short while peers answer quickly, and grows while they answer slowly.
- * On a loaded machine or a slow path, an abandoned dial costs both ends as much as a successful one. With a fixed timeout, a mesh
- * that boots there would only repeat failed dials.
+ * The timeout for dials. It is short while peers answer quickly, and grows while they answer slowly. On a loaded
+ * machine or a slow path, an abandoned dial costs both ends as much as a successful one. With a fixed timeout, a mesh
+ * that starts under these conditions could keep repeating dials that time out.
  *
- * Owner: Dialer.
+ * `Dialer` owns the only instance.
  */
 const DURATION_FACTOR = 3;
 const TIMEOUT_GROWTH = 1.5;

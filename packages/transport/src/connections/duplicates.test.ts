@@ -23,7 +23,7 @@ function echo(transport: Transport): void {
       }
       await send?.finish();
     } catch {
-      // The connection ended first.
+      // Ignore the error, because these tests close connections while streams are still open.
     }
   });
 }
@@ -457,7 +457,7 @@ test("close leaves no timer behind, whatever was in progress", async () => {
   const closing = Promise.all([a.close(), b.close()]);
   await clock.advance(2_100);
   await closing;
-  // The dial to an unused address continues in the endpoint until its own timeout.
+  // Advance the clock, because the endpoint keeps dialling the unused address until that dial times out.
   await clock.advance(3_000);
   await Promise.all(failures);
   expect(clock.pendingTimers).toBe(0);
@@ -506,7 +506,7 @@ test("a request of ten minutes ends whole on the connection that gave way to a s
   b.hold(a.id, "request");
   a.hold(b.id, "request");
   await channel.send.write(Uint8Array.of(1));
-  // A second connection that the smaller id dialled at the same time.
+  // Simulate a simultaneous dial: the node with the smaller id opens a second connection.
   const twin = network.bind({ id: SMALL, alpns: [ALPN_MESHWORK] });
   const dial = dialRaw(twin, b, helloOf(1));
   await clock.advance(20);

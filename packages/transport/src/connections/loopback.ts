@@ -5,8 +5,8 @@
  * The loopback is a pair of in-memory connections, which the registry does not know. The node is therefore not its own
  * peer: it emits no events about itself and sends itself no gossip.
  *
- * Owner: the transport. The pair is created for the first stream, and ends with `close` or after a protocol violation.
- * The next stream then creates a new pair.
+ * `Transport` owns the loopback. The pair is created for the first stream, and ends with `close` or after a protocol
+ * violation. The next stream then creates a new pair.
  */
 import type { Clock } from "../clock.js";
 import type { TransportLimits } from "../limits.js";

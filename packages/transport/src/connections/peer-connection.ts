@@ -2,7 +2,7 @@
  * The state of one connection to one peer: its open streams, when it was last used, and whether it is draining. The
  * registry, and not this class, decides which connections stay open.
  *
- * Owner: the registry, from `add` until `link.closed` resolves.
+ * `Registry` owns this object from `add` until `link.closed` resolves.
  */
 import { type Hello, LifeSigns } from "@meshwork/protocol";
 import { type Judgement, type LinkedPeer, OPEN_GATE } from "../admission/gatekeeper.js";
@@ -73,7 +73,7 @@ export class PeerConnection {
     this.turns = new Turns(longFrames, { shared: buffers.room, linkedMesh });
   }
 
-  /** The peer's hello without the gossip topics in which it may not take part. */
+  /** The peer's hello, without the gossip swarms that the peer may not join. */
   get hello(): Hello | undefined {
     return this.#hello;
   }
@@ -97,13 +97,13 @@ export class PeerConnection {
   }
 
   /**
-   * Applies a new decision of the gatekeeper. If the peer has lost access to a gossip topic, or the right to call this
-   * node, the connection is closed, because the peer may have open streams that it may no longer use.
+   * Applies a new decision of the gatekeeper. The connection is closed if the peer has lost access to a gossip swarm,
+   * or the right to call this node. Closing also ends any open streams that the peer may no longer use.
    */
   judgeAgain(judgement: Judgement): void {
     const { refused, deniedTopics, isOffered = false } = judgement;
     const isCut = this.#judgement.isOffered === true && !isOffered;
-    // A peer that this node calls need not belong to a mesh of this node.
+    // Ignore a refusal if this node opened the connection only for calls, because a called peer may belong to any mesh.
     const isCalled = this.isForCalls && this.direction === "outbound";
     if (refused !== undefined && !isCalled) this.close(CloseCode.notAdmitted, refused);
     else if (isCut || [...deniedTopics].some((topic) => this.mayUse(topic))) this.close(CloseCode.superseded);
@@ -113,7 +113,7 @@ export class PeerConnection {
     }
   }
 
-  /** Whether the peer may take part in this gossip topic. */
+  /** Whether the peer may join this gossip swarm. */
   mayUse(topic: string): boolean {
     return !this.#judgement.deniedTopics.has(topic);
   }

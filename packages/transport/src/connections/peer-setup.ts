@@ -1,9 +1,10 @@
 /**
  * Turns a raw QUIC connection into a registered peer. It counts the connection, exchanges hellos, asks the gatekeeper
  * whether the peer may connect, and adds the connection to the registry. All accepted and dialled connections take this
- * path, including dials that succeed after their timeout. Only nodes that redeem a ticket do not (admission/guests.ts).
+ * path, including dials that succeed after their timeout. The only exception is a node that connects to redeem a ticket
+ * (admission/guests.ts).
  *
- * Owner: the transport. The number of hellos in progress is bounded, and each has a time limit.
+ * `Transport` owns this object. The number of hellos in progress is bounded, and each has a time limit.
  */
 import { type Hello, invariant, MeshError, peerUser, type Shares } from "@meshwork/protocol";
 import type { Gatekeeper, Judgement } from "../admission/gatekeeper.js";
@@ -121,7 +122,8 @@ export class PeerSetup {
     });
     const { hello, judgement } =
       protocolOf(link) === ALPN_MESHWORK ? await this.#greet(link, forCalls) : this.#judgeForeign(link);
-    // If the connection ended during the hello, its `closed` callback has already run, and nothing would ever remove the entry.
+    // Do not register a connection that ended during the hello. Its `closed` callback has already run, so nothing would
+    // ever remove it from the registry.
     if (ended) throw new MeshError("MESH_E_UNREACHABLE", `${link.remoteId}: the connection ended`);
     if (isClosing()) {
       link.close(CloseCode.shutdown, closeToken(CloseCode.shutdown));
@@ -164,7 +166,7 @@ export class PeerSetup {
           const path = link.path();
           const address = path?.kind === "direct" ? path.address : undefined;
           if (!isOutbound && linked) emit({ kind: "guest-called", peerId: link.remoteId, linked, address });
-          // A peer that this node calls need not belong to a mesh of this node.
+          // Ignore a refusal on a connection for calls, because a called peer may belong to any mesh.
           return forCalls ? { ...judgement, refused: undefined } : judgement;
         },
       });
@@ -191,10 +193,11 @@ interface PendingHellosOptions {
 }
 
 /**
- * The accepted connections whose hello has not arrived yet. When all slots are taken, the oldest connection whose peer
- * is in no directory is closed. A flood of strangers therefore keeps nobody out.
+ * The accepted connections whose hello has not arrived yet. When all slots are taken, the oldest connection from an
+ * unknown peer is closed. A flood of unknown peers therefore cannot keep members out.
  *
- * Owner: PeerSetup. An entry is removed when its hello arrives or times out, or to make room for a newer connection.
+ * `PeerSetup` owns this set. A connection is removed when its hello arrives or times out, or to make room for a newer
+ * connection.
  */
 export class PendingHellos {
   readonly #options: PendingHellosOptions;

@@ -137,7 +137,7 @@ export class Registry {
   #chooseConnection(entry: PeerEntry, added: PeerConnection): void {
     if (added.alpn !== ALPN_MESHWORK) {
       // A peer that runs iroh-gossip may send on any of its connections. Read all of them, send on the newest, and let
-      // the idle timeout close the rest.
+      // the idle timeout close the older connections.
       if (entry.current.alpn !== ALPN_MESHWORK) entry.current = added;
       return;
     }
@@ -159,9 +159,9 @@ export class Registry {
         this.#retire(drop, keep, entry, CloseCode.duplicate, this.#isSmaller(other.peerId));
         continue;
       }
-      // Decide whether this end may close the older connection. If the dials came from opposite ends about
-      // `simultaneousMs` apart, the two ends may disagree on which connection wins, and each could close a different
-      // one. In that case, only the end with the smaller id closes a connection.
+      // Decide whether this end may close the older connection. If both ends dialled about `simultaneousMs` apart, only
+      // one end may see the dials as simultaneous. The ends would then pick different winners, and close both
+      // connections. In that case, only the end with the smaller id closes a connection.
       const decided =
         other.direction === added.direction ||
         added.setUpAtMs - other.setUpAtMs > 2 * this.#limits.simultaneousMs ||
@@ -240,8 +240,8 @@ export class Registry {
 
   #idleLimitMs(connection: PeerConnection): number {
     if (connection.streams.other === 0) return this.#limits.idleMs;
-    // `hold` does not keep a replaced connection open, so such a connection needs an idle timeout that lets long
-    // requests finish.
+    // A replaced connection gets a long idle timeout, so that long requests on it can finish. `hold` does not protect
+    // them, because it applies only to the current connection.
     return connection.retired ? LONGEST_REQUEST_MS : this.#limits.idleWithStreamsMs;
   }
 
@@ -303,8 +303,8 @@ export class Registry {
   }
 
   /**
-   * Makes room for a new connection. Among the connections that compete for the same slots, it closes the least
-   * recently used one that has no open streams and is not kept open by `hold`.
+   * Makes room for a new connection by closing the least recently used connection that competes for the same slots.
+   * Connections with open streams are spared, as are those that `hold` keeps open.
    */
   #evictIdle(isOfCrowd: (connection: PeerConnection) => boolean): boolean {
     const held = this.#heldPeers;

@@ -1,7 +1,8 @@
 /**
- * The outgoing gossip stream of one connection and topic. It is finished after a Disconnect or when the connection retires.
+ * The outgoing stream for one gossip swarm on one connection. The stream is finished after a Disconnect message, or
+ * when the connection is replaced.
  *
- * Owner: GossipStreams. Removed when it is finished, when its stream fails, or with its connection.
+ * `GossipStreams` owns this object, and removes it when the stream finishes or fails, or when the connection ends.
  */
 import { encodeFrame, encodeTopicHeader } from "@meshwork/protocol";
 import type { Clock, TimerHandle } from "../clock.js";
@@ -10,7 +11,10 @@ import type { TransportLimits } from "../limits.js";
 import { StreamWriter } from "../streams/stream-writer.js";
 import { ALPN_MESHWORK, CloseCode, StreamTag } from "../types.js";
 
-/** A peer counts as stalled if one write takes longer than `stallMs` (5 s). With writes of 16 KiB, that is less than about 3 kB/s. */
+/**
+ * The maximum size of one write on a gossip stream. A peer counts as stalled if one write takes longer than `stallMs`
+ * (5 s). With this size, a peer must read about 3 kB/s to stay connected.
+ */
 const GOSSIP_WRITE_BYTES = 16_384;
 
 export interface GossipSendStreamHooks {
@@ -62,12 +66,16 @@ export class GossipSendStream {
     this.#watch();
   }
 
-  /** Starts the stall timer for a write, or for the opening of the stream. The timer closes the connection. */
+  /**
+   * Starts the stall timer for a write, or for the opening of the stream. If the timer expires, the connection is
+   * closed.
+   */
   #watch(): void {
     this.#clock.clearTimer(this.#deadline);
     const dueMs = this.#clock.now() + this.#stallMs;
     this.#deadline = this.#clock.setTimer(() => {
-      // A late timer means that this node has stalled. Wait again, because a finished write may not be reported yet.
+      // If the timer fires late, this node itself was stalled. Restart the timer, because the write may have finished
+      // without its callback having run yet.
       if (this.#clock.now() - dueMs >= this.#stallMs / 5) this.#watch();
       else this.connection.close(CloseCode.stalled);
     }, this.#stallMs);

@@ -164,7 +164,7 @@ test("a peer that never reads is dropped after the stall limit, and never blocks
   }
   await settle();
   expect(heardByB.of("gossip")).toHaveLength(100);
-  // The queue holds 1 MiB of the 4 MB. The rest is dropped and counted.
+  // Only 1 MiB of the 4 MB fits into the queue. The other frames are dropped and counted.
   expect(a.counters.droppedFrames).toBeGreaterThan(700);
   await clock.advance(4_500);
   expect(a.peer(idOf(3))).toBeDefined();

@@ -1,10 +1,10 @@
 /**
- * Sends and receives gossip frames over unidirectional streams, with at most one open send stream per connection and
- * topic. A stream starts with the tag (on `/meshwork/1` only) and a frame that contains the topic. Each inbound
- * stream is read independently, so none blocks another.
+ * Sends and receives gossip frames over unidirectional streams. Each connection has at most one open send stream per
+ * gossip swarm (a "topic" in iroh-gossip). A stream starts with the tag (on `/meshwork/1` only) and a frame with the
+ * swarm's id. Each inbound stream is read independently, so none blocks another.
  *
- * Owner: the transport. Frames for a peer without a connection wait for the dial, and their number is bounded. Send streams are
- * removed when they end or with their connection.
+ * `Transport` owns this object. If a peer has no connection, a bounded number of frames wait for the dial. A send
+ * stream is removed when it ends or when its connection ends.
  */
 import { bytesToHex, DecodeError, decodeTopicHeader, hexToBytes, type Shares } from "@meshwork/protocol";
 import { withTimeout } from "../clock.js";
@@ -30,7 +30,7 @@ interface Waiting {
 
 export class GossipStreams {
   readonly #options: GossipStreamsOptions;
-  /** The send streams that still accept frames, by connection and topic. */
+  /** The send streams that still accept frames, by connection and gossip swarm. */
   readonly #sendStreams = new Map<PeerConnection, Map<string, GossipSendStream>>();
   /**
    * All send streams, including finished streams that are still sending their queue. A stream is removed when it ends.
@@ -109,7 +109,7 @@ export class GossipStreams {
     return stream;
   }
 
-  /** Stops using a stream. A later frame for its gossip topic opens a new stream. */
+  /** Stops using a stream. A later frame for the same gossip swarm opens a new stream. */
   #retire(stream: GossipSendStream): void {
     const streams = this.#sendStreams.get(stream.connection);
     if (streams?.get(stream.topic) === stream) streams.delete(stream.topic);
@@ -221,9 +221,7 @@ export class GossipStreams {
     }
   }
 
-  /**
-   * Returns the gossip topic that a stream's header names, or undefined if the peer may not take part in that topic.
-   */
+  /** Returns the id of the gossip swarm in a stream's header, or undefined if the peer may not join that swarm. */
   #topicOf(connection: PeerConnection, header: Uint8Array): Uint8Array | undefined {
     try {
       const topic = decodeTopicHeader(header);

@@ -1,9 +1,11 @@
 /**
  * Parses socket addresses and decides which sockets to bind.
  *
- * An endpoint uses only the address that was asked for, so that a firewall rule for that address separates it from others.
+ * An endpoint uses only the requested address. A firewall rule for that address is therefore enough to cut the endpoint
+ * off from other nodes.
  *
- * A container often has no IPv6, and some hosts have no IPv4. A family without any address cannot be bound, so it is left out of the plan.
+ * A container often has no IPv6, and some hosts have no IPv4. A family without any address cannot be bound, so it is
+ * left out of the plan.
  */
 import { networkInterfaces } from "node:os";
 import { MeshError, parseListenAddress, type SocketAddressParts } from "@meshwork/protocol";
@@ -63,7 +65,8 @@ function loopback(families: Families): BindPlan {
 /**
  * Adds a loopback address for each IP family that `sockets` lacks. The npm package always opens one socket of each
  * family, and would otherwise bind that socket to every interface. The added address is neither published nor dialled.
- * Nothing is added for a family in which the machine has no address, because nothing can reach that socket.
+ * If the machine has no address of a family, nothing is added for it, because that family's socket is unreachable
+ * anyway.
  */
 export function completed(sockets: readonly string[], families: Families): string[] {
   const { v4, v6 } = loopback(families);

@@ -8,7 +8,10 @@ import type { LinkEndpoint } from "../link/link.js";
 export type BindingName = "native" | "npm";
 
 export interface IrohEndpointOptions {
-  /** Ed25519 seed, 32 bytes. Never run two endpoints with the same key: peers pool addresses per key. */
+  /**
+   * The secret key, an Ed25519 seed of 32 bytes. Never run two endpoints with the same key. Peers would merge the
+   * addresses of both, and could send to the wrong endpoint.
+   */
   readonly secretKey: Uint8Array;
   readonly alpns: readonly string[];
   /**

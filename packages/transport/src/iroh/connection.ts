@@ -2,8 +2,8 @@
  * Wraps a QUIC connection of the npm package `@number0/iroh`. The connection and its streams stay in `retained` until
  * `closed()` resolves.
  *
- * Owner: the caller of `connect` or `accept`, which is the registry in a transport. Either end may close the
- * connection.
+ * The caller of `connect` or `accept` owns the connection. In a transport, the owner is `Registry`. Either end may
+ * close the connection.
  */
 
 import { bytesToHex } from "@meshwork/protocol";
@@ -151,7 +151,8 @@ export class IrohConnection implements LinkConnection {
 
   close(code: number, reason: string): void {
     checkClose(code, reason);
-    // A dial can succeed after its endpoint has closed.
+    // Do nothing if the connection is already closed. Also check the endpoint (`isCleared`), because a dial can succeed
+    // after its endpoint has closed.
     if (this.#isClosed || this.#local !== undefined || this.#objects.isCleared) return;
     this.#local = { code, reason };
     this.#native.close(BigInt(code), asciiToNative(reason));

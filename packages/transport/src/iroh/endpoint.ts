@@ -1,10 +1,12 @@
 /**
- * The endpoint on `@number0/iroh`.
+ * Implements `LinkEndpoint` with the npm package `@number0/iroh`.
  *
  * Three rules keep the binding from aborting the process or losing the endpoint:
  * - Never call `watch*`, `setLogLevel`, or the builder after `bind()`. They abort the process.
- * - Pass only values created in this file to native arguments. A wrong class instead of `EndpointAddr` causes a bus error, not an exception.
- * - Keep an `acceptNext()` pending as long as the endpoint lives, even on pure clients. Otherwise the endpoint is garbage-collected.
+ * - Pass only values created in this file to native arguments. A wrong class instead of `EndpointAddr` causes a bus
+ *   error, not an exception.
+ * - Keep an `acceptNext()` pending as long as the endpoint lives, even on pure clients. Otherwise the endpoint is
+ *   garbage-collected.
  */
 import { isMainThread } from "node:worker_threads";
 import { bytesToHex, hexToBytes, MeshError, setNewest } from "@meshwork/protocol";
@@ -221,8 +223,8 @@ class IrohEndpoint implements LinkEndpoint {
   }
 
   /**
-   * This is a separate function, because a suspended async function keeps the native objects that it has used from
-   * being garbage-collected.
+   * Closes the native endpoint. This is a separate function, so that `#shutDown` holds no native objects while
+   * it waits for their garbage collection. A suspended async function keeps the objects that it has used alive.
    */
   async #closeNative(): Promise<void> {
     const isClosed = this.#native.close();
@@ -256,10 +258,12 @@ const PENDING_CALLS_MS = 50;
 let isWatching = false;
 
 /**
- * Closes the endpoints of a worker thread when the thread ends by itself: by `process.exit`, by an error or because its work is done.
+ * Closes the endpoints of a worker thread when the thread ends by itself: by `process.exit`, by an error or because its
+ * work is done.
  *
- * The binding aborts the whole process if a thread ends while native calls are pending, and every open endpoint has some. So the thread waits
- * until they have ended. A thread that is stopped from outside with `worker.terminate()` runs no more code, and nothing can be done here.
+ * The binding aborts the whole process if a thread ends while native calls are pending. Every open endpoint has pending
+ * calls, so the thread waits for those calls to end. A thread that is stopped from outside with `worker.terminate()`
+ * runs no more code, so this function cannot protect it.
  */
 function closeWithWorker(): void {
   if (isMainThread || isWatching) return;

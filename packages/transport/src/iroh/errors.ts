@@ -59,7 +59,7 @@ function lastLine(text: string): string {
  * - "closed"
  * - "timed out"
  *
- * A reason may itself contain "(code 9)", so the last code counts.
+ * A reason may itself contain "(code 9)", so the parser uses the last code in the string.
  */
 export function parseCloseReason(text: string, local: { code: number; reason: string } | undefined): LinkCloseReason {
   if (local !== undefined) return { by: "local", ...local };

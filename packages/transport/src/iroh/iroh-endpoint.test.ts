@@ -63,7 +63,7 @@ function wildcardSockets(): string[] {
       const inode = /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/self/fd/${fd}`))?.[1];
       if (inode !== undefined) inodes.add(inode);
     } catch {
-      // The descriptor was closed meanwhile.
+      // Skip a descriptor that was closed after the directory was listed.
     }
   }
   const lines = ["udp", "udp6"].flatMap((file) =>
@@ -93,7 +93,8 @@ test("an endpoint dials only addresses of the families that were asked for", asy
     from.connect(to.id, addresses, ALPN, { timeoutMs: HANG_LIMIT_MS });
   await expect(dial(v4, v6)).rejects.toThrow();
   await expect(dial(v4, both, [both.boundAddresses()[1] as string])).rejects.toThrow();
-  // Once connected, iroh may move to ::1: the binding has a loopback socket of the other family.
+  // Check only that the dial succeeds. After connecting, iroh may switch the path to ::1, because the binding also
+  // opens an IPv6 loopback socket.
   await dial(v4, both);
 });
 
@@ -245,7 +246,7 @@ test("a stream is released when it ends", async () => {
     try {
       while ((await recv?.read(10)) != null);
     } catch {
-      // The stream was reset.
+      // Ignore the error, because the test resets some of the streams on purpose.
     }
   }
   expect(retainedSizes().streams).toBe(before);

@@ -1,9 +1,10 @@
 /**
  * Maps the wrappers of one endpoint to their native objects. The npm package closes an endpoint's sockets only when all
- * its native objects have been garbage-collected, but a program may keep a stream after its node has closed. So only
- * this map holds the native objects between calls, and `clear` releases all of them.
+ * its native objects have been garbage-collected. A program may keep a stream's wrapper after its node has closed, and
+ * that must not keep the sockets open. So only this map holds the native objects between calls, and `clear` releases
+ * all of them.
  *
- * Owner: the endpoint.
+ * Each endpoint owns one instance.
  */
 import { LinkError } from "../link/link.js";
 

@@ -1,8 +1,9 @@
 /**
  * The relays and the public addresses of an iroh endpoint.
  *
- * A relay makes the endpoint reachable for everybody who knows its id, even if it listens only on loopback. The endpoint therefore uses none
- * until its owner calls `setRelays`. `RelayMode.disabled()` cannot be undone, so an endpoint that may need relays later starts with an empty list.
+ * A relay makes the endpoint reachable for everybody who knows its id, even if the endpoint listens only on loopback.
+ * The endpoint therefore uses no relay until its owner calls `setRelays`. `RelayMode.disabled()` cannot be undone, so
+ * an endpoint that may need relays later starts with an empty list.
  */
 import type { LinkNetwork } from "../link/link.js";
 
@@ -78,7 +79,7 @@ export class IrohNetwork implements LinkNetwork {
   }
 }
 
-/** Makes `current` equal to `wanted`, one call for each difference. */
+/** Makes `current` equal to `wanted`, by calling `add` or `remove` for each difference. */
 async function change(current: Set<string>, wanted: ReadonlySet<string>, add: Call, remove: Call): Promise<void> {
   for (const one of [...current]) {
     if (wanted.has(one)) continue;

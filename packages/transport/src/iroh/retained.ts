@@ -5,8 +5,8 @@
  * - A collected connection closes.
  * - A collected send stream looks like a clean end to its reader.
  *
- * Owner: this module. An endpoint is removed when it is closed, and a connection when `closed()` resolves. A stream is
- * removed when it is finished, reset, stopped or read to its end, or when its connection ends.
+ * These sets are global to the module. An endpoint is removed when it is closed, and a connection when `closed()`
+ * resolves. A stream is removed when it is finished, reset, stopped or read to its end, or when its connection ends.
  */
 const endpoints = new Set<object>();
 const nativeEndpoints = new Set<object>();

@@ -45,7 +45,7 @@ export const refuse = (message: string): Promise<never> => Promise.reject(new Li
  * Buffers the bytes that have arrived on a stream for its single reader. Buffered bytes can still be read after the
  * stream has ended.
  *
- * Owner: the receiving half of a stream.
+ * The receiving half of each stream owns one instance.
  */
 export class ArrivedBytes {
   readonly #onTaken: (bytes: number) => void;

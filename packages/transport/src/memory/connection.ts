@@ -1,8 +1,9 @@
 /**
- * One end of a connection in memory. Everything sent to the other end passes through `carry`, in order, so a close arrives after
- * the data sent before it.
+ * One end of a connection in memory. Everything sent to the other end passes through `carry`, in order, so a close
+ * arrives after the data sent before it.
  *
- * Owner: the two endpoints. The connection ends by `close`, by a timeout after a kill, or when an endpoint closes.
+ * Each endpoint owns its end. The connection ends when `close` is called, when an endpoint closes, or after a timeout
+ * if an endpoint was killed.
  */
 import { Deferred } from "../clock.js";
 import {
@@ -17,7 +18,7 @@ import { AsyncQueue, checkClose } from "../link/link-rules.js";
 import { Turns } from "../streams/turns.js";
 import { type Carry, MemoryPipe } from "./stream.js";
 
-/** A size that fits any network path. */
+/** The maximum size of a datagram. This size fits any real network path. */
 const MAX_DATAGRAM_BYTES = 1200;
 const MAX_WAITING_DATAGRAMS = 1024;
 

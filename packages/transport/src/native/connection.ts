@@ -1,7 +1,7 @@
 /**
- * A connection of the native library.
+ * Wraps a QUIC connection of the native library. Either end may close the connection.
  *
- * Owner: the caller of `connect` or `accept`, which is the registry in a transport. Either end may close it.
+ * The caller of `connect` or `accept` owns the connection. In a transport, the owner is `Registry`.
  */
 import { bytesToHex, type Share } from "@meshwork/protocol";
 import { Deferred } from "../clock.js";

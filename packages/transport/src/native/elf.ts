@@ -6,11 +6,14 @@ const PT_INTERP = 3;
 const EI_CLASS = 4;
 const ELFCLASS32 = 1;
 const MAX_READ_BYTES = 4_096;
-/** These are the offsets of the fields, under their names in elf(5). Each table's count follows its entry size. */
+/**
+ * The offsets of the ELF header fields, under their names in elf(5). For each table, the field with the number of
+ * entries directly follows the field with the entry size.
+ */
 const ELF32 = { phoff: 28, shoff: 32, phentsize: 42, shentsize: 46, pOffset: 4, pFilesz: 16 };
 const ELF64 = { phoff: 32, shoff: 40, phentsize: 54, shentsize: 58, pOffset: 8, pFilesz: 32 };
 
-/** Returns the path of the program that starts this executable, or an empty string if it names none. */
+/** Returns the path of the executable's ELF interpreter (its dynamic loader), or an empty string if it has none. */
 export function interpreterOf(path: string): string {
   return withFile(path, (file) => {
     const { header, at, word } = headerOf(file);

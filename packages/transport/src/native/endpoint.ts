@@ -27,7 +27,7 @@ import { sharesEventLoop } from "./quick-messages.js";
 /** The maximum number of inbound connections that the library lets wait for a call of `accept`. */
 const MAX_PENDING_INBOUND = 256;
 const CLOSE_LIMIT_MS = 1_500;
-/** How long a dial may still succeed after its timeout, if somebody wants the late connection. */
+/** If the caller has passed `onLate`, a dial may still succeed for this long after its timeout. */
 const LATE_LIMIT_MS = 60_000;
 const IDLE_TIMEOUT_MS = 30_000;
 const KEEP_ALIVE_MS = 5_000;
@@ -111,7 +111,7 @@ function certificatesIn(pem: string): Uint8Array[] {
   try {
     if (texts.length > 0) return texts.map((text) => new X509Certificate(text).raw);
   } catch {
-    // The error is thrown below.
+    // Fall through to the MESH_E_BAD_OPTION below, which is clearer than the parser's error.
   }
   throw new MeshError("MESH_E_BAD_OPTION", "the relay's certificate is not in PEM format");
 }

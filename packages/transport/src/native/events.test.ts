@@ -6,7 +6,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-/** A library whose next wake-up brings these events. */
+/** Creates a fake native library that delivers these events on its next wake-up. */
 function libraryWith(events: readonly { kind: number; handle: number }[]) {
   let wake = () => {};
   class Library {

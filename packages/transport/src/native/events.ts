@@ -2,8 +2,8 @@
  * Dispatches the events of the native library to their receivers. Each time that the library wakes this thread, it
  * writes any number of events into one buffer.
  *
- * Owner: `endpoint.ts`, which has one instance per JavaScript thread. A receiver is removed when its endpoint,
- * connection or stream ends. Until then, the map of receivers keeps these objects from being garbage-collected.
+ * `endpoint.ts` owns one instance per JavaScript thread. A receiver is removed when its endpoint, connection or stream
+ * ends. Until then, the map of receivers keeps these objects from being garbage-collected.
  */
 
 import { performance } from "node:perf_hooks";
@@ -129,7 +129,8 @@ export class NativeEvents {
         throwLater(error);
       }
     }
-    // The dial was cancelled, or the endpoint was closed, just before this event.
+    // Close a new connection that has no receiver. Its dial was cancelled, or its endpoint was closed, just before this
+    // event.
     else if (kind === Kind.connected || kind === Kind.incoming) this.native.closeConnection(aux, 0, "shutdown");
     else if (kind === Kind.connectionClosed) this.native.releaseConnection(handle);
   }
@@ -145,9 +146,9 @@ export function numberOf(payload: Uint8Array): number {
 }
 
 /**
- * The minimum number of transferred bytes between two forced minor garbage collections. They must run before V8 starts
- * a full collection, which it does after 8 MB of new buffers. Each received byte is copied up to twice, so the value is
- * far below 8 MB.
+ * The minimum number of transferred bytes between two forced minor garbage collections. A minor collection must run
+ * before V8 starts a full collection, which happens after 8 MB of new buffers. Each received byte is copied up to
+ * twice, so the value is far below 8 MB.
  */
 const LEAST_STEP_BYTES = 2 * 2 ** 20;
 const HEAP_PER_STEP = 32;
@@ -159,11 +160,11 @@ const FAST_MS = 1_000;
 
 /**
  * Triggers minor garbage collections to free the buffers of data that has passed through the node. V8 counts the memory
- * of buffers as if it belonged to old objects, so it marks the whole heap after every 8 MB, or after about a tenth of a
- * larger heap. During a fast transfer, that takes a third of the processor time. Nearly all of these buffers are young,
- * and a minor collection takes only a twentieth as long.
+ * of buffers as if it belonged to old objects. It therefore runs a full collection after every 8 MB of buffers, or
+ * after about a tenth of the heap's size if that is more. During a fast transfer, that takes a third of the processor
+ * time. Nearly all of these buffers are young, and a minor collection takes only a twentieth as long.
  *
- * Owner: NativeEvents, one per JavaScript thread.
+ * `NativeEvents` owns this object, so there is one per JavaScript thread.
  */
 export class YoungGarbage {
   #bytes = 0;

@@ -2,8 +2,8 @@
 import { interpreterOf } from "./elf.js";
 
 /**
- * Returns the C library of this process. The ELF interpreter of its executable normally tells. Node's diagnostic
- * report is only the second choice, because it is slow, and it crashes some programs that embed Node.
+ * Returns the C library of this process. The path of the executable's ELF interpreter normally identifies the library.
+ * Node's diagnostic report is only the second choice, because it is slow, and it crashes some programs that embed Node.
  */
 export function libcOf(executable: string): "gnu" | "musl" {
   const interpreter = readInterpreter(executable);
@@ -15,7 +15,8 @@ function readInterpreter(executable: string): string {
   try {
     return interpreterOf(executable);
   } catch {
-    // Node's permission model can forbid reading the executable, and an upgrade can delete it.
+    // Return "", so that the caller falls back to the loaded libraries. Reading the executable fails if Node's
+    // permission model forbids it, or if an upgrade has deleted the file.
     return "";
   }
 }
@@ -29,7 +30,8 @@ function loadedLibraries(): readonly string[] {
     report.excludeNetwork = true;
     return (report.getReport() as { sharedObjects?: string[] }).sharedObjects ?? [];
   } catch {
-    // Other runtimes may lack the report, or ask for a permission to create it.
+    // Other runtimes may lack the report, or require a permission to create it. With an empty list, the caller assumes
+    // glibc.
     return [];
   } finally {
     report.excludeNetwork = excludeNetwork;

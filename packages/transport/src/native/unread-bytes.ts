@@ -1,10 +1,10 @@
 /**
- * Counts the unread bytes on the streams that a peer has opened. They need a limit, because the library reads each
- * stream ahead automatically, and a peer can open two thousand streams.
+ * Counts the unread bytes on the streams that a peer has opened. These bytes need a limit, because the library reads
+ * each stream ahead automatically, and a peer can open two thousand streams.
  *
- * Owner: a connection. Bounds: the pools `unread` and `unreadWindows`. If `unread` is exhausted, the peer's newest
- * streams are aborted. If `unreadWindows` is exhausted, a further unread stream holds back the connection's other
- * streams.
+ * Each connection owns one instance, which charges its memory to the pools `unread` and `unreadWindows`. If `unread` is
+ * exhausted, the peer's newest streams are aborted. If `unreadWindows` is exhausted, a further unread stream holds back
+ * the connection's other streams.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 

@@ -68,7 +68,7 @@ function tagged(...parts: readonly Uint8Array[]): Uint8Array {
   return Buffer.concat([Uint8Array.of(StreamTag.probe), ...parts]);
 }
 
-/** The bytes that come back, or the code of the reset. */
+/** Resolves with the peer's answer, or with the error code if the peer resets the stream. */
 async function outcome(stream: LinkBiStream): Promise<Uint8Array | number | undefined> {
   try {
     return (await stream.recv.read(65_536)) ?? new Uint8Array(0);
@@ -160,7 +160,7 @@ test("a thousand streams full of empty frames: none is kept, and the connection 
     try {
       await sendRaw(stuffed, false);
     } catch {
-      // The victim has closed the connection.
+      // Stop sending, because the victim has closed the connection as expected.
       break;
     }
   }

@@ -21,7 +21,7 @@ afterEach(async () => {
   const closing = Promise.all(transports.splice(0).map((transport) => transport.close())).then(() => {
     closed = true;
   });
-  // Closing waits for timers of the manual clock.
+  // Keep advancing the manual clock, because `close` waits for its timers.
   while (!closed) {
     await clock.advance(100);
     await new Promise((resolve) => setImmediate(resolve));
@@ -179,7 +179,7 @@ describe.each(implementations())("probe streams on $name", (implementation) => {
     const outcomes = streams.map(({ recv }) =>
       recv.next().catch(({ streamCode }: { streamCode?: number }) => streamCode),
     );
-    // Answered questions free their streams for the next ones.
+    // Answer the pending probe requests, which frees their streams for new requests.
     for (const { recv, send } of held) {
       recv.stop(0);
       await send?.write(ANSWER);
@@ -286,7 +286,7 @@ describe.each(implementations(clock))("probe streams and time on $name", (implem
     // Unlike the method `lastHeardMs` above, the field `PeerInfo.lastHeardMs` counts only data from the peer's code,
     // and ignores QUIC acknowledgements.
     expect(b.peer(a.id)?.lastHeardMs).toBe(clock.now() - 2_000);
-    // Half a frame is a sign of life, too.
+    // Any byte from the peer counts as a sign of life, including gossip.
     a.sendGossip(b.id, new Uint8Array(32), Uint8Array.of(1), false);
     await eventually(() => b.lastHeardMs(a.id) === clock.now());
     a.disconnect(b.id, CloseCode.probeTimeout);

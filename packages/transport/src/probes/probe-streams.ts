@@ -7,9 +7,9 @@
  * Pings and open probe streams do not keep a connection from being idle. Opening a stream for the node's handler does
  * reset the idle timeout.
  *
- * Owner: the transport. Bounds: `maxProbeStreams` open inbound streams per connection, and `maxProbeFrames` frames of
- * at most MAX_PROBE_FRAME_BYTES per stream and direction. A stream is removed when both halves have ended, when its
- * connection ends, or after `probeStreamMs`.
+ * `Transport` owns this object. A connection may have at most `maxProbeStreams` open inbound probe streams. In each
+ * direction, a stream carries at most `maxProbeFrames` frames of up to MAX_PROBE_FRAME_BYTES. A stream is removed when
+ * both halves have ended, when its connection ends, or after `probeStreamMs`.
  */
 import { DecodeError, MAX_PROBE_FRAME_BYTES, type Share } from "@meshwork/protocol";
 import { type Clock, type TimerHandle, withTimeout } from "../clock.js";
@@ -130,7 +130,7 @@ export class ProbeStreams {
       await stream.send?.write(pong);
       await stream.send?.finish();
     } catch {
-      // The peer no longer waits for the answer.
+      // Ignore a failed write, which means that the peer no longer waits for the answer.
     } finally {
       end(stream, CloseCode.shutdown);
     }

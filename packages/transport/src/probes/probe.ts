@@ -4,7 +4,8 @@
  *
  * A probe sends one datagram; retries are up to the failure detector.
  *
- * Owner: the transport. A pending probe is removed when its pong arrives, on timeout, or when the peer is lost.
+ * `Transport` owns the `Prober`. A pending probe is removed when its pong arrives, on timeout, or when the peer is
+ * lost.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Clock, TimerHandle } from "../clock.js";
@@ -15,7 +16,10 @@ const PONG = 1;
 const PROBE_BYTES = 10;
 const NEIGHBOR_BIT = 0x80;
 
-/** Whether the frame is for the node's handler: a question about another peer or an obituary (`wire/probe.ts` of the protocol package). */
+/**
+ * Whether the node's handler must process this frame. That applies to indirect probes and obituaries (`wire/probe.ts`
+ * of the protocol package).
+ */
 export function isHandlerFrame(frame: Uint8Array): boolean {
   return frame[0] === StreamTag.probe && (frame[1] ?? PING) > PONG;
 }
@@ -53,8 +57,9 @@ export class Prober {
   /** The pending probes, by nonce. */
   readonly #probes = new Map<number, Probe>();
   /**
-   * The last unanswered `ping()` to each peer. The failure detector asks only when a peer was last heard, so such a
-   * ping needs neither a promise nor a timer. Timers for pings would double the wake-ups of an idle node.
+   * The last unanswered `ping()` to each peer. These pings need neither a promise nor a timer, because the failure
+   * detector reads only the time of a peer's last sign of life. Timers for pings would double the wake-ups of an idle
+   * node.
    */
   readonly #pings = new Map<string, { readonly nonce: number; readonly sentAtMs: number }>();
   #lastNonce = 0;
@@ -74,7 +79,8 @@ export class Prober {
 
   /** Creates a ping for the caller to send. Its pong arrives through `onPong`. */
   ping(peerId: string, asNeighbor: boolean): Uint8Array {
-    // A neighbour's nonce is negative, because the sign bit is the first bit on the wire.
+    // Negate the nonce to set `NEIGHBOR_BIT`. The nonce is encoded as a big-endian double, so its sign is the first bit
+    // on the wire.
     const nonce = asNeighbor ? -this.#nextNonce() : this.#nextNonce();
     if (this.#pings.has(peerId)) this.unanswered++;
     this.#pings.set(peerId, { nonce, sentAtMs: this.#clock.now() });

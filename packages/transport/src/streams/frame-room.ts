@@ -7,7 +7,7 @@
  * 2. All linked meshes together get at most half of the space, because they may have many slow nodes.
  * 3. If a frame takes longer than `frameMs` while other frames wait, it loses its space, and its stream is ended.
  *
- * Owner: the transport. A frame is removed when it is complete, or when its stream or connection ends.
+ * `Transport` owns this object. A frame is removed when it is complete, or when its stream or connection ends.
  */
 
 import { LINKED_MESH_SHARES } from "@meshwork/protocol";

@@ -1,10 +1,12 @@
 /**
- * Reads frames from a receive stream, in chunks of usually up to 64 KiB. It reads the next chunk only when all frames of the last one are
- * taken, so a slow consumer slows down its peer through QUIC's flow control.
+ * Reads frames from a receive stream, in chunks of usually up to 64 KiB. It reads the next chunk only when all frames
+ * of the previous chunk are consumed. A slow consumer therefore slows down its peer through QUIC's flow control.
  *
- * If the stream ends inside a frame, `next()` rejects. A sender that crashed or was garbage-collected looks like a clean end.
+ * If the stream ends inside a frame, `next()` rejects. A clean end does not prove that the sender was done, because a
+ * crashed or garbage-collected sender can also produce one.
  *
- * Owner: the code that opened or accepted the stream. The reader ends with the stream, on a failure, or by `stop`.
+ * The code that opened or accepted the stream owns the reader. The reader ends when the stream ends or fails, or when
+ * `stop` is called.
  */
 import { DecodeError, FrameDecoder, type Hold, LINKED_MESH_SHARES, type Share } from "@meshwork/protocol";
 import { LinkError, type LinkRecvStream } from "../link/link.js";
@@ -57,8 +59,8 @@ export class StreamReader implements FramedReader {
   /** Accounts for the memory of the last chunk, until its frames are consumed. */
   #chunk: Hold | undefined;
   /**
-   * Accounts for the memory of an unfinished frame, of a small waiting chunk, and of a long frame until the next frame
-   * is requested.
+   * Charges buffered bytes to the share. It covers an unfinished frame and a small waiting chunk. It also covers a
+   * completed long frame until the next frame is requested.
    */
   #unread: Hold | undefined;
   #bufferedBytes = 0;
@@ -121,8 +123,8 @@ export class StreamReader implements FramedReader {
       let chunk: Uint8Array | null = null;
       while (!this.#stopped) {
         for (let frame = this.#take(); frame !== undefined; frame = this.#take()) {
-          // Wait for CPU time before each frame, except the first frame of a new chunk. The chunk itself has just
-          // waited, and that frame's memory would be charged to nobody during a second wait.
+          // Wait for CPU time before each frame, except the first frame of a new chunk. The reader has just waited for
+          // that chunk. During a second wait, the frame's memory would not be charged to any share.
           const turn = chunk === null ? this.#options.share?.step() : undefined;
           chunk = null;
           if (turn !== undefined) await turn;
@@ -214,7 +216,8 @@ export class StreamReader implements FramedReader {
     const held = this.#decoder.bufferedBytes;
     const within = this.#options.budget?.add(held - this.#bufferedBytes) ?? true;
     this.#bufferedBytes = held;
-    // Only the first frame can have begun in earlier chunks.
+    // Among the decoded frames, charge only the first. Only that frame can have begun in an earlier chunk, and so be
+    // larger than this chunk.
     this.#countUnread(Math.max(this.#frames[0]?.length ?? 0, chunk.length > SMALL_READ_BYTES ? 0 : chunk.length));
     if (held === 0) this.#leaveTurn();
     if (!within) throw new DecodeError("the peer's unfinished frames exceed the buffer limit");
@@ -234,7 +237,7 @@ export class StreamReader implements FramedReader {
   /** Stops reading the stream. A pending `next()` resolves with `null`. */
   stop(code: number): void {
     if (this.#result !== undefined) {
-      // After a decoding failure the stream itself is still open.
+      // After a decoding failure, the reader has ended but the QUIC stream is still open, so stop that stream now.
       if (this.#result.error !== undefined) this.#recv.stop(code);
       return;
     }
@@ -256,8 +259,8 @@ export class StreamReader implements FramedReader {
  * A linked mesh may have many nodes. All nodes of linked meshes therefore use one sub-budget, which counts as a single
  * peer in the shared budget.
  *
- * Owner: the peer's connection; the transport owns the shared budget. Readers return their bytes when their stream
- * ends.
+ * Each `PeerConnection` owns its peer's budget, and `Transport` owns the shared budget. Readers return their bytes when
+ * their stream ends.
  */
 export class BufferBudget {
   readonly limitBytes: number;

@@ -6,8 +6,8 @@
  * A write takes at most 64 KiB, because it blocks the main thread for 35–65 ns per byte. Writes never overlap, because
  * the binding would reorder them.
  *
- * Owner: the code that opened or accepted the stream. The writer ends by `finish`, `reset`, a failed write, or with its
- * connection.
+ * The code that opened or accepted the stream owns the writer. The writer ends when `finish` or `reset` is called, when
+ * a write fails, or when the connection ends.
  */
 import { type Hold, isThenable, MeshError } from "@meshwork/protocol";
 import { Deferred } from "../clock.js";
@@ -42,8 +42,8 @@ export interface StreamWriterOptions {
   /** Bytes per write; at most, and by default, 64 KiB. With a smaller value, progress on a slow path becomes visible sooner. */
   readonly maxWriteBytes?: number;
   /**
-   * Sent before the first frame, if possible in the same write: the tag and the gossip topic header. Does not count as
-   * a frame.
+   * The bytes to send before the first frame, if possible in the same write. They hold the stream's tag and, for
+   * gossip, the header with the swarm's id. They do not count as a frame.
    */
   readonly prefix?: Uint8Array | undefined;
   /** Called when the QUIC stream has accepted frames. `bytes` includes the length prefixes. */
@@ -203,7 +203,7 @@ export class StreamWriter implements FramedWriter {
       doneBytes += LENGTH_BYTES + frame.length;
       doneFrames += 1;
     }
-    // One splice per write: removing the frames one by one would move a long queue each time.
+    // Remove all completed frames with one `splice`. Removing them one by one would shift a long queue for each frame.
     const done = this.#queue.splice(0, doneFrames);
     this.#writing = true;
     this.#writingBytes += at - framesFrom;

@@ -3,7 +3,8 @@
  * QUIC's flow control holds the remaining frames back, so that honest peers stay below `peerBufferBytes`. `room` is the
  * buffer space that all peers share.
  *
- * Owner: the peer's connection, or the code that runs the work. A turn ends when its frame, stream or work ends.
+ * An instance belongs to a peer's connection, or to other code that limits its concurrent work with it. A permit is
+ * released when the frame, stream or work that holds it ends.
  */
 import { Semaphore } from "@meshwork/protocol";
 import type { FrameRoom } from "./frame-room.js";

@@ -132,10 +132,11 @@ export function runLinkAcceptance(name: string, setup: () => LinkHarness): void 
       await expect(dial).rejects.toMatchObject({ code: "timeout" });
       const last = await a.connect(b.id, b.boundAddresses(), ALPN, { timeoutMs: HANG_LIMIT_MS });
       last.close(1, "last");
-      // The peer may have accepted the abandoned connection, too.
+      // Accept connections until the last one arrives, because the abandoned connection may have reached the peer too.
       for (let reason = ""; reason !== "last"; ) {
         const closed = await must(await b.accept()).closed;
-        // A close during the handshake cannot carry the application's code (RFC 9000, section 10.2.3).
+        // Also allow `lost`, because a close during the handshake cannot carry the application's code (RFC 9000,
+        // section 10.2.3).
         expect(`${closed.by}: ${closed.reason}`).toMatch(/^peer: |^lost: .*aborted by peer/);
         reason = closed.reason;
       }
@@ -306,7 +307,7 @@ export function runLinkAcceptance(name: string, setup: () => LinkHarness): void 
       const reading = inbound.readDatagram();
       const send = () => expect(out.sendDatagram(filled(200, 3))).toBe(true);
       send();
-      // Even on loopback, a busy machine may lose a datagram.
+      // Resend until the datagram arrives, because a busy machine may lose datagrams even on loopback.
       const again = setInterval(send, 100);
       const read = await reading.finally(() => clearInterval(again));
       expect(Buffer.compare(must(read), filled(200, 3))).toBe(0);
