@@ -1,6 +1,6 @@
 /**
- * The errors that a node sends to HTTP clients. Each has a stable code, an HTTP status, a description and a hint.
- * Errors of the node itself keep their code, and `STATUS_OF_NODE_CODE` has their status. docs/errors.md lists all
+ * The errors that a node sends to HTTP clients. Each has a stable code, an HTTP status, a description and a hint. A
+ * `MeshError` from the node keeps its own code, which `STATUS_OF_NODE_CODE` maps to a status. docs/errors.md lists all
  * errors.
  */
 import { MeshError } from "@meshwork/protocol";
@@ -157,5 +157,8 @@ export function answerOf(error: unknown): ErrorAnswer {
   };
 }
 
-/** A shared abort reason. Without it, each abort would build an error, and hundreds of clients can leave at once. */
+/**
+ * The abort reason for all clients that disconnect. One instance is shared, because hundreds of clients can disconnect
+ * at once and building an error for each would be slow.
+ */
 export const CLIENT_LEFT = new MeshError("MESH_E_CANCELLED", "the client has left");

@@ -1,4 +1,7 @@
-/** `GET /openapi.json`: the description from which clients can be generated. It is made from the routes, so it cannot miss one. */
+/**
+ * Implements `GET /openapi.json`, the API description from which client libraries can be generated. The document is
+ * built from the routes, so it always lists all of them.
+ */
 import { VERSION } from "@meshwork/node";
 import { CLIENT_ERRORS } from "./errors.js";
 import { answer, JSON_TYPE } from "./http/answer.js";

@@ -29,7 +29,7 @@ export function listenAddress(option: "http" | "mqtt", text: string): { readonly
   throw bad(`--${option} (MESH_${option.toUpperCase()}) is ${JSON.stringify(text)}: ${address.why}`);
 }
 
-/** Throws MESH_E_BAD_OPTION. */
+/** Returns the TLS files, or undefined if neither is given. Throws MESH_E_BAD_OPTION if only one is given. */
 export function tlsFiles(option: "http" | "mqtt", certificate?: string, key?: string): TlsFiles | undefined {
   if (certificate !== undefined && key !== undefined) return { certificate, key };
   if (certificate === key) return undefined;
@@ -39,7 +39,7 @@ export function tlsFiles(option: "http" | "mqtt", certificate?: string, key?: st
 /** Whether a local or remote IP address is a loopback address. */
 export const isLoopback = (ip: string): boolean => /^(::1$|(::ffff:)?127\.)/i.test(ip);
 
-/** Throws MESH_E_BAD_OPTION. */
+/** Parses the HTTP options. Returns undefined if `http` is not set. Throws MESH_E_BAD_OPTION. */
 export function httpAddress({
   http,
   httpHosts = [],

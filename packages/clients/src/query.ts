@@ -70,8 +70,9 @@ function timeOf(text: string, nowMs: number): number {
 const MEANT_PLUS = /(?<=^|\/)\+(?=$|[/\d])/g;
 
 /**
- * Parses a query string. Libraries encode a space as a plus, but people who type a plus mean a plus. In a key, a plus
- * between other characters is read as a space. Throws MESH_E_INVALID_INPUT for an ambiguous plus.
+ * Parses a query string. A `+` in the parameter `key` is ambiguous: libraries use it to encode a space, but people type
+ * it for a literal plus. It stays a plus where `MEANT_PLUS` matches, and is otherwise read as a space. Throws
+ * MESH_E_INVALID_INPUT if the key would then begin or end with a space.
  */
 export function parseQuery(text: string): URLSearchParams {
   if (!text.includes("+")) return new URLSearchParams(text);

@@ -369,7 +369,7 @@ test("the log says why a page got no WebSocket", async () => {
 
 test("a finished upload counts no longer while its connection stays open", async () => {
   expect((await ask("POST", "/topics/uploads", Buffer.alloc(1_000_000))).status).toBe(201);
-  // The server looks for unfinished requests ten times a second.
+  // Wait until the server has checked for unfinished requests, which it does ten times a second.
   await new Promise((resolve) => setTimeout(resolve, 300));
   expect(node.stats().sizes["pool.memory"]).toBeLessThan(500_000);
 });

@@ -3,12 +3,12 @@
  * `mesh client` changes the file, and the node reloads it, so a removed client loses access within a second.
  *
  * Format: `{ "version": 1, "clients": [{ "name", "token": <SHA-256 as hex>, "append": [], "read": [], "work": [],
- * "call": [], "mqtt": [], "origins": [] }] }` A client may also have `password`, `mqttPublish`, `mqttSubscribe` and
- * `mqttIds`.
+ * "call": [], "mqtt": [], "origins": [] }] }`
+ * A client may also have `password`, `mqttPublish`, `mqttSubscribe` and `mqttIds`.
  *
- * If a client expires, its `token` and `password` begin with `until:<Unix time in ms>:`. Earlier versions would ignore
- * a separate expiry field, and admit the client for ever. With the prefix, those versions refuse the client, and leave
- * both strings unchanged.
+ * If a client has an expiry time, its `token` and `password` begin with `until:<Unix time in ms>:`. Earlier versions
+ * would ignore a separate expiry field, and admit the client for ever. With the prefix, no digest matches in those
+ * versions, so they refuse the client. They also preserve the prefix when they rewrite the file.
  */
 import { hash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
@@ -21,7 +21,7 @@ export interface Client {
   readonly name: string;
   /** SHA-256 of the token, as hex. */
   readonly token: string;
-  /** The hash of a password for MQTT that the operator has chosen (`passwords.ts`). */
+  /** The hash of the client's MQTT password, if the operator has chosen one (`passwords.ts`). */
   readonly password?: string;
   /** From this Unix time on, the token and the password are refused. Undefined if they do not expire. */
   readonly expiresAtMs?: number;
@@ -31,19 +31,22 @@ export interface Client {
    */
   readonly append: readonly string[];
   readonly read: readonly string[];
-  /** The topics in whose groups the client may work. A worker gets events even without the right `read`. */
+  /**
+   * The topics for which the client may join a group as a worker. A worker receives events even without the `read`
+   * permission.
+   */
   readonly work: readonly string[];
   /** What the client may call: `broker/price` is one operation of a node type, and `broker` is all its operations. */
   readonly call: readonly string[];
   /** MQTT topic filters, such as `home/lamp/#`, within which the client may publish and subscribe. */
   readonly mqtt: readonly string[];
-  /** Like `mqtt`, but the client may only publish there. */
+  /** MQTT topic filters within which the client may publish. They do not permit subscribing. */
   readonly mqttPublish: readonly string[];
-  /** Like `mqtt`, but the client may only subscribe there. */
+  /** MQTT topic filters within which the client may subscribe. They do not permit publishing. */
   readonly mqttSubscribe: readonly string[];
   /** Patterns such as `shelly-*`. If there are any, the id of an MQTT client has to match one of them. */
   readonly mqttIds: readonly string[];
-  /** Web pages that may use the token, such as `https://shop.example`. */
+  /** The origins of the web pages that may use the token, such as `https://shop.example`. */
   readonly origins: readonly string[];
 }
 
@@ -72,7 +75,7 @@ const LOOK_MS = 1_000;
 const PREFIX = "mesh_";
 const TOKENS = new RegExp(`${PREFIX}[\\w-]{24,}`, "g");
 const UNTIL = /^until:(\d{1,15}):/;
-/** The node warns if a client that is in use expires within this time. */
+/** How long before a token expires the node starts to warn. It warns only about tokens that are in use. */
 const WARNING_MS = 7 * 86_400_000;
 
 /**
@@ -130,7 +133,7 @@ interface AddOptions {
 }
 
 /**
- * Adds a client and returns its token. With `renews`, a client that exists gets another token, and loses its earlier
+ * Adds a client and returns its token. With `renews`, an existing client gets a new token, and loses its earlier
  * password and expiry. Throws MESH_E_BAD_ARGUMENT.
  */
 export function addClient(
@@ -206,7 +209,8 @@ export class KnownClients {
   #lookedAtMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * `onBroken` is called if the file cannot be read, in which case the cached clients stay. `tell` warns of an expiry.
+   * `onBroken` is called if the file cannot be read, in which case the cached clients remain valid. `tell` is called
+   * with a warning when a token will expire soon.
    */
   constructor(dataDir: string, onBroken: (error: unknown) => void, tell: (text: string) => void = () => {}) {
     this.#tell = tell;

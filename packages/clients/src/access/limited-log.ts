@@ -1,8 +1,9 @@
 /**
- * Logs refused clients at a limited rate. A refused client retries at once, so the same message is logged only once a
- * minute. No message contains a token.
+ * Logs refused clients at a limited rate. Refused clients usually retry at once and would flood the log, so the same
+ * message is logged only once a minute. No message contains a token.
  *
- * Owner: an HTTP server or a hub. Bounds: `MAX_REMEMBERED` lines, and `linesPerSecond`.
+ * Each HTTP server or hub owns its log. The log remembers at most `MAX_REMEMBERED` lines, and writes at most
+ * `linesPerSecond` lines a second.
  */
 import { setNewest } from "@meshwork/protocol";
 import { withoutTokens } from "./clients-file.js";

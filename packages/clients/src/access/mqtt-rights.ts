@@ -1,7 +1,8 @@
 /**
- * What a client may do over MQTT: publish and subscribe below its filters, such as `home/lamp/#`. Filters and names have
- * levels with `/` between them. `+` stands for one level, and `#` at the end for any number of levels. `%c` stands for
- * the client id, so that many devices can share one user.
+ * Checks a client's MQTT permissions. A client may publish and subscribe within its permitted filters, such as
+ * `home/lamp/#`. Filters and topic names consist of levels, separated by `/`. `+` stands for one level, and `#` at the
+ * end for any number of levels. `%c` stands for the client id, so that many devices can share one login and still have
+ * separate topics.
  */
 import type { Client } from "./clients-file.js";
 
@@ -55,13 +56,14 @@ function filterOf(right: string, clientId: string): string | undefined {
 
 /** Whether each topic that matches `wanted` also matches `allowed`. */
 function covers(allowed: string | undefined, wanted: string): boolean {
-  // The right `#` also covers system topics such as `$SYS/clients`.
+  // The permission `#` also covers system topics such as `$SYS/clients`.
   if (allowed === undefined || allowed === "#") return allowed === "#";
-  // Fast path for the usual right, such as `home/#`. A client can bring ten thousand subscriptions at once.
+  // Fast path for the usual kind of permission, such as `home/#`. Speed matters, because one client can request ten
+  // thousand subscriptions at once.
   if (allowed.endsWith("/#") && !allowed.includes("+") && wanted.startsWith(allowed.slice(0, -1))) return true;
   const levels = wanted.split("/");
   const rights = allowed.split("/");
-  // In any other right, a leading wildcard does not match system topics such as `$SYS/clients`.
+  // Except in the permission `#`, a leading wildcard does not match system topics such as `$SYS/clients`.
   if (wanted.startsWith("$") && /^[+#]/.test(allowed)) return false;
   for (const [at, right] of rights.entries()) {
     if (right === "#") return true;

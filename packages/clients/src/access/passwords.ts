@@ -1,6 +1,7 @@
 /**
- * Passwords that an operator has chosen for MQTT devices. Unlike a token, such a password can be guessed, so the file
- * holds only a salted hash that is slow to compute: `scrypt:<salt>:<hash>`, both as hex.
+ * Hashes and checks the passwords that an operator has chosen for MQTT devices. Unlike a token, a chosen password can
+ * be guessed. `clients.json` therefore holds only a salted hash that is slow to compute, as `scrypt:<salt>:<hash>` with
+ * salt and hash in hex.
  */
 import { createHash, randomBytes, scrypt, scryptSync } from "node:crypto";
 import { promisify } from "node:util";
@@ -21,10 +22,11 @@ export function hashPassword(password: string): string {
 }
 
 /**
- * Checks passwords without blocking the node. One check runs at a time, because the disk needs the same threads. Once
- * a user's password is known, further logins need no slow check.
+ * Checks passwords without blocking the node. Only one check runs at a time, because scrypt shares Node's thread pool
+ * with disk I/O. After a user's first correct login, a cached digest replaces the slow check.
  *
- * Owner: the logins of a hub. Bounds: the pool `passwordChecks`, and `MAX_KNOWN` passwords.
+ * The login code of a hub owns this object. The pool `passwordChecks` limits the waiting checks, and at most
+ * `MAX_KNOWN` digests are cached.
  */
 export class PasswordChecks {
   /** Maps each stored scrypt hash to a SHA-256 digest of the correct password, so that later logins can skip scrypt. */
@@ -43,8 +45,9 @@ export class PasswordChecks {
   }
 
   /**
-   * Returns a promise if `isRight` cannot answer yet. `share` belongs to the address that logs in. Throws
-   * MESH_E_OVERLOADED if too many checks wait.
+   * Queues the slow check, and returns a promise that resolves once `isRight` can answer. Returns undefined if no slow
+   * check is needed. `share` belongs to the IP address that logs in. Throws MESH_E_OVERLOADED if too many checks are
+   * waiting.
    */
   check({ password: stored }: WithPassword, password: Uint8Array, share: Share): Promise<void> | undefined {
     if (stored === undefined || this.#right.has(stored)) return undefined;

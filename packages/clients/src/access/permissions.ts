@@ -13,7 +13,10 @@ import {
 import { ClientError } from "../errors.js";
 import type { Client, KnownClients } from "./clients-file.js";
 
-/** Whether a pattern matches the name. A trailing `*` does not match a slash, so it never reaches into other meshes. */
+/**
+ * Whether a pattern matches the name. A trailing `*` does not match a slash, so `*` does not cover another mesh's topic
+ * such as `lima/orders`.
+ */
 const isMeant = (patterns: readonly string[], name: string): boolean =>
   patterns.some((pattern) => {
     if (!pattern.endsWith("*")) return pattern === name;
@@ -28,8 +31,9 @@ const nameIn = (node: MeshNode, topic: string, mesh: string | undefined): string
   mesh === undefined || mesh === node.mesh ? topic : `${mesh}/${topic}`;
 
 /**
- * Whether the topic is a companion topic whose owning topic the patterns do not match. For example, `sales.*` matches
- * `sales.fraud.failed`, but not its owner `sales`. Returns false if a pattern is the companion topic's exact name.
+ * Returns true if `topic` is a companion topic and no pattern matches the topic to which it belongs. For example,
+ * `sales.*` matches `sales.fraud.failed`, but not its owner `sales`. Returns false if a pattern is the companion
+ * topic's exact name.
  */
 function lacksOwner(node: MeshNode, patterns: readonly string[], topic: string, mesh: string | undefined): boolean {
   if (ownerOfTopic(topic, () => true) === undefined || patterns.includes(nameIn(node, topic, mesh))) return false;
@@ -40,10 +44,11 @@ function lacksOwner(node: MeshNode, patterns: readonly string[], topic: string, 
 }
 
 /**
- * Throws MESH_E_FORBIDDEN unless the client has this right to the topic. `mesh` is the mesh named in the request. A
- * pattern covers a companion topic only if the client also has the right to the owning topic. Names such as
- * `orders.payment.failed` are exempt, because they can be ordinary topics. A stream of such a topic must call
- * `checkOfEvents`.
+ * Throws MESH_E_FORBIDDEN unless the client has this right to the topic. `mesh` is the mesh named in the request.
+ *
+ * A wildcard covers a companion topic only if the client also has the right to the owning topic. That rule is not
+ * applied here to names such as `orders.payment.failed`, which can be dead-letter topics or ordinary topics. For these
+ * names, the caller must check each event with `checkOfEvents`.
  */
 export function checkTopic(
   node: MeshNode,
@@ -62,7 +67,10 @@ export function checkTopic(
 
 export type EventCheck = (headers: Readonly<Record<string, string>>) => void;
 
-/** Returns a check that throws for each failed event that the client may not see, or undefined if it may see all. */
+/**
+ * Returns a function that takes an event's headers, and throws if it is a failed event that the client may not see.
+ * Returns undefined if the client may see all events of the topic.
+ */
 export function checkOfEvents(
   node: MeshNode,
   client: Client,
@@ -98,7 +106,10 @@ export function mayStill(
   }
 }
 
-/** The right to call a type includes calls to its nodes by name or id. Throws MESH_E_FORBIDDEN. */
+/**
+ * Throws MESH_E_FORBIDDEN unless the client may make this call. A client that may call a node type may also address a
+ * node of that type by name or id.
+ */
 export function checkCall(
   node: Pick<MeshNode, "mesh" | "directory">,
   client: Client,

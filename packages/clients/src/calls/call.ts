@@ -46,7 +46,10 @@ export const callRoute = (node: MeshNode): Route => ({
   },
 });
 
-/** Tells a node from a type: a node's name has dots, a node's id has 64 hex digits, and anything else is a type. */
+/**
+ * Parses the target of a call. A string with dots is a node's name, 64 hex digits are a node's id, and anything else is
+ * a node type.
+ */
 const targetOf = (target: string, mesh: string | undefined): Target =>
   target.includes(".") || /^[0-9a-f]{64}$/.test(target)
     ? target

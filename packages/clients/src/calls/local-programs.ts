@@ -1,8 +1,9 @@
 /**
- * `--serve price=http://127.0.0.1:5000/price`: a program beside the node answers the calls of all nodes. Only the operator sets the address, and redirections are
- * not followed.
+ * Forwards calls from other nodes to local HTTP servers, as configured with `--serve
+ * price=http://127.0.0.1:5000/price`. Only the operator sets the address, and redirects are not followed.
  *
- * Owner: `serveClients`, which ends it with `close`. Bound: the node's own limit for running handlers, and `MAX_SOCKETS` for each program.
+ * `serveClients` owns this object and closes it. The node's limit on running handlers also limits these calls, and each
+ * local server gets at most `MAX_SOCKETS` connections.
  */
 import { Agent, request as httpRequest, type IncomingMessage } from "node:http";
 import { Agent as TlsAgent, request as tlsRequest } from "node:https";
@@ -14,8 +15,9 @@ import { readBody } from "../http/body.js";
 
 const MAX_SOCKETS = 64;
 /**
- * The node closes an idle connection after this time, before the web server does. Web servers close idle connections
- * without notice after as little as 2 s. A call that fails for that reason cannot be retried, because it may have run.
+ * The node closes an idle connection after this time, before the web server does. Some web servers close idle
+ * connections after only 2 s, and a call that is sent at that moment fails. The node could not retry that call, because
+ * the server may already have run it.
  */
 const IDLE_MS = 500;
 const MAX_SHOWN_CHARS = 500;
@@ -56,7 +58,8 @@ export class LocalPrograms {
     if (status >= 200 && status < 300) return reply;
     const summary = `the program for ${operation} says ${status}`;
     const why = `${summary} ${reply.toString().trim().slice(0, MAX_SHOWN_CHARS)}`.trim();
-    // Guests get only the summary in the two errors below, because a web server's error page can name files and users.
+    // Guests get only the summary in the two errors below, because a web server's error page can reveal file names and
+    // user names.
     const told = incoming.from.guest === undefined ? why : summary;
     if (status === 429 || status === 503) throw new MeshError("MESH_E_OVERLOADED", told);
     if (status >= 400 && status < 500) throw new MeshError("MESH_E_REFUSED", told);

@@ -86,7 +86,7 @@ test("programs of a group share the events, each of which has one line", async (
   const whole = { topic: "shared", key: "berlin", headers: { source: "till" }, writer: node.id, n: 1, attempt: 1 };
   expect(tea).toMatchObject({ ...whole, from: node.name, bytes: 3 });
   await node.append("shared", "sugar");
-  // A program gets its next event when it has finished the one before.
+  // A program gets its next event only when it has finished the previous event.
   expect(await finish("shared/groups/fraud", first)).toBe(204);
   expect(await programs[0]!.next()).toMatchObject({ text: "sugar" });
 });
@@ -117,7 +117,7 @@ test("what a program has not finished goes to others when its stream ends, and s
   second.leave();
   await expect.poll(() => node.stats().sizes?.httpGroupEvents ?? 0).toBe(0);
   expect(await finish("left/groups/fraud", event)).toBe(204);
-  // Confirm again, as a client does that has missed the response.
+  // Confirm again, as a client would after losing the response.
   expect(await finish("left/groups/fraud", event)).toBe(204);
   await node.append("left", "milk");
   expect(await (await Program.start("left?group=fraud")).next()).toMatchObject({ text: "milk" });
@@ -211,7 +211,7 @@ test("the notes of groups and named readers are not among the topics that * stan
     headers: { authorization: `Bearer ${token}` },
   });
   expect(table.status).toBe(403);
-  // The exact name grants the right, because a user may have an ordinary topic of this name.
+  // A permission for the exact name does allow appending, because a user may have an ordinary topic with this name.
   allowClient(dataDir, "test", { append: ["mesh.groups.orders"] });
   await expect.poll(async () => (await note()).status).toBe(201);
 });

@@ -2,7 +2,8 @@
  * Lets HTTP clients work in groups. `GET /topics/{topic}?group=fraud` streams jobs to a program, and the program
  * reports each result with `PUT /topics/{topic}/groups/{group}`.
  *
- * Owner: `serveClients`. Bounds: the pools `httpGroups` and `httpPrograms`.
+ * `serveClients` owns this object. The pool `httpGroups` limits the number of groups, and `httpPrograms` limits the
+ * number of connected workers.
  */
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
@@ -25,7 +26,7 @@ const MAX_PARALLEL = 100;
 const RETRIES = 10;
 const MAX_RETRIES = 1_000;
 const MIN_LIMIT_MS = 100;
-/** The upper limit of `limit`, which is the longest delay of a Node.js timer. */
+/** The maximum value of the query parameter `limit`. A Node.js timer cannot wait longer. */
 const MAX_LIMIT_MS = 2 ** 31 - 1;
 const MAX_ERROR_CHARS = 1_000;
 
@@ -73,7 +74,10 @@ export class ClientGroups {
     };
   }
 
-  /** Throws MESH_E_INVALID_INPUT or MESH_E_FORBIDDEN. */
+  /**
+   * Returns the topic and group that the request names, after checking the client's right to work there. Throws
+   * MESH_E_INVALID_INPUT or MESH_E_FORBIDDEN.
+   */
   #groupIn({ client, params, query }: Exchange, given: string) {
     const { node } = this.#options;
     const [topic, mesh, group] = [params.topic!, textIn(query, "mesh"), given.trim().toLowerCase()];
@@ -82,7 +86,10 @@ export class ClientGroups {
     return { topic, mesh, group, name: `${eventsOf(node).topic(topic, mesh).key} ${group}` };
   }
 
-  /** Throws MESH_E_OVERLOADED. */
+  /**
+   * Charges the client for one worker, and for the group if the client has not joined it before. Throws
+   * MESH_E_OVERLOADED.
+   */
   #begin(client: string, name: string, share: Share): void {
     const own = this.#begun.get(client) ?? new Set();
     share.hold("httpPrograms");
@@ -142,7 +149,8 @@ export class ClientGroups {
       // The event counts as done, even if the group has passed it to another program by now.
       const isHeard = held?.hasLeader() === true;
       held?.end({});
-      // Without a group leader, the result would exist only in memory. So respond only when a keeper has the result.
+      // If no connected worker has passed the result to the group's leader, the result exists only in this node's
+      // memory. In that case, send it to the leader separately, and respond only when it has arrived.
       if (!isHeard)
         await this.#late.done(
           name,

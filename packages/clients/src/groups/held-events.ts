@@ -1,8 +1,9 @@
 /**
- * The events that groups have delivered to this node's HTTP clients, and whose results are still missing.
+ * Tracks the group events that this node's HTTP clients are still processing. An event is removed when its result
+ * arrives.
  *
- * Owner: ClientGroups. Bounds: the memory of each client, and `parallel` events per stream. An event is removed when
- * its result arrives.
+ * `ClientGroups` owns this collection. Each stream holds at most `parallel` events, which count against its client's
+ * memory limit.
  */
 import type { GroupResult } from "@meshwork/protocol";
 
@@ -11,9 +12,12 @@ export interface HeldEvent {
   readonly client: string;
   readonly bytes: number;
   readonly attempt: number;
-  /** Whether the event's result would reach a keeper now. */
+  /** Whether the worker is connected to the group's leader, so that a result can be delivered now. */
   readonly hasLeader: () => boolean;
-  /** Reports the result, or undefined if the program has ended without a result. Only the first call counts. */
+  /**
+   * Reports the event's result. Pass undefined if the program has disconnected without a result. Calls after the first
+   * are ignored.
+   */
   readonly end: (result: Omit<GroupResult, "id"> | undefined) => void;
 }
 

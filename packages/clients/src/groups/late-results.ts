@@ -1,9 +1,10 @@
 /**
  * Reports events that a program has finished after its stream ended. The results go to the keeper that leads the group,
- * even if this node has restarted in between.
+ * even if this node has restarted in between. Each group has one message in flight, and the next message carries all
+ * results that arrived meanwhile.
  *
- * Owner: ClientGroups. Bound: the waiting HTTP requests. Each group has one message in flight, and the next message
- * carries all results that arrived meanwhile.
+ * `ClientGroups` owns this object. Each queued result belongs to a waiting HTTP request, so the limits on requests also
+ * bound the queue.
  */
 import { type Events, recordKey } from "@meshwork/events";
 import { groupsTopicOf, MeshError, type Share, WORK_LIMITS } from "@meshwork/protocol";

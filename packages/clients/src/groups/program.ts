@@ -3,10 +3,10 @@
  * open. An event stays assigned to the program until the program reports a result, the time limit passes, or the stream
  * ends.
  *
- * A program that misses a time limit receives no further events, because it may hang. Its stream ends when it has
- * answered its remaining events, so that a program that was only slow reconnects.
+ * A program that misses a time limit receives no further events, because it may hang. The node ends the stream once the
+ * program has answered its remaining events. If the program was only slow, it then reconnects and gets events again.
  *
- * Owner: the stream. Bound: `parallel` events.
+ * A `Program` lives as long as its stream, and holds at most `parallel` events.
  */
 
 import type { Groups, Joining, Topic } from "@meshwork/events";
@@ -35,7 +35,7 @@ export interface ProgramOptions {
   /** The client's name. */
   readonly client: string;
   readonly limitMs: number | undefined;
-  /** The stream ends at the first event for which this throws. */
+  /** Throws if the client may not see an event. The program then gets no further events, and its stream ends. */
   readonly check?: EventCheck | undefined;
 }
 
@@ -68,7 +68,7 @@ export class Program {
         try {
           topic.checkReadable();
         } catch {
-          // End the stream. The program learns the reason when it reconnects.
+          // This node may no longer read the topic, so end the stream. The program gets the error when it reconnects.
           stream.end();
         }
       },

@@ -6,14 +6,20 @@ import type { Duplex } from "node:stream";
 import type { Hold, Share } from "@meshwork/protocol";
 import { answerOf, ClientError } from "../errors.js";
 
-/** Headers of every response. They stop caches from storing protected data, and browsers from treating it as HTML. */
+/**
+ * Headers of every response. They stop caches from storing protected data, and stop browsers from treating that data as
+ * HTML.
+ */
 export const COMMON_HEADERS = { "cache-control": "no-store", "x-content-type-options": "nosniff" } as const;
 export const JSON_TYPE = "application/json";
-/** `mediaTypeOf` does not try to parse a larger body as JSON. */
+/** The size of the largest body that `mediaTypeOf` tries to parse as JSON. */
 const MAX_JSON_BYTES = 256 * 1024;
 /** An unread response of up to this size is not counted, because the connection's fixed memory charge covers it. */
 const SHORT_ANSWER_BYTES = 1024;
-/** After a refusal, the node discards the rest of the upload for this long, or until the client is silent. */
+/**
+ * After refusing a request, the node reads and discards the remaining body for at most this long. It stops earlier if
+ * the client sends nothing for `UPLOAD_SILENCE_MS`.
+ */
 const UPLOAD_MS = 60_000;
 const UPLOAD_SILENCE_MS = 5_000;
 
@@ -24,14 +30,15 @@ export function answer(
   headers: Readonly<Record<string, string>> = { "content-type": JSON_TYPE },
 ): void {
   const length = { "content-length": String(Buffer.byteLength(body)) };
-  // Omit Content-Length for 204, which forbids it, and for 304, where it would mean the length of the cached value.
+  // Omit Content-Length for two statuses. With 204 the header is forbidden, and with 304 it would mean the length of
+  // the cached value.
   response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...(status !== 204 && status !== 304 && length) });
   response.end(body);
 }
 
 /**
- * Returns a function that counts the unread bytes of a response. Call that function after each write. If the client's
- * memory is used up, its connection with the most unread bytes is closed.
+ * Returns a function that charges the client for the response bytes that it has not read yet. Call that function after
+ * each write. If the client exceeds its memory limit, its connection with the most unread bytes is closed.
  */
 export function unreadOf(response: ServerResponse, share: Share): () => void {
   let unread: Hold | undefined;
@@ -54,8 +61,8 @@ export function unreadOf(response: ServerResponse, share: Share): () => void {
 }
 
 /**
- * Sends an error response. If a response has already begun, this destroys the connection, because the client would take
- * a clean end for the end of the events.
+ * Sends an error response. If a response has already begun, this function destroys the connection instead. After a
+ * clean end, the client would wrongly assume that it had received all events.
  */
 export function answerError(response: ServerResponse, error: unknown, onUpload: () => void): void {
   if (response.headersSent || response.destroyed || response.req.socket.destroyed) {
@@ -73,12 +80,12 @@ export function answerError(response: ServerResponse, error: unknown, onUpload: 
 }
 
 /**
- * Ends a refusal only after the client has finished its upload. Many libraries send their whole body before they read
- * the response. If the connection closed earlier, they would report a broken pipe instead of the refusal, and retry for
- * ever (RFC 9112, 9.6).
+ * Ends an error response only after the client has finished its upload. Many libraries send their whole body before
+ * they read the response. If the connection closed earlier, they would report a broken pipe instead of the refusal, and
+ * retry for ever (RFC 9112, 9.6).
  *
- * `onUpload` is called for each chunk. It must not pause the request, which would then hold a chunk that no share
- * counts.
+ * `onUpload` is called for each chunk, and must not pause the request. A paused request would keep a chunk in memory
+ * that is not charged to any client.
  */
 function endAfterUpload(response: ServerResponse, onUpload: () => void): void {
   const end = () => response.end();

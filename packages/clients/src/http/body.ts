@@ -9,11 +9,17 @@ import type { Hold, Share } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
 const MAX_BODY_BYTES = 8 * 1024 * 1024;
-/** A chunk takes about this much memory besides its bytes. A client can send each byte as a chunk. */
+/**
+ * The approximate memory overhead of one body chunk. The overhead matters, because a client can send each byte as a
+ * separate chunk.
+ */
 const CHUNK_OBJECT_BYTES = 300;
 /** A body up to this size counts as short: reading it takes less time than parsing the request's headers. */
 const SHORT_BODY_BYTES = 4 * 1024;
-/** The most that Node buffers of an unread body. It reads until it has 16 KiB, and the last read can add 64 KiB. */
+/**
+ * The maximum number of bytes that Node buffers for an unread body. Node reads until it has 16 KiB, and the last read
+ * can add 64 KiB.
+ */
 const BODY_AHEAD_BYTES = 80 * 1024;
 /** The approximate memory of one zlib decompressor. */
 const GUNZIP_BYTES = 256 * 1024;

@@ -1,4 +1,7 @@
-/** The certificate of the server. Its files are read again when they have changed, because certificates are renewed every few weeks. Owner: the server. */
+/**
+ * Loads a server's TLS certificate and key. The files are read again when they change, because certificates are renewed
+ * every few weeks. Each server owns its `Certificate`.
+ */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, type Server } from "node:tls";
@@ -17,14 +20,14 @@ export class Certificate {
   #stamp: string;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `option` is the flag that error messages name, such as `--http`. */
+  /** `option` is the flag to mention in error messages, such as `--http`. */
   constructor(files: TlsFiles, option: string) {
     this.#files = files;
     this.#option = option;
     this.#stamp = this.#now();
   }
 
-  /** Throws MESH_E_BAD_OPTION. */
+  /** Reads the certificate and the key. Throws MESH_E_BAD_OPTION if they are unreadable or do not belong together. */
   read(): { readonly cert: Buffer; readonly key: Buffer } {
     const { certificate, key } = this.#files;
     const about = <T>(files: string, work: () => T): T => {
@@ -44,7 +47,8 @@ export class Certificate {
     const leaf = about(ofCertificate, () => new X509Certificate(pair.cert));
     const secret = about(ofKey, () => createPrivateKey(pair.key));
     about(`${ofCertificate} and ${ofKey}`, () => {
-      // Check the key explicitly, because OpenSSL notices a wrong key only if it has the certificate's algorithm.
+      // Check the key explicitly. OpenSSL does not notice a wrong key of a different algorithm, such as an EC key with
+      // an RSA certificate.
       if (!leaf.checkPrivateKey(secret)) throw new Error("the key belongs to another certificate");
       createSecureContext(pair);
     });
@@ -59,7 +63,8 @@ export class Certificate {
         server.setSecureContext(this.read());
         this.#stamp = stamp;
       } catch (error) {
-        // A renewal may have replaced only one of the two files so far.
+        // Keep the old certificate, and try again at the next check. A renewal may have replaced only one of the two
+        // files so far.
         onFailed(error);
       }
     }, LOOK_MS).unref();

@@ -2,8 +2,8 @@
  * Tracks the connections of the HTTP server, and charges each connection to a share. A connection runs one request at a
  * time. Its socket is paused while its client waits for CPU time.
  *
- * Owner: the server. Bound: the pool `httpConnections`. Connections without a token are closed to make room for new
- * connections.
+ * `ClientServer` owns this object. The pool `httpConnections` limits the authenticated connections. Unauthenticated
+ * connections are closed to make room for new connections.
  */
 
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -13,23 +13,24 @@ import { addressUser, clientUser, type Hold, POOLS, type Share, type Shares } fr
 import { bytesAhead } from "./body.js";
 import { answerAfterHalfClose } from "./half-close.js";
 
-/** This many connections may be open without having shown a token. */
+/** The maximum number of open connections that have not sent a valid token yet. */
 export const MAX_STRANGERS = 2_048;
 /** The objects of a request and its answer take about this much memory. */
 const REQUEST_BYTES = 7 * 1024;
 /**
- * Incomplete request headers of up to this size are not charged to the client. Their size is estimated from the bytes
- * read, which include the TLS overhead of the previous body. This allowance is large enough for that overhead.
+ * Incomplete request headers of up to this size are not charged to the client. The node can only estimate their size
+ * from the socket's byte counter, which also includes the TLS overhead of the previous request's body. This allowance
+ * keeps that overhead from being charged as headers.
  */
 const USUAL_HEAD_BYTES = 16 * 1024;
-/** A connection is paused while more than this many of its requests wait. */
+/** The number of queued requests above which a connection is paused. */
 const FEW_WAITING = 16;
 /** Node reads up to this much from a socket at once. */
 const READ_BYTES = 64 * 1024;
 const MAX_JOINED = 1_024;
 /**
- * Above this number of headers, the parsing time is estimated from the bytes. It cannot be measured, because Node
- * parses headers before our code runs.
+ * If a request has more headers than this, its client is charged for the CPU time of parsing them. That time is
+ * estimated from their size, because Node parses headers before our code can start a timer.
  */
 const USUAL_HEADERS = 100;
 const HEAD_BYTES_PER_MS = 64 * 1024;
@@ -44,8 +45,8 @@ export class Connection {
   /** The TCP socket. With TLS, `request.socket` is a different object. */
   readonly socket: Socket;
   /**
-   * The share that pays for the connection. It belongs to the remote address at first, and then to the client whose
-   * token was shown last.
+   * The share to which the connection is charged. At first it is the share of the remote IP address. After
+   * authentication, it is the share of the client that sent the latest token.
    */
   share: Share;
   /** The long-lived share of the remote IP address. */
@@ -54,7 +55,10 @@ export class Connection {
   readonly waiting = new Set<() => void>();
   /** Whether no waiting request has made progress since the last periodic check. */
   isStalled = false;
-  /** Whether Node holds requests of this connection that did not fit into its share. */
+  /**
+   * Whether the connection was closed because its queued requests exceeded the client's limits. Node still holds those
+   * requests in memory.
+   */
   hasOverflowed = false;
   /** Accounts for the memory of the next request's incomplete headers. */
   unfinished: Hold;
@@ -125,7 +129,7 @@ export class Connections {
     });
   }
 
-  /** Returns undefined if the connection has closed. */
+  /** Returns the socket's connection, or undefined if the connection has closed. */
   of(socket: Socket): Connection | undefined {
     const known = this.#bySocket.get(socket);
     if (known !== undefined) return known.socket.destroyed ? undefined : known;
@@ -138,8 +142,8 @@ export class Connections {
   }
 
   /**
-   * Returns a promise if handling this socket's close has to wait, because its client has closed many connections at
-   * once.
+   * Throttles a client that closes many connections at once. If this returns a promise, await it before handling the
+   * socket's close.
    */
   stepOfEnd(socket: Socket): Promise<void> | undefined {
     const connection = this.of(socket);
@@ -214,8 +218,8 @@ export class Connections {
   }
 
   /**
-   * Joins the body chunks from one socket read, and charges the CPU time for parsing them. A client can send each byte
-   * as a chunk, and Node would keep two objects for each.
+   * Joins the body chunks from one socket read, and charges the CPU time for parsing them. Joining saves memory: a
+   * client can send each byte as a chunk, and Node keeps two objects per chunk.
    */
   joinChunks(connection: Connection, request: IncomingMessage, response: ServerResponse): void {
     // Mark the body as being read. Otherwise Node would parse and discard an unread body without calling `push`.
@@ -292,7 +296,10 @@ export class Connections {
     return paused !== undefined;
   }
 
-  /** Counts incomplete headers, and resumes stalled connections. Call this a few times a second. */
+  /**
+   * Charges clients for the memory of incomplete headers, and resumes stalled connections. Call this a few times a
+   * second.
+   */
   look(): void {
     for (const [, connections] of this.#byUser) {
       for (const connection of connections) {
@@ -316,9 +323,9 @@ const endsOf = ({ share }: Connection, shares: Shares): Share =>
   shares.open({ name: `the ends of ${share.user.name}` });
 
 /**
- * Spreads the `close` listeners of sockets over several turns of the event loop. The listeners abort each request and
- * each call, and a client can close hundreds of connections at once. Closing frees memory, so it is not queued behind
- * the client's other work.
+ * Spreads the `close` listeners of sockets over several turns of the event loop. These listeners abort requests and
+ * calls, and would block the node if a client closed hundreds of connections at once. They do not wait behind the
+ * client's other work, because closing frees memory.
  */
 function closeInTurn(socket: Socket, connection: Connection, shares: Shares): void {
   const emit: (name: string, ...values: unknown[]) => boolean = socket.emit.bind(socket);
@@ -332,8 +339,9 @@ function closeInTurn(socket: Socket, connection: Connection, shares: Shares): vo
 }
 
 /**
- * Releases the memory reserved for a request on a closed connection. If a route handler is still running there, the
- * release waits for it, because Node.js keeps all of the connection's requests in memory until then.
+ * Releases the memory reserved for a request on a closed connection. If a route handler is still running on that
+ * connection, the release waits until the handler returns. Until then, Node.js keeps all of the connection's requests
+ * in memory.
  */
 function dropAfterRoute({ route }: Connection, hold: Hold | undefined): void {
   const release = () => hold?.release();

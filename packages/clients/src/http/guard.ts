@@ -1,7 +1,8 @@
 /**
- * Checks of where a request comes from. Any web page can send requests to loopback addresses, so these need protection, too:
- * - The Host header must name this server, against DNS rebinding.
- * - Web pages of other origins need a client that allows them.
+ * Checks where a request comes from. Even a server on loopback needs these checks, because any web page can make a
+ * browser send requests there:
+ * - The Host header must name this server, which prevents DNS rebinding.
+ * - If a web page of another origin sends the request, that origin must be in the client's `origins`.
  */
 import type { IncomingMessage } from "node:http";
 import { hostsOf, isLoopbackHost } from "@meshwork/node/parts";
@@ -21,7 +22,7 @@ export class Guard {
     }
   }
 
-  /** Throws MESH_E_BAD_HOST. */
+  /** Throws MESH_E_BAD_HOST unless the Host header names loopback or a configured host. */
   checkHost({ headers }: IncomingMessage): void {
     const host = headers.host?.toLowerCase() ?? "";
     const bare = host.replace(/:\d{1,5}$/, "");
@@ -55,7 +56,9 @@ export class Guard {
   }
 }
 
-/** Whether the origin is this server itself. Some libraries send the address that they call as their origin. */
+/**
+ * Whether the origin is this server itself. Some HTTP libraries put the server's own address into the Origin header.
+ */
 function isOwnOrigin(origin: string, host = ""): boolean {
   return origin.replace(/^https?:\/\//, "") === host.toLowerCase();
 }

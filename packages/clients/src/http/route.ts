@@ -11,9 +11,14 @@ export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly client: Client;
-  /** The client's share for this request. It closes when the answer has left, or when the connection ends. */
+  /**
+   * The client's share for this request. The share closes when the response has been sent, or when the connection ends.
+   */
   readonly share: Share;
-  /** Returns a share that closes when the route has returned, for work that goes on after its client has left. */
+  /**
+   * Returns a share that stays open until the route handler returns. Use it for work that continues after the client
+   * has disconnected.
+   */
   readonly untilDone: () => Share;
   /**
    * A route that writes its response in parts calls this after each part, so that unread bytes are charged to the
@@ -24,8 +29,8 @@ export interface Exchange {
   readonly params: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
   /**
-   * Reads the request's body. Check the client's rights first. The body counts against the client until the route has
-   * returned.
+   * Reads the request's body. Check the client's rights first. The body's memory is charged to the client until the
+   * route handler returns.
    */
   readonly body: (maxBytes?: number) => Promise<Buffer>;
 }

@@ -2,7 +2,7 @@
  * The HTTP server for clients. It applies limits, authenticates the client, and then runs a route. It uses node:http
  * directly, to keep the overhead per request low.
  *
- * Owner: `serveClients`, which ends it with `close`.
+ * `serveClients` owns the server and closes it.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
@@ -36,8 +36,8 @@ const MAX_LOGGED_CHARS = 400;
 const NOT_LOGGED: ReadonlySet<string> = new Set(["MESH_E_NO_SUCH_KEY", "MESH_E_CHANGED", "MESH_E_CANCELLED"]);
 const MAX_BUCKETS = 1_024;
 /**
- * How long an idle connection stays open. The time exceeds the pauses of most programs, because a request fails if its
- * connection is just closing.
+ * How long an idle connection stays open. A request fails if it is sent just as the server closes the connection. The
+ * time is therefore longer than most programs pause between requests.
  */
 const KEEP_ALIVE_MS = 75_000;
 const HEADERS_MS = 30_000;
@@ -204,8 +204,8 @@ export class ClientServer {
       if (isInternal(error) && !response.destroyed) this.#options.onInternal(error);
       if (!response.headersSent && !response.destroyed) this.#logRefusal(request, error);
       answerError(response, error, () => this.#connections.pace(connection));
-      // Do not wait for the rest of the upload if the headers are large, because no share counts a refused request's
-      // memory.
+      // If the headers are large, free them now instead of waiting for the upload to finish. A refused request's memory
+      // is not charged to any client, so nothing else limits it.
       if (!request.complete && memoryOf(request) > LARGE_HEAD_BYTES) {
         response.end();
         discardHeaders(request);
@@ -266,7 +266,8 @@ export class ClientServer {
       // Log the reason, because browsers do not tell a page why its WebSocket was refused.
       this.#logRefusal(request, error);
       answerSocket(socket, error);
-      // Node neither reads this socket nor limits its time any more, so nothing else would close it.
+      // Close the socket explicitly. After an upgrade request, Node no longer reads the socket or applies timeouts to
+      // it.
       socket.destroySoon();
     }
   }
@@ -282,12 +283,15 @@ export class ClientServer {
     this.#log.add(`HTTP client ${name} at ${socket.remoteAddress}: ${method} ${asked}: ${status} ${body.code}: ${why}`);
   }
 
-  /** Returns a stand-in with the origins of all clients, for checks before the client is known. */
+  /**
+   * Returns a placeholder client that allows the origins of all clients. It is used for origin checks before
+   * authentication.
+   */
   #anyClient(): Pick<Client, "name" | "origins"> {
     return { name: "this node", origins: this.#options.clients.origins };
   }
 
-  /** Returns the client whose token the request has, also if that token has expired. */
+  /** Returns the client that owns the request's token, even if that token has expired. */
   #holderOf({ headers, method }: IncomingMessage, queryText: string): Client | undefined {
     // The token may be in the query, because a browser's `EventSource` cannot send headers.
     const inQuery = method === "GET" || method === "HEAD" ? new URLSearchParams(queryText).get("access_token") : null;
@@ -295,7 +299,7 @@ export class ClientServer {
     return token ? this.#options.clients.withToken(token) : undefined;
   }
 
-  /** Throws MESH_E_UNAUTHORIZED or MESH_E_RATE_LIMITED. */
+  /** Returns the authenticated client. Without a valid token, throws MESH_E_UNAUTHORIZED or MESH_E_RATE_LIMITED. */
   #clientOf(request: IncomingMessage, queryText: string): Client {
     const client = this.#holderOf(request, queryText);
     if (client !== undefined && this.#options.clients.isValid(client)) return client;
@@ -323,8 +327,8 @@ export class ClientServer {
       this.#server.close(() => resolve());
     });
     this.#server.closeIdleConnections();
-    // Wait until the fully received changes are answered. An append that waits for copies cannot block this, because
-    // that wait ends when the node closes its topics.
+    // Wait for the responses to all write requests that have arrived completely. An append with `copies` cannot hang
+    // here, because it stops waiting for keepers when the node closes its topics.
     await Promise.all([...this.#changing].flatMap(([{ complete }, handled]) => (complete ? [handled] : [])));
     this.#server.closeIdleConnections();
     // `destroyAll` also ends WebSockets, which `closeAllConnections` would leave open.

@@ -1,15 +1,19 @@
-/** The headers If-Match and If-None-Match (RFC 9110, section 13). */
+/** Evaluates the headers If-Match and If-None-Match (RFC 9110, section 13). */
 import type { IncomingHttpHeaders } from "node:http";
 import { ClientError } from "../errors.js";
 
 const TAG = /(W\/)?"[^"]*"|\*/g;
 
-/** `tag` is undefined if the key has no value. Throws MESH_E_CHANGED. */
+/**
+ * Throws MESH_E_CHANGED if the request's If-Match header does not match the key's current ETag, `tag`. `tag` is
+ * undefined if the key has no value.
+ */
 export function checkIfMatch({ "if-match": given }: IncomingHttpHeaders, key: string, tag: string | undefined): void {
   if (given === undefined) return;
   const tags: readonly string[] = given.match(TAG) ?? [];
   if (tag !== undefined && (tags.includes("*") || tags.includes(tag))) return;
-  // Explain a weak ETag, which a client gets when a proxy compresses the response.
+  // If the client has sent the weak form of the ETag (`W/…`), say so in the error. Proxies add that prefix when they
+  // compress a response.
   throw changed(tags.includes(`W/${tag}`) ? `${key} has not, but If-Match takes no weak tag; leave out W/` : key, tag);
 }
 

@@ -2,8 +2,8 @@
  * Caches the tables that HTTP clients have opened. A table is charged to the client that opened it. If a client reaches
  * its limit, its own least recently used table is closed, never another client's table.
  *
- * Owner: ClientTables, which ends it with `close`. Bounds: the pools `httpTables` and `stored`. A table that nobody has
- * used for `IDLE_MS` is closed.
+ * `ClientTables` owns this cache and closes it. The pools `httpTables` and `stored` limit the number of tables and
+ * their memory. A table is also closed after `IDLE_MS` without use.
  */
 import type { Events } from "@meshwork/events";
 import type { TopicTable } from "@meshwork/node";
@@ -61,8 +61,8 @@ export class OpenTables {
     } catch (error) {
       open.users--;
       if (open.isOpening) throw error;
-      // Close the failed table, so that it is opened afresh. By then a keeper may be reachable, or the table may be
-      // smaller.
+      // Close the failed table, so that the next attempt opens it again. That attempt may succeed if a keeper has
+      // become reachable or the table has shrunk.
       await this.#close(open);
       const isOwn = open.share.user.name === user.name;
       if ((error as MeshError).code !== "MESH_E_OVERLOADED" || (isOwn && !this.#closeOldestOf(user))) throw error;

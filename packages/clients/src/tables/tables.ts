@@ -1,7 +1,7 @@
 /**
  * Implements `/tables/{topic}` and `/tables/{topic}/{key}`, which read and change the newest value of each key.
  *
- * Owner: `serveClients`, which ends it with `close`. Bounds: see `OpenTables`.
+ * `serveClients` owns this object and closes it. `OpenTables` limits the number and size of the open tables.
  */
 
 import type { ServerResponse } from "node:http";
@@ -39,7 +39,8 @@ export class ClientTables {
   readonly #node: MeshNode;
   readonly #open: OpenTables;
   /**
-   * The latest conditional change of each key. Such changes run one at a time, or two of them could see the same value.
+   * The most recently queued conditional write (If-Match or If-None-Match) of each key. These writes run one at a time,
+   * because two concurrent writes could both pass their check against the same old value.
    */
   readonly #changing = new Map<string, Promise<unknown>>();
 
@@ -129,7 +130,7 @@ export class ClientTables {
     run: (exchange) => this.#with(exchange, "append", (table) => this.#change(exchange, table, undefined)),
   };
 
-  /** `text` is the value as JSON. Undefined deletes the key. */
+  /** Sets the key to the JSON value `text`, or deletes the key if `text` is undefined. */
   async #change(exchange: Exchange, table: TopicTable, text: string | undefined): Promise<void> {
     const { request, response, params, query } = exchange;
     const { headers } = request;
@@ -144,8 +145,8 @@ export class ClientTables {
     await topic.claim(share);
     let hasCopies = true;
     const apply = async (whenStored?: () => void) => {
-      // If the change will wait for copies, release its room in the disk queue at once, so that the wait does not block
-      // the client's other events.
+      // Wait for room in the disk queue. With `copies`, release that room at once, so that waiting for keepers does not
+      // block the client's other writes.
       const queued = await share.queue("diskQueue", CHANGE_BYTES + (text?.length ?? 0));
       if (options.copies > 0) queued.release();
       await share.turn();
@@ -169,8 +170,8 @@ export class ClientTables {
   }
 
   /**
-   * Runs the changes of a key one at a time. Each change waits until the previous change is stored, but not for its
-   * copies.
+   * Runs the changes of a key one at a time. Each change waits until the previous change is stored locally, but not
+   * until keepers have confirmed it.
    */
   async #inTurn(name: string, work: (whenStored: () => void) => Promise<void>): Promise<void> {
     const before = this.#changing.get(name);
@@ -199,7 +200,7 @@ export class ClientTables {
   async #with(exchange: Exchange, right: "read" | "append", work: (table: TopicTable) => Promise<void>): Promise<void> {
     const { params, query, response, share } = exchange;
     this.#checkRight(exchange, right);
-    // A change is stored even if its client has left.
+    // A write uses a share that outlives the connection, so that it is stored even if the client disconnects.
     const waiting = right === "read" ? share : exchange.untilDone();
     await this.#open.use(waiting, params.topic!, textIn(query, "mesh"), async (table) => {
       await share.turn();
@@ -266,7 +267,7 @@ function tagOf(table: TopicTable, key: string): string | undefined {
   return id && `"${id}"`;
 }
 
-/** Throws MESH_E_INVALID_INPUT. */
+/** Returns the body as JSON text. Throws MESH_E_INVALID_INPUT if it is not valid JSON. */
 function jsonIn(body: Buffer): string {
   const text = textOf(body);
   if (isJson(text)) return text.trim();

@@ -24,8 +24,8 @@ const LINES = /^(application|text)\/(x-)?(nd-?json|jsonl|json-?lines)$/;
 const PORTION = 1_000;
 const PORTION_BYTES = 1024 * 1024;
 /**
- * Limits the bytes of keys and headers that one request stores. They are repeated for each line, so a small request
- * could otherwise fill a disk.
+ * Limits the bytes of keys and headers that one request stores. Each line of the body is stored with its own copy of
+ * the key and headers, so a small request could otherwise fill a disk.
  */
 const MAX_STORED_BYTES = 128 * 1024 * 1024;
 /** An event that waits for the disk takes about this much memory besides its bytes. */
@@ -68,14 +68,16 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       stored = event;
       onDisk();
     };
-    // If a request has several lines or an Idempotency-Key, its events go to keepers only after they are on this disk.
-    // Otherwise a keeper could have an event that the error response reports as not stored.
+    // If a request has several lines or an Idempotency-Key, its events go to keepers only after they are on this node's
+    // disk. Otherwise the local write could fail, and the response would report an event as not stored although a
+    // keeper has it.
     const hooks = { onStored, staysUntilStored: name !== undefined || line !== undefined };
     return new Promise<[EventName, number]>((resolve, reject) => {
       const done = (error: unknown, incarnation: string, n: number) => {
         if (stored === undefined) onDisk();
         if (error === undefined) resolve([{ incarnation, n }, copies]);
-        // Too few keepers have confirmed the event in time. It is stored locally, and will reach them later.
+        // Too few keepers have confirmed the event in time. Report it as stored with 0 copies, because it is on this
+        // node's disk and will reach the keepers later.
         else if (stored !== undefined) resolve([stored, 0]);
         else {
           series.error ??= error;
@@ -86,7 +88,9 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     });
   };
 
-  /** Stores the lines that earlier requests with the same Idempotency-Key have not stored. */
+  /**
+   * Stores the request's lines. Skips lines that an earlier request with the same Idempotency-Key has already stored.
+   */
   const appendRest = async (wanted: Wanted, lines: readonly Uint8Array[], progress: Progress, areLines: boolean) => {
     const { key, name, account, memory } = wanted;
     const series = { error: undefined };

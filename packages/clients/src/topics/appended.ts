@@ -1,7 +1,8 @@
 /**
  * Counts the events that each client has appended to each topic since the node started. The console shows these counts.
  *
- * Owner: `serveClients`. Bound: `MAX_PAIRS` pairs of client and topic; the least recently used pair is evicted first.
+ * `serveClients` owns this object. It holds at most `MAX_PAIRS` pairs of client and topic, and evicts the least
+ * recently used pair first.
  */
 import { setNewest, type TopicClientFigures } from "@meshwork/protocol";
 

@@ -11,7 +11,10 @@ const PART_BYTES = 64 * 1024;
 /** A line takes about this much memory besides its bytes. */
 const LINE_OBJECT_BYTES = 120;
 
-/** Leaves out empty lines, as at the end of a file. Throws MESH_E_INVALID_INPUT, or an error for a limit. */
+/**
+ * Returns the body's non-empty lines. Throws MESH_E_INVALID_INPUT for invalid text, and also throws if the lines exceed
+ * a limit.
+ */
 export async function linesOf(body: Buffer, share: Share): Promise<Buffer[]> {
   const text = new TextLines("name its charset in the Content-Type");
   const memory = share.count("memory");

@@ -27,8 +27,8 @@ export type Place = "none" | "mark" | "position";
 type Shown = "topic" | "key" | "headers" | "from" | "n" | "id" | "time" | "missed" | "body" | "text";
 
 /**
- * Encodes an event as JSON. It joins strings, because `JSON.stringify` of the whole event would take half the time of a
- * read. A body that is not UTF-8 also gets the field `base64`, because `text` would lose bytes.
+ * Encodes an event as JSON. The JSON is concatenated by hand, because `JSON.stringify` of whole events would take half
+ * of a read's total time. A body that is not UTF-8 also gets the field `base64`, because `text` would lose bytes.
  */
 export function lineOf(
   event: Pick<TopicEvent, Shown> & Partial<Pick<TopicEvent, "position" | "mark">>,

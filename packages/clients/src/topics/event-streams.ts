@@ -1,9 +1,9 @@
 /**
- * The open event streams of HTTP clients. One timer sends heartbeats on all streams, and ends a stream whose client has
- * stopped reading or has lost its right to read.
+ * The open event streams of HTTP clients. One timer sends heartbeats on all streams. The same timer ends a stream if
+ * its client has stopped reading or has lost its right to read.
  *
- * Owner: the routes of topics. Bound: the pool `httpStreams`. Each stream holds at most its connection's buffer plus
- * one portion of events.
+ * `serveClients` owns this collection, and the pool `httpStreams` limits its size. Each stream holds at most its
+ * connection's buffer plus the events of one write.
  */
 
 import { once } from "node:events";
@@ -129,17 +129,17 @@ export class EventStreams {
     return this.#streams.size;
   }
 
-  /** Throws MESH_E_OVERLOADED or MESH_E_CLOSED. */
+  /** Opens and registers a stream. Throws MESH_E_OVERLOADED or MESH_E_CLOSED. */
   open(info: StreamInfo, exchange: StreamExchange, format: Format): EventStream {
     const { response, share } = exchange;
-    // While the node closes, a browser gets an empty stream: it reconnects after a clean end, but gives up after an
-    // error.
+    // Refuse new streams while the node closes. A browser's live stream is accepted and ended at once instead, because
+    // `EventSource` reconnects after a clean end but gives up after an error.
     if (this.#isDraining && !(format === "sse" && info.kind === "live"))
       throw new MeshError("MESH_E_CLOSED", "the node is closing");
     if (info.kind !== "export") cancelAtHalfClose(response);
     share.hold("httpStreams");
-    // End the reader's earlier stream. Its connection may be dead unnoticed, and it would share events with the new
-    // stream.
+    // End the named reader's earlier stream, whose connection may have died unnoticed. Otherwise two streams would
+    // deliver events for the same reader.
     if (info.reader !== undefined)
       for (const stream of this.#streams)
         if (stream.info.reader === info.reader && stream.info.topic === info.topic) stream.end();

@@ -1,7 +1,8 @@
 /**
  * Computes the first `id` of a stream of server-sent events. A browser reconnects with its original URL and the last
- * `id` that it has received. A URL with `?last=0` or `?since=1m` means a later point by then, so the browser would miss
- * events. Such a stream therefore begins with an `id` that fixes its starting point.
+ * `id` that it has received. Without an `id`, a relative start such as `?last=0` or `?since=1m` would be evaluated
+ * again, and the browser would miss events. A stream with a relative start therefore begins with an `id` that records
+ * the absolute starting point.
  */
 
 import { positionToText } from "@meshwork/log";

@@ -7,8 +7,8 @@ import type { Exchange } from "../http/route.js";
 const MAX_STRUCTURE_CHARS = 10_000;
 
 /**
- * Resolves with the body as text if it is no JSON object. Throws MESH_E_INVALID_INPUT, also if the event belongs to
- * another topic.
+ * Resolves with the parsed event, or with the body's text if the body is not a JSON object. Throws MESH_E_INVALID_INPUT
+ * if the event is malformed or belongs to another topic.
  */
 export async function givenEvent(exchange: Exchange): Promise<Readonly<Record<string, unknown>> | string> {
   const { topic } = exchange.params;

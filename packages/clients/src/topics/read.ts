@@ -97,7 +97,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const mesh = textIn(query, "mesh");
     checkTopic(node, client, "read", topic, mesh);
     const handle = topics.topic(topic, mesh);
-    // Check now, because a live stream sends its HTTP status before it reads.
+    // Check the read permission now. A live stream sends status 200 before it starts reading, and could not report a
+    // refusal afterwards.
     handle.checkReadable();
     const name = textIn(query, "reader");
     const reader = name === undefined ? undefined : readerOf(exchange, name);
@@ -121,7 +122,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         ? await admitted(text ?? "", gate, share, exchange.untilDone().count("overhead"), badAfter)
         : await begin(exchange, reader);
     if (reader !== undefined) exchange.untilDone().hold("overhead", memoryOf(position));
-    // Yield first: decoding a long position can take a whole time slice, and the read copies that position next.
+    // Yield to other clients between two slow steps. Decoding a long position can take a whole time slice, and the read
+    // then copies that position.
     if (text) await share.turn();
     const info = {
       kind: live ? ("live" as const) : ("export" as const),
@@ -140,8 +142,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     };
     const options = { mesh, live, looks: !live, key, timeoutMs };
     const beginning = { ...(firstId === undefined && given), ...since };
-    // A live stream sends its headers at once, because programs wait for them. An export delays them, so that an error
-    // can still set the status.
+    // A live stream sends its headers at once, because programs wait for them. A read that is not live delays its
+    // headers, so that an early error can still set the HTTP status.
     if (live) stream.begin();
     if (firstId !== undefined) await stream.write(`id: ${firstId}\n\n`);
     await sendEvents(stream, {

@@ -6,14 +6,17 @@ import { groupsTopicOf, isGroupName, isOperationName, type MeshError, type Share
 
 const DIGEST_CHARS = 12;
 const STEM_CHARS = 19;
-/** A confirmation waits this long for a keeper, so that the program can go on at another node at once. */
+/**
+ * How long a confirmation waits for a keeper to store the cursor. Once a keeper has the cursor, the program can resume
+ * at any other node.
+ */
 const COPY_MS = 1_000;
 /** After a wait for a keeper has timed out, confirmations skip that wait during this period. */
 const WITHOUT_COPIES_MS = 30_000;
 
 /**
- * Returns the reader's name in the mesh. It contains the client's name, which the operator has chosen, so a client
- * cannot move the readers of others.
+ * Returns the name under which the mesh stores the reader's cursor. It includes the client's name, which only the
+ * operator can choose. A client therefore cannot move another client's cursor.
  */
 function meshNameOf({ client, name }: Pick<CursorName, "client" | "name">): string {
   const plain = name === client ? name : `${client}--${name}`;
@@ -24,7 +27,10 @@ function meshNameOf({ client, name }: Pick<CursorName, "client" | "name">): stri
 
 export interface ReaderRecord {
   readonly store: Pick<RecordStore, "save" | "remove" | "finish">;
-  /** The underlying store. The reader's next load reuses it, so that it can go on writing incremental records. */
+  /**
+   * The underlying store. It is reused when the cursor is loaded again, so that the reader can go on writing
+   * incremental records.
+   */
   readonly inner: RecordStore;
   /** The events that the reader has confirmed. Undefined if the mesh does not know the reader. */
   readonly done: Position | undefined;
@@ -33,7 +39,7 @@ export interface ReaderRecord {
   readonly isCurrent: boolean;
 }
 
-/** Resolves with undefined if the topic cannot have readers in the mesh. */
+/** Loads a reader's cursor from the mesh. Resolves with undefined if the mesh cannot store cursors for this topic. */
 export type LoadRecord = (
   name: CursorName,
   timeoutMs: number,

@@ -1,8 +1,8 @@
 /**
- * One named reader of an HTTP client. Its cursor is in files of this node, and in a record of the mesh. The files let
- * the program go on while no keeper answers, and the record lets it go on at another node.
+ * One named reader of an HTTP client. Its cursor is stored twice: in local files, and as a record at the keepers. The
+ * files let the program go on while no keeper answers, and the record lets it go on at another node.
  *
- * Owner: Readers. Bound: one position.
+ * `Readers` owns each `Reader`, which holds a single position.
  */
 import { Cursor, type CursorFiles, type Epoch, type RecordStore } from "@meshwork/events";
 import { memoryOf, Position } from "@meshwork/log";
@@ -33,7 +33,7 @@ export class Reader {
   readonly share: Share;
   /** Counts the cursor's position against the reader's client. */
   readonly memory: Hold;
-  /** False until the reader has confirmed something, and after it was forgotten. */
+  /** True once the reader has confirmed a position. Deleting the reader's cursor resets it to false. */
   hasPosition: boolean;
   /** Counts the requests that use the reader now. */
   users = 0;
@@ -66,12 +66,14 @@ export class Reader {
     this.cursor = new Cursor({ save, remove: () => files.remove() }, position);
   }
 
-  /** Whether an earlier version has stored the position, so that the mesh does not have it yet. */
+  /**
+   * Whether the local cursor file comes from an earlier version of meshwork, which did not store cursors in the mesh.
+   */
   get isEarlier(): boolean {
     return this.hasPosition && this.files.epoch === undefined;
   }
 
-  /** Loads what the program has confirmed at other nodes. */
+  /** Loads the cursor from the mesh, to include the events that the program has confirmed at other nodes. */
   load(): Promise<void> {
     this.#loading ??= this.#load().finally(() => {
       this.#loading = undefined;
@@ -109,8 +111,9 @@ export class Reader {
     if (isOutdated) return;
     if (known !== undefined && isLater(epoch, known)) await this.#reset();
     files.epoch = epoch;
-    // Upgrade the local cursor file before storing the cursor in the mesh. `#load` treats a file in the old format plus
-    // a cursor in the mesh as a name conflict with another node, so a crash must not leave that state.
+    // Upgrade the local cursor file before storing the cursor in the mesh. In the opposite order, a crash could leave
+    // an old-format file and a cursor in the mesh. `#load` would mistake that state for a name conflict with another
+    // node's reader.
     if (isEarlier) await this.confirm(new Position());
     this.#record = store;
     const isSame = done !== undefined && this.hasPosition && areSame(done, this.cursor.position);

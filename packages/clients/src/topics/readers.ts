@@ -1,7 +1,8 @@
 /**
  * The named readers of HTTP clients. Their files are in `readers/` of the node's data directory.
  *
- * Owner: `serveClients`, which ends it with `close`. Bounds: the pools `httpReaders` and `stored`.
+ * `serveClients` owns this object and closes it. The pools `httpReaders` and `stored` limit the number of readers and
+ * their memory.
  */
 import { join } from "node:path";
 import { CursorFiles, type CursorName, type Events, MAX_POSITION_CHARS } from "@meshwork/events";
@@ -35,7 +36,7 @@ export class Readers {
     this.#stopWatching = options.removals?.addUser(() =>
       this.#load()
         .then(() => this.#removeDeleted())
-        // Only warn, because the topic's events must be deleted even if its readers' files cannot be.
+        // Only warn, because a failure to delete the cursor files must not prevent the deletion of the topic's events.
         .catch((error) => options.warn(`the readers of a deleted topic stay on this disk: ${error.message}`)),
     );
   }
@@ -53,7 +54,7 @@ export class Readers {
     return this.#readers.size;
   }
 
-  /** Stores in the mesh the positions that only this node has. If that fails, each reader's next stream tries again. */
+  /** Copies cursors that exist only on this node to the mesh. If that fails, each reader's next stream tries again. */
   async carryOver(): Promise<void> {
     await this.#load();
     for (const reader of [...this.#readers.values()]) if (reader.hasPosition) await reader.load();
@@ -148,8 +149,8 @@ const idOf = ({ client, topic, name }: ReaderName): string => `${client} ${topic
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
 
 /**
- * Resolves with the memory size of the cursor's position after adding `position`. Throws if the result would not fit
- * into the cursor's file, or if the gate would refuse it.
+ * Resolves with the memory size of the cursor's position after adding `position`. Throws if the merged position is too
+ * long for the cursor's file, or if it fails the checks of `gate`.
  */
 async function memoryOfSum({ cursor, share }: Reader, position: Position, gate: PositionGate): Promise<number> {
   try {

@@ -3,9 +3,9 @@
  * and each event carries that name in a header. The node's own log therefore shows which events of each request are
  * stored, even after a crash.
  *
- * Owner: the topic routes, which end it with `close`. Bounds: for each client, its last `MAX_REQUESTS` requests in each
- * of its last `MAX_TOPICS` topics, within its share of the pool `stored`. One client therefore cannot evict another
- * client's requests.
+ * `serveClients` owns this object and closes it. For each client, it remembers up to `MAX_REQUESTS` requests per topic,
+ * in up to `MAX_TOPICS` topics. This memory counts against the client's own share of the pool `stored`, so one client
+ * cannot evict another client's requests.
  */
 import { createHash } from "node:crypto";
 import type { Events, Topic } from "@meshwork/events";
@@ -123,7 +123,7 @@ class ClientRequests {
 const sizeOf = (name: string): number => REQUEST_BYTES + 2 * name.length;
 const newRequest = (): Request => ({ progress: new Progress(true), running: Promise.resolve() });
 
-/** Holds the requests of a topic by their clients. */
+/** The remembered requests of one topic, by client name. */
 type TopicRequests = Map<string, ClientRequests>;
 
 interface KnownTopic {
@@ -138,12 +138,14 @@ interface KnownTopic {
 export class Repeats {
   readonly #shares: Shares;
   readonly #known = new Map<string, KnownTopic>();
-  /** Holds the keys of each client's last topics, the newest one last. */
+  /** The keys of the topics that each client has used, from the least to the most recently used. */
   readonly #topicsOf = new Map<string, Set<string>>();
 
   readonly #stopWatching: (() => void) | undefined;
 
-  /** When a rule deletes a topic, its request names are forgotten, because their events are not stored any more. */
+  /**
+   * When a rule deletes a topic, the topic's idempotency keys are forgotten too, because their events no longer exist.
+   */
   constructor(shares: Shares, removals?: Events["removals"]) {
     this.#shares = shares;
     this.#stopWatching = removals?.addUser(() => {
@@ -203,8 +205,8 @@ export class Repeats {
   }
 
   /**
-   * Marks a topic's remembered requests as stale when this node, restored from a backup, recovers its own events from
-   * keepers. Those events carry further idempotency keys.
+   * Marks a topic's remembered requests as stale when this node recovers its own events from keepers. That happens
+   * after a restore from a backup. The recovered events carry idempotency keys that the node has not loaded yet.
    */
   #watch(topic: Topic): KnownTopic {
     const state = { requests: undefined, isStale: false, clients: new Set<string>() };
@@ -256,7 +258,8 @@ export class Repeats {
     if (client === undefined || given === undefined) return;
     const own = this.#requestsOf(known, client);
     const request = own.get(unquoted(given)) ?? newRequest();
-    // Skip a request whose first lines are older than the events that were read.
+    // Skip this line unless all earlier lines of its request were found. The request may have begun before the
+    // `OWN_EVENTS` events that are searched.
     if (Number(line) !== request.progress.lines + 1) return;
     // Assume 0 copies, because the log does not record how many keepers confirmed the event.
     request.progress.add(key, body, name, 0);

@@ -12,26 +12,30 @@ import type { EventStream } from "./event-streams.js";
 /** The approximate size of one write to the client's stream. */
 const PORTION_CHARS = 64 * 1024;
 /**
- * Each server-sent event has an id while ids are at most this long. Longer ids, from topics with many writers, are sent
- * once per batch.
+ * If a position has at most this many characters, every server-sent event carries it as its id. Longer positions, which
+ * occur in topics with many writers, are sent only once per batch.
  */
 const SHORT_ID_CHARS = 500;
-/** A read that had to give up its memory restarts after a pause of one to two times this length. */
+/** If a read is aborted to free memory, it restarts after a random pause between `PAUSE_MS` and twice that time. */
 const PAUSE_MS = 500;
 
 /**
- * A named reader confirms an event with its `position` or its `mark`. With "between", the events between two positions
- * have a mark. With "only", each event has a mark and none has a position.
+ * Selects which events carry a `mark`. A named reader confirms an event with its `position` or its `mark`. With
+ * "between", the last event of a batch has a position and the other events have a mark. With "only", each event has a
+ * mark and none has a position.
  */
 export type Marks = "none" | "between" | "only";
 
 export interface Sending {
   readonly marks: Marks;
-  /** Whether the first read has a moving starting point, such as the last events. Such a read cannot be repeated. */
+  /**
+   * Whether the read starts relative to the topic's end, as with `last=10`. It must then not be restarted before its
+   * first event is sent, because the end may have moved.
+   */
   readonly isRelative: boolean;
   readonly check?: EventCheck | undefined;
   readonly openShare: () => Share;
-  /** Begins a read. `reached` is undefined until the client has got an event. */
+  /** Begins a read after the position `reached`, which is undefined until the client has received an event. */
   readonly read: (reached: Position | undefined, signal: AbortSignal, share: Share) => AsyncIterable<TopicEvent>;
 }
 
