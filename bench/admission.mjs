@@ -51,8 +51,8 @@ export async function run({ log, options: { revocations, starts, seconds } }) {
         },
         { id: "no member is lost during the strangers", ok: strangers.membersLost === 0 },
       ],
-      // The rate of connection attempts is a goal instead of a check, so missing it does not fail the run. A slow
-      // machine cannot start that many handshakes.
+      // The rate of connection attempts is only a goal, because a slow machine cannot start that many handshakes.
+      // Unlike a failed check, a missed goal does not fail the run.
       goals: [{ id: "1,000 strangers a second", ok: strangers.perSecond >= 0.95 * STRANGERS_PER_SECOND }],
     };
   } finally {
@@ -79,7 +79,7 @@ class TwoMeshes {
     return Authority.open(this.#authority);
   }
 
-  /** Starts a node. Resolves with the time from its start until all others list it. */
+  /** Starts a node. Resolves with the time from its start until all other nodes of its mesh list it. */
   async add(mesh) {
     const others = [...this[mesh]];
     const host = await this.#hosts.spawn();

@@ -1,7 +1,7 @@
 /**
- * Measures which costs grow with the age of a mesh. A keeper and a box (an edge device that writes readings) run at a
- * usual size, and then with ten times the events, the writers, the restarts or the keys. Only one of these factors
- * changes at a time.
+ * Measures which costs grow with the age of a mesh. A keeper and a box (an edge device that writes readings) first run
+ * with a history of typical size. They then run with ten times as many events, writers, restarts or keys. Only one of
+ * these factors changes at a time.
  *
  * `--only events,restarts` selects factors, and `--scale 0.02` shrinks the histories for a quick run. At the full
  * scale, the largest log needs 5 GB in the temporary directory. The logs are read from the page cache.

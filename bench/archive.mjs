@@ -45,7 +45,9 @@ async function withStore(measure) {
   }
 }
 
-/** The time until a keeper is ready runs from the start of its process until it has returned the newest event. */
+/**
+ * A keeper counts as ready once it has returned the newest event. That time is measured from the start of its process.
+ */
 async function measureHistory({ server, hosts, archiving }, { objects, events }) {
   const first = await hosts.node(archiving);
   await first.call("appendSales", { count: events, atOnce: 100 });

@@ -137,8 +137,8 @@ async function measureIdleLinks(hosts, seconds) {
 }
 
 /**
- * Starts the node that a speaker runs in the backbone. It is an ordinary member there, whose type is the name of its
- * home mesh.
+ * Starts a speaker's node in the backbone. The node is an ordinary member of the backbone, and its type is the name of
+ * the mesh that it represents.
  */
 const speakerOf = (hosts, backbone, index, host) =>
   member(hosts, backbone, `mesh${index}`, {

@@ -105,8 +105,8 @@ async function startPlainServer() {
 }
 
 /**
- * Returns the rates of each contestant. The order changes with each round, so that a slow phase of the disk affects all
- * contestants alike.
+ * Measures the rate of each compared setup in each round. The order is reversed with each round, so that a temporarily
+ * slow disk affects all setups alike.
  */
 async function compare(contestants, rounds) {
   const rates = Object.fromEntries(Object.keys(contestants).map((name) => [name, []]));

@@ -1,4 +1,7 @@
-/** Measures how long closing takes if a peer does not answer: telemetry with a silent collector, and a node with a frozen neighbour. */
+/**
+ * Measures how long closing takes if the other side does not answer. It closes telemetry whose collector never
+ * responds, and a node whose neighbour is frozen.
+ */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { createTelemetry } from "@meshwork/telemetry";
@@ -7,7 +10,7 @@ import { elapsed, Slowest } from "./lib/slowest.mjs";
 
 const ROUNDS = 5;
 
-/** What each figure measures, and its limit in milliseconds. The slowest round counts. */
+/** What each figure measures, and its limit in milliseconds. The limit applies to the slowest round. */
 const BARS = {
   flushMs: ["flush(100) of telemetry with a silent collector", 300],
   shutdownMs: ["shutdown(2000) of the same", 2_200],

@@ -103,7 +103,7 @@ async function costOf18(cluster, browser, log) {
   };
 }
 
-/** Measures joins and deaths from the console's own event until the page has painted the change. */
+/** Measures how long the page takes to paint a node's join or death, from the moment when the console records it. */
 async function eventsOnPage(cluster, browser, rounds, log) {
   const delaysMs = [];
   const killedMs = [];

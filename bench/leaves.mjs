@@ -1,6 +1,7 @@
 /**
- * Measures one keeper that is the home of many leaves, each with a reading every 10 s. The keeper has a process of its own, stores
- * on the disk, and runs a live reader. The leaves are whole nodes that share processes, and store on a tmpfs if there is one.
+ * Measures one keeper that is the home of many leaves. Each leaf appends a reading every 10 s. The keeper has its own
+ * process, stores events on disk, and runs a live reader. The leaves are real nodes, but share processes and store
+ * their events on a tmpfs if the machine has one.
  */
 import { join } from "node:path";
 import { homeOf, memoryDirectory, newFleet, spawnFleetHost } from "../tests/kit/fleet-hosts.mjs";
@@ -10,7 +11,7 @@ import { cpuSeconds, memory } from "./lib/proc.mjs";
 import { round } from "./lib/stats.mjs";
 
 export const title = "One keeper and many leaves";
-/** `seconds` is the time in which the keeper is measured with its leaves. */
+/** `seconds` is how long the keeper is measured while it serves the leaves. */
 export const options = { leaves: 1_000, seconds: 60 };
 
 const TARGET_LEAVES = 3_000;
@@ -57,7 +58,7 @@ async function startLeaves(hosts, ticket, count, log) {
   return leaves;
 }
 
-/** Returns the keeper's highest RSS, its mean CPU and the rate of its events in the next seconds. */
+/** Watches the keeper for `seconds`. Returns its peak RSS, its mean CPU use and the rate at which events arrive. */
 async function costOf(keeper, seconds) {
   const { pid } = keeper.host;
   const [eventsBefore, cpuBefore, startMs] = [await arrivedAt(keeper), cpuSeconds(pid), performance.now()];

@@ -19,7 +19,7 @@ const NODES = 6;
 const CUT_FOR_MS = 8_000;
 const STREAM_READERS = 20;
 
-/** What each figure measures, and its limit in milliseconds. The slowest round counts. */
+/** What each figure measures, and its limit in milliseconds. The limit applies to the slowest round. */
 const BARS = {
   convergedMs: ["a cluster of 18 nodes has converged", 15_000],
   endedMs: ["every process is gone after SIGTERM, SIGINT, SIGKILL of mesh up and of its grandparent", 5_000],
@@ -87,7 +87,10 @@ async function streamReaders({ url, token }) {
   return responses.map((response) => response.text());
 }
 
-/** Blocks each boot step in a separate node, all at the same time. */
+/**
+ * Starts one node per boot step, and blocks each node at its step. Measures how soon the console reports the stalled
+ * steps.
+ */
 async function stallsNamedMs(cluster) {
   const releases = [];
   const boots = BOOT_STEPS.map((held) => {
@@ -139,7 +142,7 @@ async function membershipRounds(rounds, note) {
   }
 }
 
-/** Splits two lab hosts with three nodes each, and reconnects them. */
+/** Cuts the network between two lab hosts with three nodes each, and then restores it. */
 async function splitRound(abilities, note) {
   const lab = await Lab.up({ hosts: 2, abilities });
   const hosts = new Hosts();
@@ -162,7 +165,10 @@ async function splitRound(abilities, note) {
   }
 }
 
-/** Resolves with the time when the last watcher reported a change of these kinds, about the given node or about any. */
+/**
+ * Waits until every watcher has reported a change of one of these kinds, and returns the time of the last report. If
+ * `about` is given, the change must concern that node.
+ */
 async function heard(watchers, kinds, about, sinceMs = 0) {
   const fits = ({ kind, id }) => kinds.includes(kind) && (about === undefined || id === about.id);
   const options = { sinceMs, timeoutMs: HANG_LIMIT_MS };
@@ -170,7 +176,7 @@ async function heard(watchers, kinds, about, sinceMs = 0) {
   return Math.max(...changes.map(({ atMs }) => atMs));
 }
 
-/** Waits until each of these nodes lists exactly these nodes. */
+/** Waits until each node's directory lists all of `nodes` and no other node. */
 const complete = (nodes) =>
   eventually("the directories are complete", () =>
     nodes.every(({ listed }) => listed.size === nodes.length && nodes.every(({ id }) => listed.has(id))),

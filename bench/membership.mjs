@@ -53,7 +53,7 @@ async function killPhase(meshes, { kills, random, log }) {
   const found = { members: [], observers: [], first: [], everywhere: [], obituaries: [], complete: [] };
   const sums = { missed: 0, otherwise: 0, falseDeaths: 0, resurrected: 0 };
   for (let i = 0; i < kills; i++) {
-    // The kill hits a random moment between two probes.
+    // Wait for a random time, so that the kill falls anywhere between two probes of the failure detector.
     await sleep(1_000 * random.next());
     const victim = random.pick(meshes.nodes);
     const watchers = meshes.watchers(victim);

@@ -58,7 +58,7 @@ async function measureStreams(bytes, rounds) {
   const ratios = [];
   const memoryMB = [];
   let loopDelayMaxMs = 0;
-  // The first file warms up.
+  // The first transfer is a warm-up, and is not counted.
   for (let i = 0; i <= rounds; i++) {
     for (const [kind, { server, client }] of Object.entries(pairs)) {
       const sent = await ask(client, { bytes: i === 0 ? WARM_UP_CHUNKS * CHUNK_BYTES : bytes });
@@ -107,7 +107,7 @@ const ask = (child, order) =>
     child.send(order);
   });
 
-/** Starts these members, a few in each process, and subscribes the first ones. */
+/** Starts `members` nodes, spread over `processes` processes. The first `subscribers` nodes subscribe to the topic. */
 async function startMembers(hosts, { processes, members, subscribers }) {
   const held = await Promise.all(Array.from({ length: processes }, () => hosts.spawn()));
   const nodes = [await held[0].start({ mesh: "mesh1", type: "node" })];
@@ -161,8 +161,8 @@ async function measureBystanders(messages) {
     await Promise.all(subscribers.map((node) => node.call("arrivalOf", { body: last })));
     const after = await readOthers();
     const got = await Promise.all(subscribers.map((node) => node.call("messages", { topic: TOPIC })));
-    // Estimate from the byte counters how many messages each non-subscriber has received. Ordinary gossip adds fewer
-    // bytes than one message has, so rounding down removes it.
+    // Estimate from the byte counters how many messages each non-subscriber has received. The counters also include
+    // ordinary gossip, but its total is smaller than one message, so rounding down removes it.
     const others = after.map((bytes, index) => Math.floor((bytes - before[index]) / MESSAGE_BYTES));
     return {
       messagesToSubscribers: Math.min(...got.map((texts) => texts.length)),

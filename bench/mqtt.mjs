@@ -12,8 +12,8 @@ import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "MQTT clients of a node, beside Mosquitto";
 /**
- * `rounds` is the number of turns for each broker, and `seconds` is the length of a turn. `idle` is the number of
- * clients that only send pings.
+ * Each broker is measured `rounds` times, for `seconds` seconds each time. `idle` is the number of clients that only
+ * send pings.
  */
 export const options = { rounds: 5, seconds: 3, idle: 1_000 };
 
@@ -57,7 +57,10 @@ async function startBroker(hosts) {
   return { port, pid: host.pid };
 }
 
-/** Returns the median rates and ratios for each number of connections. Each ratio compares two consecutive turns. */
+/**
+ * Returns the median rates and ratios for each number of connections. Each ratio divides the node's rate by Mosquitto's
+ * rate in the same round.
+ */
 async function compareRates(brokers, rounds, seconds) {
   const [perSecond, ratios] = [{}, {}];
   for (const connections of CONNECTIONS) {

@@ -1,4 +1,7 @@
-/** Measures how fast nodes on different networks reach each other, and how long faults silence them. Needs Linux and root. */
+/**
+ * Measures how fast nodes on different networks reach each other, and how long network faults interrupt their
+ * communication. Needs Linux and root.
+ */
 import { detectAbilities, NAT_KINDS } from "meshwork/chaos";
 import {
   firewallForOneFamily,

@@ -1,6 +1,6 @@
 /**
- * Starts many nodes in a few processes, all through one seed. Measures how long they need to list each other, what a node costs, and how
- * the survivors cope when a process with a quarter of the mesh is killed.
+ * Starts many nodes in a few processes, all through one seed. Measures how long the nodes need to list each other, and
+ * what a node costs. Then it kills a process with a quarter of the nodes, and measures how the survivors recover.
  */
 import { listsExactly } from "../packages/protocol/dist/index.js";
 import { countComponents, GONE, Hosts, nowMs } from "../tests/kit/node-hosts.mjs";
@@ -96,7 +96,10 @@ export async function run({ log, options: { count, processes, atonce } }) {
   }
 }
 
-/** Starts the seed first. Then each process boots `atonce` nodes at a time; the next one starts when one of them has a neighbour. */
+/**
+ * Starts the seed first. Then each process boots `atonce` nodes at a time. As soon as a booting node has a neighbour,
+ * its process starts the next node.
+ */
 async function boot(held, { count, atonce }) {
   const options = { mesh: "mesh1", sharedProcess: true };
   const seed = await held[0].start(options);
@@ -112,7 +115,7 @@ async function boot(held, { count, atonce }) {
   return nodes;
 }
 
-/** Waits until each of these nodes lists exactly these nodes. */
+/** Waits until each node's directory lists all of `nodes` and no other node. */
 async function listExactly(nodes, timeoutMs) {
   const deadlineMs = nowMs() + timeoutMs;
   const isExact = (node) => listsExactly(node, node.listed, nodes);

@@ -1,7 +1,8 @@
 /**
- * `npm run bench [-- NAME…|all] [--check] [--json] [--out FILE]` measures on this machine, prints a table and writes JSON. Run nothing
- * beside it. It shows missed limits and goals; with `--check` it fails if a limit is missed. `--NAME VALUE` sets an option that a
- * benchmark exports, such as `membership --kills 30`. The value is a whole number, unless the benchmark's `optionTypes` says otherwise.
+ * `npm run bench [-- NAME…|all] [--check] [--json] [--out FILE]` runs benchmarks, prints a table and writes JSON. Keep
+ * the machine otherwise idle. The table shows missed limits and goals. With `--check`, the command fails if a limit is
+ * missed. `--NAME VALUE` sets an option that a benchmark exports, such as `membership --kills 30`. The value is a whole
+ * number, unless the benchmark's `optionTypes` says otherwise.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { commitOf, machineOf } from "@meshwork/chaos";
@@ -95,7 +96,8 @@ for (const [name, benchmark] of benchmarks) {
     report.fail(name, error.stack ?? String(error));
   }
 }
-// A report can be renewed in parts: with `--out`, benchmarks that did not run now keep their former results.
+// If the `--out` file exists, keep its results for the benchmarks that did not run this time. A report can thus be
+// updated one benchmark at a time.
 const former = flags.out !== undefined && existsSync(flags.out) ? JSON.parse(readFileSync(flags.out, "utf8")) : {};
 const isPartial = Object.keys(former.measured ?? {}).some((name) => !(name in measured));
 process.exitCode = report.finish({

@@ -1,6 +1,8 @@
 /**
- * Measures what the roster costs: its size after a day on which 3,000 sites come and go, the time to list them, and the
- * packets of one watermark query.
+ * Measures three costs of the roster:
+ * - its size after a day on which 3,000 sites repeatedly connect and disconnect;
+ * - the time to list these sites;
+ * - the packets of one watermark query.
  */
 import { VirtualMesh } from "@meshwork/events/testing";
 import { encodeEvent, encodeTopicGive, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -82,7 +84,10 @@ async function timeListing(records) {
   return { listed: sites.length, firstListMs, listMs };
 }
 
-/** Counts the IP packets in both directions on an open connection, and subtracts those of an idle time of the same length. */
+/**
+ * Counts the IP packets that watermark queries cause on an open connection, in both directions. Subtracts the packets
+ * of an equally long idle period.
+ */
 async function countQuestion() {
   const hosts = new Hosts();
   const { names, addresses, traffic, remove } = cable("mwsites", "10.96.74");

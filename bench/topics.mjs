@@ -9,7 +9,10 @@ import { startQueues } from "./lib/queues.mjs";
 import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "Topics that keep their events, beside JetStream and Redis (each with a sync before the answer)";
-/** All contestants take turns of `seconds` seconds. One round warms them up, and `rounds` rounds follow. */
+/**
+ * In each round, every compared setup runs for `seconds` seconds. One warm-up round comes first, and `rounds` measured
+ * rounds follow.
+ */
 export const options = { rounds: 5, seconds: 1 };
 
 const TOPIC = "sales";
@@ -50,7 +53,10 @@ export async function run({ log, options: { rounds, seconds } }) {
   }
 }
 
-/** Returns a function for each contestant and number of events in flight, which measures its rate once. */
+/**
+ * Returns one measuring function for each combination of a setup and a number of events in flight. Each call measures
+ * the rate once.
+ */
 function turnsOf(stores, batches, seconds) {
   const single = IN_FLIGHT.flatMap((inFlight) =>
     Object.entries(stores).map(([name, store]) => [
@@ -68,7 +74,10 @@ function turnsOf(stores, batches, seconds) {
   return [...single, ...batched];
 }
 
-/** Returns the rates of all rounds. The order changes with each round, so that a slow moment of the disk hits all alike. */
+/**
+ * Returns the rates of all rounds. The order is reversed with each round, so that a temporarily slow disk affects all
+ * setups alike.
+ */
 async function compare(turns, rounds) {
   const rates = {};
   for (let turn = 0; turn <= rounds; turn++) {
@@ -92,7 +101,10 @@ async function load(store, inFlight, seconds) {
   return (count * 1_000) / (performance.now() - startMs);
 }
 
-/** Compares each contestant with the peer's fastest variant that has the same number of events in flight. */
+/**
+ * Divides each setup's rate by the rate of the system `peer`, such as JetStream. Of that system's variants with the
+ * same number of events in flight, the fastest is used.
+ */
 function ratiosTo(rates, peer) {
   const ratios = {};
   for (const [name, list] of Object.entries(rates)) {

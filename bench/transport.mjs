@@ -1,6 +1,7 @@
 /**
- * Compares what applications get from meshwork: with its native library, with the npm package, and in an earlier commit. It also measures
- * js-libp2p and `node:tls`. All take turns in short rounds, so the ratios are meaningful on a busy machine, too.
+ * Compares the latency, throughput and idle cost of meshwork with its native library, with iroh's npm package, and in
+ * earlier versions. It also measures js-libp2p and `node:tls`. The implementations alternate in short rounds, so the
+ * ratios are meaningful even on a busy machine.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { NATIVE_LIBRARY } from "../scripts/lib/native-library.mjs";
@@ -79,7 +80,7 @@ export async function run({ log, options: { rounds, idle } }) {
     await measureTraffic(pairs, new Comparison(OWN), WARM_UP_MS);
     for (let i = 1; i <= rounds; i++) {
       log(`round ${i} of ${rounds}`);
-      // Each round starts with the peer that was last in the one before.
+      // Reverse the order of the implementations with each round.
       const order = i % 2 === 1 ? [...pairs] : [...pairs].reverse();
       await measureTraffic(order, comparison, [REQUESTS_MS, PIPELINED_MS, BULK_MS]);
     }
@@ -92,7 +93,9 @@ export async function run({ log, options: { rounds, idle } }) {
   }
 }
 
-/** Measures all idle peers during the same period. Each figure is the mean of client and server. */
+/**
+ * Measures the idle cost of all implementations during the same period. Each figure is the mean of client and server.
+ */
 async function measureIdle(pairs, comparison, seconds) {
   const read = () => Promise.all([...pairs.values()].map(({ plain }) => cpuMs(plain)));
   const before = await read();
@@ -106,7 +109,10 @@ async function measureIdle(pairs, comparison, seconds) {
   }
 }
 
-/** The peers take turns with each measurement, so that little time passes between the figures that are compared. */
+/**
+ * Measures one metric for all implementations before the next metric, so that the compared figures are taken close
+ * together in time.
+ */
 async function measureTraffic(pairs, comparison, [requestsMs, pipelinedMs, bulkMs]) {
   for (const [name, { traced }] of pairs) {
     const { latenciesMs } = await traced.client.ask({ kind: "requests", ms: requestsMs, inFlight: 1 });

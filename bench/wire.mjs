@@ -1,7 +1,7 @@
 /**
- * Counts the IP packets of edge devices ("boxes"), as the provider of a metered connection would. Leaves, a full member
- * and clients of Mosquitto each have an uplink with a NAT and a round trip of 60 ms. Two more members have a plain
- * cable. All boxes run at the same time.
+ * Counts the IP packets of edge devices ("boxes"), as the provider of a metered connection would. The boxes run leaves,
+ * a full member and clients of Mosquitto. Each box has an uplink with a NAT and a round trip of 60 ms. Two more members
+ * are connected directly, by a virtual cable. All boxes run at the same time.
  */
 import { detectAbilities, Lab } from "@meshwork/chaos";
 import { namespaceProblem } from "../tests/kit/namespaces.mjs";

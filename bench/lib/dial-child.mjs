@@ -1,7 +1,10 @@
 /**
- * Connects to a node of the benchmark again and again, for a limited time. Its parent sends the order as a message:
- * - `strangers`: many identities connect and say nothing, `perSecond` times a second. Reports how many have connected.
- * - `member`: one identity connects with its pass, one connection after the other. Reports how long each took.
+ * Connects to a node of the benchmark again and again, for a limited time. The parent process sends one of two
+ * commands:
+ * - `strangers`: many identities open `perSecond` connections a second and send nothing. The process reports how many
+ *   connections succeeded.
+ * - `member`: one identity connects with its pass, one connection after the other. The process reports how long each
+ *   connection took.
  */
 import { randomBytes } from "node:crypto";
 import { constants, setPriority } from "node:os";
@@ -15,7 +18,7 @@ const SILENT_MS = 1_000;
 const TICK_MS = 5;
 const STRANGER_TIMEOUT_MS = 1_000;
 
-// This timer keeps the process alive, because pending promises of the QUIC library do not.
+// This timer keeps the process alive. Node.js would otherwise exit while calls into the QUIC library are still pending.
 setInterval(() => {}, 1_000);
 process.on("disconnect", () => process.exit(0));
 process.once("message", async (order) => {
@@ -36,7 +39,8 @@ async function strangers({ id, addresses, perSecond, seconds }) {
     begun++;
     underWay++;
     const dialled = endpoint.connect(id, addresses, ALPN_MESHWORK, { timeoutMs: STRANGER_TIMEOUT_MS });
-    // Ignore timeouts. They mean that the node was too busy, which the reported number of connections shows.
+    // A timeout means that the node was too busy. Ignore the error, because the report already shows how many
+    // connections succeeded.
     const link = await dialled.catch(() => {});
     underWay--;
     if (link === undefined) return;

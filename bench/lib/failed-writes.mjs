@@ -1,4 +1,6 @@
-/** Measures how long a linked mesh waits for its rate limit after writes that broke off or could not be stored. */
+/**
+ * Measures how long the rate limit delays a linked mesh after some of its writes were aborted or could not be stored.
+ */
 import { Tenants } from "../../packages/events/dist/topics/access/tenants.js";
 import { REAL_CLOCK } from "../../packages/log/dist/index.js";
 import { round } from "./stats.mjs";

@@ -1,6 +1,7 @@
 /**
- * Compares idle nodes with and without topics that keep their events. Two meshes of five processes run at the same time, so the state of the machine affects
- * both alike. In one of them, two nodes keep 64 topics, and three have written to each of these before.
+ * Compares idle nodes with and without stored topics. Two meshes of five processes run at the same time, so the
+ * machine's load affects both alike. In one mesh, two nodes keep 64 topics, and the other three nodes append to every
+ * topic before the measurement.
  */
 import { listEachOther } from "../../tests/kit/listing.mjs";
 import { Hosts } from "../../tests/kit/node-hosts.mjs";

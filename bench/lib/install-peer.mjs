@@ -1,6 +1,6 @@
 /**
- * Installs the programs that meshwork is compared with into the cache, so that the project itself does not depend on
- * them. Each program has a folder in `bench/peers/` with its pinned versions.
+ * Installs the programs for comparisons, such as js-libp2p. They go into the cache directory, so that the project
+ * itself does not depend on them. Each program has a folder in `bench/peers/` with its pinned versions.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";

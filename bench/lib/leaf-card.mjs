@@ -11,7 +11,10 @@ import { mountCard } from "./card.mjs";
 const READING = Buffer.alloc(200, "x");
 const PAUSE_MS = 10_000;
 const EACH_MINUTE = { syncEveryMs: 60_000, sendEveryMs: 60_000 };
-/** By default, ext4 commits its journal 5 s after each write, also without a sync. The mount options delay that. */
+/**
+ * By default, ext4 commits its journal 5 s after each write, even without a sync. The mount options below delay that
+ * commit.
+ */
 /** @type {Record<string, { mount?: string, syncEveryMs?: number, sendEveryMs?: number }>} */
 const SETTINGS = {
   eachAppend: {},
@@ -21,7 +24,7 @@ const SETTINGS = {
   eachMinuteLazyTime: { ...EACH_MINUTE, mount: "lazytime" },
 };
 
-/** Resolves with the bytes for each reading, by the names in `SETTINGS`. */
+/** Resolves with the number of bytes written per reading, for each entry of `SETTINGS`. */
 export async function leafWrites(readings) {
   const office = emptyMachine();
   await office.run("init", "fleet", "--bind", await freeUdpAddress());

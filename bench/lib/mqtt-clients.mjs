@@ -40,7 +40,7 @@ async function subscribe(socket, filter) {
   await answer(socket, SUBACK_BYTES);
 }
 
-/** Messages a second that the broker confirms with QoS 1, over all connections together. */
+/** Returns how many QoS 1 messages the broker confirms per second, summed over all connections. */
 export async function publishingRate(port, { connections, inFlight, payload, seconds }) {
   const sockets = await Promise.all(Array.from({ length: connections }, (_, index) => open(port, `bench-${index}`)));
   // Brokers confirm in order, so packet ids are reused in a cycle. The buffer holds two cycles, so the next packets to

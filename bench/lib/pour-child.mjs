@@ -1,6 +1,7 @@
 /**
- * One end of a byte stream, for bench/messages.mjs: through a node, or through the native library alone. The first message says which end it is.
- * The sender gets the number of bytes with each further message, and answers with the time, its memory and the longest delay of its event loop.
+ * Runs one end of a byte stream for bench/messages.mjs. The stream goes either through a node or directly through the
+ * native library. The parent's first message selects which end this process runs. Each further message gives a number
+ * of bytes to send. The process answers with the transfer's duration, its memory use and its longest event loop delay.
  */
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { Writable } from "node:stream";

@@ -1,4 +1,7 @@
-/** Reads the CPU time and memory of a process from /proc. PSS divides shared pages among processes, so it can be summed over many. */
+/**
+ * Reads the CPU time and memory of a process from /proc. The proportional set size (PSS) splits each shared page among
+ * the processes that use it, so the PSS of several processes can be added up.
+ */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 

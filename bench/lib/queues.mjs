@@ -19,8 +19,9 @@ export const NATS_URL = `nats://127.0.0.1:${NATS_PORT}`;
 const TIMEOUT_MS = 30_000;
 
 /**
- * Starts the queues that this machine has. `contestants` are functions that store one event, and `batches` functions
- * that store a list of events with one confirmation. `peers` has the version of each server.
+ * Starts JetStream and Redis, if they are available on this machine. In the result, each function in `contestants`
+ * stores one event. Each function in `batches` stores a list of events with one confirmation. `peers` has the version
+ * of each server.
  */
 export async function startQueues(directory, log) {
   const started = {};
@@ -72,8 +73,9 @@ async function startJetStream(directory) {
 }
 
 /**
- * Stores an atomic batch. JetStream syncs once for such a batch, but once for each message that comes alone or in a
- * fast-ingest batch. The client's `startBatch` waits for an answer to the first message; the protocol needs none.
+ * Stores an atomic batch, for which JetStream syncs the disk only once. For single messages and fast-ingest batches,
+ * JetStream syncs once per message. This function avoids the client's `startBatch`, which waits for a reply to the
+ * first message although the protocol does not require one.
  */
 async function publishBatch(connection, bodies) {
   const id = randomUUID();

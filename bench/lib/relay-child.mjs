@@ -1,4 +1,7 @@
-/** A relay for bench/relay.mjs, in a process of its own. Answers each message with its memory after a garbage collection. */
+/**
+ * Runs a relay for bench/relay.mjs in a child process. On each message from the parent, the process collects garbage
+ * and reports its memory use.
+ */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { startRelay } from "../../packages/node/dist/relay/relay-server.js";

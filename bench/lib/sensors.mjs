@@ -14,8 +14,8 @@ import { round } from "./stats.mjs";
 const EARLIER = "957e41d9";
 const TOPIC = "readings";
 /**
- * The number of sensors. A thousand nodes would overload the machine, so fewer sensors append twice a second, which is
- * still too rare for a node to batch two events.
+ * The number of sensors. A thousand nodes would overload the machine, so fewer sensors append more often: twice a
+ * second. At that rate, each event still gets its own batch.
  */
 const SENSORS = 200;
 const EVERY_MS = 500;

@@ -1,4 +1,6 @@
-/** Keeps the slowest time of each figure over all rounds, and judges it by its limit. */
+/**
+ * Records the slowest time of each measurement over all rounds, and compares that time with the measurement's limit.
+ */
 import { nowMs } from "../../tests/kit/node-hosts.mjs";
 import { round } from "./stats.mjs";
 

@@ -2,8 +2,8 @@ import { eventually } from "../../tests/kit/wait.mjs";
 import { percentile } from "./stats.mjs";
 
 /**
- * Measures the age of the nodes' statistics at the moment when a previously unused console first has statistics for all
- * nodes.
+ * Polls a console that has had no requests yet, until it has statistics for all nodes. Measures how old the statistics
+ * are at that moment.
  * @param {import("../../tests/kit/cluster.mjs").Cluster} cluster
  * @returns {Promise<number>} The median age in milliseconds.
  */

@@ -5,11 +5,15 @@ export function percentile(values, share) {
 export const mean = (values) => values.reduce((sum, value) => sum + value, 0) / values.length;
 export const round = (value, digits = 3) => Number(value.toFixed(digits));
 
-/** Kinds of frames that a node sends without a console. The console's requests for figures do not count. */
+/**
+ * The kinds of frames that an idle node sends. Requests are left out, so that the console's queries for statistics are
+ * not counted.
+ */
 const OWN_KINDS = ["gossip", "probe", "sync", "hello"];
 /**
- * The payload that a node has sent and received by itself, according to its own counters. The wire carries several
- * times as much, because the counters leave out acknowledgements and the headers of QUIC, UDP and IP (../wire.mjs).
+ * Returns the payload bytes of `OWN_KINDS` frames that a node has sent and received, according to its counters. The
+ * wire carries several times as much, because the counters leave out acknowledgements and the headers of QUIC, UDP and
+ * IP (../wire.mjs).
  */
 export const ownBytes = ({ frames }) =>
   OWN_KINDS.reduce((sum, kind) => sum + frames[kind].sentBytes + frames[kind].receivedBytes, 0);

@@ -8,7 +8,7 @@ const open = () => {
   return createIrohTransport({ secretKey: randomBytes(32), hello: { ...hello, bootNonce } });
 };
 
-// This timer keeps the process alive, because pending promises of the QUIC library do not.
+// This timer keeps the process alive. Node.js would otherwise exit while calls into the QUIC library are still pending.
 setInterval(() => {}, 1_000);
 const [what, id, ...addresses] = process.argv.slice(2);
 if (what === "host") {

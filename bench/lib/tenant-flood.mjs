@@ -1,7 +1,7 @@
 /**
- * Measures how long a linked mesh waits for a keeper to confirm an event while another linked mesh floods that keeper,
- * with and without a rate limit. As a control, the same flood goes to a keeper of a third mesh, which shows the effect
- * of the machine's load alone. The cases take turns.
+ * Measures how long a linked mesh waits for a keeper's confirmation while another linked mesh floods that keeper. The
+ * flood runs with and without a rate limit. As a control, the same flood goes to an unrelated keeper, which shows the
+ * effect of the machine's load alone. These cases alternate in each round.
  */
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,8 +1,9 @@
 /**
- * Writes the logs that a keeper and a box would have after a long time. Real nodes would need days for so many
- * restarts, so this module makes the batches itself and passes them to `Log.take`.
+ * Writes the logs that a keeper and a box (an edge device) would have after running for a long time. Real nodes would
+ * need days to restart often enough, so this module builds the batches itself and passes them to `Log.take`.
  *
- * Signatures would take most of the time. A batch therefore has a real signature only if a node may verify it.
+ * Signing every batch would take most of the run time. A batch therefore has a real signature only if a node may verify
+ * it.
  */
 import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { mkdirSync } from "node:fs";
@@ -16,7 +17,10 @@ export const READING = Buffer.alloc(200, "x");
 /** The very first batch of a keeper's log has this key, and no later batch has it. */
 export const SILENT_KEY = "truck/silent";
 export const ACTIVE_KEY = "truck/0";
-/** A keeper's history ends with this many events that are newer than all others, whatever its size is. */
+/**
+ * The number of events at the end of a keeper's history that a read with `since` returns. It is the same for every
+ * history size.
+ */
 export const NEW_EVENTS = 1_000;
 
 const EVENTS_PER_BATCH = 10;
@@ -79,7 +83,10 @@ const shareOf = (total, parts, index) => Math.ceil(((index + 1) * total) / parts
  */
 const restartsBefore = (round, rounds, restarts) => shareOf(restarts, rounds, round) > 0;
 
-/** Fills a keeper's log with the batches of writers that take turns. Resolves with the time of the first new event. */
+/**
+ * Fills a keeper's log with the batches of writers that take turns. Resolves with the timestamp at which the last
+ * `NEW_EVENTS` events begin.
+ */
 export async function fillKeeper({ dataDir, topic, size: { events, writers, restarts, keys } }) {
   const all = Array.from({ length: writers }, () => new Writer(newIdentity(), topic));
   const rounds = Math.max(restarts, Math.ceil(events / writers / EVENTS_PER_BATCH));

@@ -1,4 +1,4 @@
-/** Measures what it costs a keeper with a history of one size to start and to answer reads. */
+/** Measures the cost of a keeper's startup and reads, for a given history size. */
 import { rmSync } from "node:fs";
 import { temporaryDirectory } from "../../../tests/kit/leftovers.mjs";
 import { Hosts } from "../../../tests/kit/node-hosts.mjs";

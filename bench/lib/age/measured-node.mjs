@@ -1,4 +1,7 @@
-/** A node in a process of its own (`child.mjs`), with the costs that can be measured from outside. */
+/**
+ * Runs a node in a child process (`child.mjs`), and measures its call durations, its memory and the bytes that it
+ * reads.
+ */
 import { fileURLToPath } from "node:url";
 import { bytesRead, memory } from "../proc.mjs";
 import { percentile } from "../stats.mjs";
@@ -18,7 +21,9 @@ export function mediansOf(samples) {
 
 export class MeasuredNode {
   seed;
-  /** The time and the memory that the start has taken. The time does not include loading the program. */
+  /**
+   * The duration of the node's startup, and its memory afterwards. The duration does not include loading the program.
+   */
   startCosts;
   #host;
 
@@ -38,7 +43,7 @@ export class MeasuredNode {
     return this.#host.call(kind, 0, input);
   }
 
-  /** Resolves with the time of a call, and with the bytes that the node `observed` has read meanwhile. */
+  /** Resolves with the duration of a call, and with the kilobytes that the node `observed` has read during the call. */
   async measure(kind, input, observed = this) {
     const before = bytesRead(observed.#host.pid);
     const { ms } = await this.call(kind, input);

@@ -39,7 +39,9 @@ const MAX_KEY_READ_KB = 20_000;
 const mapValues = (object, change) =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]));
 
-/** Rounds the costs of each size, and adds their ratios to each size except the usual one. */
+/**
+ * Rounds the costs of each history. For each enlarged history, also divides its costs by those of the usual history.
+ */
 export function withRatios(measured) {
   const ratiosOf = (costs) => mapValues(costs, (value, cost) => round(value / measured.usual.costs[cost], 2));
   return mapValues(measured, ({ size, costs }, name) => ({

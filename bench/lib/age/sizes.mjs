@@ -1,6 +1,6 @@
 /**
- * Defines the sizes of the histories that the benchmark compares: a usual history, and for each factor a history in
- * which that factor is ten times as large.
+ * Defines the sizes of the histories that the benchmark compares. The "usual" history is the baseline. In each other
+ * history, one factor, such as the number of events, is ten times as large.
  */
 export const FACTORS = ["events", "writers", "restarts", "keys"];
 export const GROWTH = 10;

@@ -1,4 +1,6 @@
-/** Python programs that append events. Their libraries come from PyPI into the cache, with pinned versions. */
+/**
+ * Runs Python programs that append events. Pinned versions of their libraries are installed from PyPI into the cache.
+ */
 import { spawn, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";

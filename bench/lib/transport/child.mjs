@@ -1,7 +1,7 @@
 /**
- * Runs one end of a connection for bench/transport.mjs. The arguments are the kind of peer (a module in this directory)
- * and the location of its library. The parent process sends commands and receives an answer to each. The first command
- * is `start`, which starts a server if it contains no address.
+ * Runs one end of a connection for bench/transport.mjs. The arguments are the name of a module in this directory, such
+ * as `libp2p`, and the location of the library to measure. The parent process sends commands and receives an answer to
+ * each. The first command is `start`. With an address it starts a client, and without one a server.
  */
 import { CHUNK_BYTES, REQUEST_BYTES } from "./sizes.mjs";
 

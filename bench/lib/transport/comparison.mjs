@@ -1,4 +1,7 @@
-/** Collects the figures of several peers that were measured in turns, and compares one of them with the others in each round. */
+/**
+ * Collects the measurements of several transport implementations, called "peers" here. Compares one implementation with
+ * all others, round by round.
+ */
 import { percentile } from "../stats.mjs";
 
 export class Comparison {
@@ -6,7 +9,7 @@ export class Comparison {
   /** The measured values by metric and peer, with one value for each round. */
   #values = {};
 
-  /** `own` is the peer that is compared with all other peers. */
+  /** `own` names the implementation that is compared with all others. */
   constructor(own) {
     this.#own = own;
   }
@@ -18,7 +21,10 @@ export class Comparison {
     }
   }
 
-  /** The median of each peer, and the ratios to the others: median and range over all rounds. */
+  /**
+   * Returns each implementation's median for each metric. `ratioTo` holds the ratio of `own` to each other
+   * implementation, as a median and a range over all rounds.
+   */
   figures() {
     const figures = {};
     for (const [metric, byPeer] of Object.entries(this.#values)) {

@@ -1,4 +1,7 @@
-/** The peers that bench/transport.mjs compares. Each has a client and a server, in processes of their own. */
+/**
+ * Finds and starts the transport implementations that bench/transport.mjs compares. Each implementation runs as a
+ * client process and a server process.
+ */
 import { execFileSync, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { NATIVE_LIBRARY } from "../../../scripts/lib/native-library.mjs";
@@ -10,7 +13,7 @@ import { meshworkOfCommit } from "./earlier-meshwork.mjs";
 
 const CHILD = fileURLToPath(new URL("./child.mjs", import.meta.url));
 
-/** Returns the peers by name, and what is missing on this machine. */
+/** Returns the available implementations by name, and a list of those that cannot run on this machine. */
 export async function findContestants() {
   const found = {
     native: { kind: "meshwork", source: "meshwork", binding: "native" },
@@ -56,7 +59,7 @@ export function stopAll() {
   running.clear();
 }
 
-/** Starts both ends. `env` applies to nodes of meshwork. */
+/** Starts a server process and a client process. `env` holds additional environment variables for meshwork's nodes. */
 export async function startPair({ kind, source, binding, library = binding }, env) {
   const own = { ...env, ...(library === undefined ? {} : { MESH_IROH_BINDING: library }) };
   const [server, client] = [new End(kind, source, own), new End(kind, source, own)];

@@ -20,7 +20,10 @@ export async function cabledMember({ hosts, settleMs, seconds }, size) {
   }
 }
 
-/** The measured node joins in the middle, because the first and the last node have unusual numbers of neighbours. */
+/**
+ * The measured node joins after half of the nodes, because the first and the last node to join have unusual numbers of
+ * neighbours.
+ */
 async function startMesh(hosts, { names, addresses }, size) {
   const ends = [await hosts.spawn({}, names[0]), await hosts.spawn({}, names[1])];
   const start = (end, more) => ends[end].startAndJoin({ bind: `${addresses[end]}:0`, sharedProcess: true, ...more });
