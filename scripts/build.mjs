@@ -1,14 +1,16 @@
 /**
  * Builds everything that runs:
  * - libraries and declarations with `tsc -b`
- * - the bundles of packages/meshwork with esbuild (a bundled node process starts in a third of the time and needs half the memory)
+ * - the bundles of packages/meshwork with esbuild (a bundled node process starts in a third of the time and needs half
+ *   the memory)
  * - the dashboard with Vite
  * - the examples with tsc
  *
- * It also puts the native library of the repository where nodes find it.
+ * It also installs the repository's prebuilt native library at the path from which nodes load it.
  *
- * Each stage stores a stamp of its inputs (paths, sizes and times) under `out/build/`. A stage is skipped if its stamp still
- * matches and its outputs exist. `--force` ignores the stamps. `--programs` builds only bundles and page. Progress goes to standard error.
+ * Each stage stores a stamp of its inputs (paths, sizes and times) under `out/build/`. A stage is skipped if its stamp
+ * still matches and its outputs exist. `--force` ignores the stamps. `--programs` builds only the bundles and the
+ * dashboard. Progress goes to standard error.
  */
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";

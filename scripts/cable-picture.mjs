@@ -1,6 +1,6 @@
 /**
- * Draws docs/images/cable.svg from a real run: a till sells, and the cable to its office is pulled for a while. Needs Linux, root and iproute2.
- * `node scripts/cable-picture.mjs`, after a build.
+ * Draws docs/images/cable.svg from a real run, in which a till appends sales while the cable to its office is pulled
+ * for a while. Needs Linux, root and iproute2. Build first, and then run `node scripts/cable-picture.mjs`.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
@@ -15,7 +15,10 @@ const EVERY_MS = 250;
 const NETWORK = "10.98.7";
 const ENDS = ["office", "till"];
 
-/** Runs in the network of one end, and prints a line for each event: when it was sold, or when it has arrived. */
+/**
+ * Runs the till or the office in its network namespace. The till prints the time of each sale, and the office prints
+ * the time at which each sale arrives.
+ */
 async function run(end, seed) {
   const { startNode } = await import("meshwork");
   const address = `${NETWORK}.${ENDS.indexOf(end) + 1}`;

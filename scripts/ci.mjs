@@ -1,7 +1,9 @@
 /**
- * The program behind `.ci/run`. It installs what the suites need, runs them (lib/suites.mjs says in which order), and prints a table of
- * durations and the line "N passed, N failed". A skipped test counts as a failure here. A suite that names its inputs is
- * left out while they are the same as when it last passed on this machine; `--all` runs it anyway.
+ * The program behind `.ci/run`. It installs what the suites need, and runs them in the order of lib/suites.mjs. Then it
+ * prints a table of durations and the line "N passed, N failed". A skipped test counts as a failure here.
+ *
+ * Some suites declare their input files. Such a suite is left out if those files have not changed since it last passed
+ * on this machine. `--all` runs it anyway.
  *
  * This script must work without any installed dependency, because it also starts the bootstrap.
  */

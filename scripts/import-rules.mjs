@@ -1,9 +1,12 @@
 /**
- * Checks which packages import each other (.dependency-cruiser.cjs), that no two files or folders of a package need
- * each other, and that the check covers every source file. (If dependency-cruiser cannot read TypeScript, it passes
- * with "no violations (0 modules)".)
+ * Checks three things:
+ * - Packages import each other only as .dependency-cruiser.cjs allows.
+ * - There is no import cycle between the files or folders of a package.
+ * - dependency-cruiser has seen every source file. If it cannot read TypeScript, it passes with "no violations (0
+ *   modules)".
  *
- * A self-test then adds forbidden imports to a copy of the layout and fails unless each is found. Ends with `N passed, N failed`.
+ * A self-test then adds forbidden imports to a temporary copy of the package layout, and fails unless each is found.
+ * The output ends with `N passed, N failed`.
  */
 import { spawnSync } from "node:child_process";
 import {
@@ -42,7 +45,7 @@ const PLANTED = [
   ],
 ];
 
-/** These files import only a type from each other. The check may report the circle at either file. */
+/** These files import only a type from each other. The check may report the cycle at either file. */
 const PLANTED_TYPE_CIRCLE = {
   "packages/log/src/hen.ts": 'import type { Egg } from "./egg.js";\nexport type Hen = { lays: Egg };\n',
   "packages/log/src/egg.ts": 'import type { Hen } from "./hen.js";\nexport type Egg = { becomes: Hen };\n',
@@ -96,7 +99,10 @@ function write(directory, path, content) {
   writeFileSync(join(directory, path), content);
 }
 
-/** Links our packages to their copies, and the tools to the installed ones. */
+/**
+ * Fills the temporary copy's node_modules with symlinks. Our packages point into the copy, and tools such as TypeScript
+ * point to the real node_modules.
+ */
 function linkModules(copy) {
   const modules = join(copy, "node_modules");
   mkdirSync(join(modules, "@meshwork"), { recursive: true });
@@ -156,7 +162,10 @@ function folderLoops(modules) {
     .map(({ from, to }) => ({ rule: "no-folder-loops", from, to }));
 }
 
-/** The folder directly below `src` that has this file. Undefined for files beside the folders, and for tests. */
+/**
+ * Returns the top-level folder of `src` that contains this file. Returns undefined for tests, and for files directly in
+ * `src`.
+ */
 function folderOf(path) {
   const isTest = /\.test\.tsx?$|\/testing\//.test(path);
   return isTest ? undefined : /^(packages\/[^/]+\/src\/[^/]+)\//.exec(path)?.[1];

@@ -1,6 +1,6 @@
 /**
- * Builds the package that `npm pack` and an installation from git make. After the ordinary build, it bundles the types of each entry point
- * into one file, and collects the licences of the bundled packages. npm runs this script as `prepare`.
+ * Builds the package for `npm pack` and for an installation from git. After the ordinary build, it bundles the types of
+ * each entry point into one file, and collects the licences of the bundled packages. npm runs this script as `prepare`.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -55,7 +55,8 @@ async function bundleTypes() {
 
 /**
  * Returns a plugin that keeps the declared exports in line with the bundle. rollup-plugin-dts declares classes and
- * constants as values even if a module exports only their types, so a program could import a value that does not exist.
+ * constants as values even if a module exports only their types. Without this plugin, importing such a class would
+ * compile, but fail at run time.
  */
 function valuesThatExist() {
   const { outputs } = JSON.parse(readFileSync(join(root, "out/build/bundle.meta.json"), "utf8"));

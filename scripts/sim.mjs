@@ -181,7 +181,7 @@ async function plan({ tasks: all, judge }) {
     tasks,
     ({ task, result, error, tookMs }) => {
       done++;
-      // Log only some of the successful swarm runs, because there are many short ones.
+      // Log only every `LOG_SEEDS_EVERY`th successful swarm run, because there are many of them and each is short.
       if (task.kind === "swarm" && error === undefined && done % LOG_SEEDS_EVERY !== 0) return;
       const how = error === undefined ? `${(tookMs / 1_000).toFixed(1)} s, trace ${result.trace}` : "failed";
       report.log(`[${done}/${tasks.length}] ${nameOf(task)}: ${how}`);

@@ -1,8 +1,9 @@
 /**
- * The `chaos-blind` suite of `npm run test:full` is a self-test of the chaos tests. It injects every fault (or the
- * given ones) while the nodes are prevented from reporting anything new. Each chaos test must then fail. If a chaos
- * test passes, its verdict does not depend on what the nodes report. If a node still reports the fault, the blinding
- * does not work. This suite fails in both cases.
+ * The `chaos-blind` suite of `npm run test:full` is a self-test of the chaos tests. It injects every fault, or those
+ * named as arguments, while the nodes are prevented from reporting any change. Each chaos test must then fail. This
+ * suite reports two kinds of errors:
+ * - A chaos test passes anyway, so it does not really check what the nodes report.
+ * - A node still reports the fault, so the suppression of reports is broken.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";

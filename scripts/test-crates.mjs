@@ -1,9 +1,9 @@
 /**
- * Runs the Rust tests of the native library and of the crates that it patches. Some of these tests dial public hosts,
- * so all of them run in a network that only has the loopback device.
+ * Runs the Rust tests of the native library and of the crates that it patches. Some of these tests try to reach public
+ * hosts. To prevent that, all tests run in a network namespace that has only the loopback device.
  *
- * Arguments choose some of the test programs, such as `noq_proto`. With `--check`, the script also checks that the
- * delivered library comes from its sources. That is the suite `native-check`.
+ * Arguments select test programs, such as `noq_proto`. With `--check`, the script also verifies that the checked-in
+ * library was built from the current sources. The suite `native-check` runs it that way.
  */
 import { spawnSync } from "node:child_process";
 import { succeeds } from "./lib/cached-programs.mjs";
@@ -20,7 +20,8 @@ const SKIPPED = {
   noq_proto: [
     // These simulations take minutes without optimisation, and no patch touches congestion control.
     "congestion::bbr3",
-    // This test expects that the next timer repeats a path challenge. With patch 6, the loss timer fires first.
+    // This test expects the next timer to resend a QUIC path challenge. With patch 6 of packages/iroh-native/patches,
+    // the packet loss timer fires first.
     "path_open_challenge_lost",
   ],
 };
@@ -44,7 +45,8 @@ function testCrates() {
   for (const { name, file, directory } of programs) {
     if (chosen.length > 0 && !chosen.includes(name)) continue;
     const skips = (SKIPPED[name] ?? []).flatMap((test) => ["--skip", test]);
-    // Some tests allow only 100 ms for a handshake, so they must not compete with each other.
+    // Run one test at a time. Some tests allow only 100 ms for a handshake, and would fail if they had to share the
+    // CPU.
     run(name, ["unshare", ...LOOPBACK_ONLY, file, "--test-threads=1", ...skips], directory, HANGING_MS);
   }
 }

@@ -22,7 +22,7 @@ await runVitest(report, {
     HTTP_CLIENTS_PYTHON: python,
     HTTP_CLIENTS_NO_PYTHON: reason,
     MESH_CHROMIUM: findChromium({ isHeadless: true }),
-    // The setup of the browser tests then starts only Chromium.
+    // This suite reuses the setup of the browser tests, but needs only Chromium and no cluster.
     MESH_TEST_CLUSTER: "none",
   },
   suite: "http-clients",

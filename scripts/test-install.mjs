@@ -1,6 +1,7 @@
 /**
- * `npm run test:install`: installs the package from its tarball and from this repository's git URL into empty folders, and uses it there as an
- * engineer would: import, require, types, the `mesh` command and its page. `--without-git` tries only the tarball.
+ * `npm run test:install` installs the package into empty folders, once from its tarball and once from this repository's
+ * git URL. It then tests `import`, `require`, the types, the `mesh` command and the console's web page. `--without-git`
+ * tests only the tarball.
  */
 import { execFile, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -85,7 +86,8 @@ try {
   if (unpacked !== undefined) await checkAll("tarball", unpacked);
   const built = await cloned;
   if (built !== undefined) {
-    // If git gives the same files as the tarball, it is enough to check that npm has linked them and that they start.
+    // If the git installation has the same files as the tarball, the full checks need not be repeated. Only check that
+    // the installed package starts.
     const isSame = unpacked !== undefined && digestOf(unpacked) === digestOf(built);
     report.log(
       `git: ${isSame ? "the same files as in the tarball" : "other files than in the tarball; trying them all"}`,

@@ -1,6 +1,7 @@
 /**
- * `npm run test:native`: runs the tests of the transport on the native library, and tests of meshes with both libraries. If the library in the
- * repository does not come from the current sources, it is built first. Without cargo the suite is then skipped.
+ * `npm run test:native` runs the transport's tests on the native library. It also tests meshes in which some nodes use
+ * the native library and others use iroh's npm package. If the checked-in library is out of date, it is rebuilt first.
+ * If that is necessary and cargo is missing, the suite is skipped.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";

@@ -1,8 +1,9 @@
 /**
- * `npm run test:full -- platforms` installs the tarball of `npm run pack` for other systems, and runs it with their
- * Node.js. It builds missing native libraries first. It names missing tools, and installs none on the system.
+ * `npm run test:full -- platforms` installs the tarball of `npm run pack` for other platforms, and runs it with each
+ * platform's Node.js. It builds missing native libraries first. If a system tool such as qemu is missing, the suite
+ * reports that and does not install it.
  *
- * Arguments choose some of the systems. On musl, the suite also prints the speed of bulk data beside that of glibc.
+ * Arguments select platforms. For musl, the suite also compares the throughput of a byte stream with that on glibc.
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,14 +1,15 @@
 /**
- * Runs two kinds of commands: a set-up step, which prints its output only if it fails, and the job itself. The job inherits the
- * standard streams, gets our signals, and determines the exit code.
+ * Runs the bootstrap's child processes. A set-up step, such as `npm ci`, prints its output only if it fails. The job is
+ * the script that the user asked for. It inherits the standard streams, receives our signals, and determines the exit
+ * code.
  */
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"];
 /**
- * The number of leading output lines in a failure message. They are included because npm prints its error before its
- * usage text.
+ * The number of lines from the start of a step's output that a failure message shows. The last lines alone are not
+ * enough, because npm prints its error before its long usage text.
  */
 const HEAD_LINES = 10;
 const TAIL_LINES = 30;

@@ -17,7 +17,10 @@ import { fileURLToPath } from "node:url";
 const SYSTEMS = ["darwin", "linux", "win32", "android", "freebsd", "openharmony"];
 const PROCESSORS = ["arm64", "x64", "arm", "ppc64", "riscv64", "s390x", "ia32"];
 
-/** Returns the lock's packages including the missing ones, and the names that were added. It has no side effects. */
+/**
+ * Adds the optional platform packages that the lock file lacks. Returns the completed package list and the added names,
+ * without changing any file.
+ */
 export function completeLock(packages) {
   const added = {};
   for (const [path, entry] of Object.entries(packages)) {

@@ -1,9 +1,9 @@
 /**
- * Decides whether `npm ci` must run. Usually the stamp in node_modules suffices: it matches if neither the
- * manifests nor the installed tree has changed.
+ * Decides whether `npm ci` must run. A stamp file in node_modules records the state of the manifests and of the last
+ * install. If that state is unchanged, no install is needed.
  *
- * Otherwise we compare the installed tree with the lock file. This avoids an install if a manifest changed without any effect on
- * dependencies, or if the right packages were installed by hand.
+ * Otherwise we compare the installed tree with the lock file. This avoids an install if a manifest changed without any
+ * effect on dependencies, or if the right packages were installed by hand.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";

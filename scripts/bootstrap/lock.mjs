@@ -1,6 +1,7 @@
 /**
- * Allows only one set-up at a time per checkout. The lock file names the process that holds the lock and the command that it
- * runs. The lock is stale only if both are dead. If a bootstrap is killed, its `npm ci` may continue and still blocks others.
+ * Allows only one set-up at a time per checkout. The lock file lists two processes: the bootstrap that holds the lock,
+ * and its current child, such as `npm ci`. The lock is stale only if both are dead, because the child can keep running
+ * after the bootstrap is killed.
  */
 import { randomBytes } from "node:crypto";
 import { linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -29,7 +30,7 @@ export async function acquireLock(path, onWait = () => {}) {
 
 function heldLock(path) {
   return {
-    /** Records the command that runs under the lock; undefined when it has ended. */
+    /** Records the pid of the child process that runs under the lock. Pass undefined when the child has ended. */
     setCommand(pid) {
       const temporary = `${path}.${process.pid}`;
       writeFileSync(temporary, describe(pid === undefined ? [process.pid] : [process.pid, pid]));
@@ -69,7 +70,9 @@ function readHolder(path) {
   }
 }
 
-/** A file in any other format has no owners and is therefore stale. */
+/**
+ * Returns the processes that the lock file lists. A malformed file yields an empty list, so the lock counts as stale.
+ */
 function parseOwners(text) {
   try {
     const owners = JSON.parse(text);

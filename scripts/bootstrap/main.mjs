@@ -1,4 +1,7 @@
-/** Runs the bootstrap: checks the platform, takes the lock, installs, builds, checks that the callers are still alive, and starts the job. */
+/**
+ * Runs the bootstrap. It checks the platform, and then installs and builds under a lock. Finally it starts the
+ * requested script, unless the calling npm process has been killed meanwhile.
+ */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";

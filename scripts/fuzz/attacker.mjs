@@ -1,6 +1,6 @@
 /**
- * A hostile peer: an iroh endpoint with its own key. It works below the transport, so that it can send what no transport would.
- * If the victim closes the connection, it reconnects.
+ * A hostile peer, built from an iroh endpoint with its own key. It bypasses meshwork's transport layer, so it can send
+ * malformed data. It reconnects whenever the node under test (the "victim") closes the connection.
  */
 import { encodeFrame, encodeHello } from "../../packages/protocol/dist/index.js";
 import { ALPN_GOSSIP, ALPN_MESHWORK, bindIrohEndpoint } from "../../packages/transport/dist/index.js";
@@ -110,6 +110,6 @@ async function drain(recv) {
   try {
     while ((await recv.read(65_536)) !== null);
   } catch {
-    // The stream was reset or lost.
+    // Ignore the error. The node under test may reset the stream or close the connection at any time.
   }
 }

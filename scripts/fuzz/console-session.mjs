@@ -5,7 +5,10 @@ import { VitalSigns } from "./vitals.mjs";
 
 /** How long to wait for an answer. It is longer than every timeout of the console. */
 export const ANSWER_TIMEOUT_MS = 70_000;
-/** The console may return these statuses if another node does not answer, or if it is full. */
+/**
+ * The console may return these statuses if another node does not answer, or if the console has reached one of its
+ * limits.
+ */
 const ANSWERABLE_5XX = [502, 503, 504];
 
 export class ConsoleSession {
@@ -69,7 +72,10 @@ export class ConsoleSession {
     return verdicts.some((verdict) => verdict.length === 0) ? [] : verdicts[0];
   }
 
-  /** Reports whether the same process still answers, and whether it has grown since `vitals.start()`. */
+  /**
+   * Reports whether the original console process still answers, and whether its memory or open handles have grown since
+   * `vitals.start()`.
+   */
   async close(report) {
     await this.vitals.judge(report);
     const pid = (await this.json("/api/cluster").catch((error) => error)).console?.pid;
@@ -79,7 +85,7 @@ export class ConsoleSession {
   }
 }
 
-/** The path as sent, decoded, and with its dots resolved. The router may use any of these. */
+/** Returns the forms in which the router may see a path: as sent, percent-decoded, and with `.` and `..` resolved. */
 function candidatesOf(path) {
   const candidates = [path];
   try {

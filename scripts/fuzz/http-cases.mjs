@@ -1,4 +1,7 @@
-/** Generates requests from the console's OpenAPI document. `caseOf(seed, index)` always returns the same case for the same names. */
+/**
+ * Generates requests from the console's OpenAPI document. `caseOf(seed, index)` always returns the same case, provided
+ * that the list of node names is the same.
+ */
 
 import { Random } from "../../packages/protocol/dist/testing/index.js";
 import { mutateBytes } from "./bytes.mjs";
@@ -152,7 +155,10 @@ export class HttpCases {
     return { authorization: `Bearer ${this.#token}` };
   }
 
-  /** Requests that no HTTP library sends. The sender replaces `HOST`. */
+  /**
+   * Generates raw requests that no HTTP library would send. `sendRaw` replaces the placeholder `HOST` with the
+   * console's address.
+   */
   #raw(random) {
     const auth = `Host: HOST\r\nAuthorization: Bearer ${this.#token}\r\n`;
     const texts = [

@@ -62,7 +62,7 @@ export class HttpClient {
       socket.on("data", (chunk) => {
         answer += chunk;
       });
-      // A connection reset is a valid answer.
+      // Ignore socket errors, because the server may reset the connection after a malformed request.
       socket.on("error", () => {});
       socket.on("close", () =>
         resolve([...answer.matchAll(/(?:^|\r\n)HTTP\/1\.1 (\d{3})/g)].map((match) => Number(match[1]))),

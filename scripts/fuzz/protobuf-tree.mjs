@@ -1,7 +1,7 @@
 /**
- * Changes the content of protobuf messages but keeps them well-formed. It decodes nested fields as far as possible,
- * then changes, duplicates, removes or moves some, and writes all lengths again. The parser accepts such messages,
- * while it rejects most byte mutations immediately.
+ * Changes the content of protobuf messages but keeps them well-formed. It decodes nested fields as far as possible.
+ * Then it changes, duplicates, removes or moves some fields, and recomputes all lengths. These messages get past the
+ * parser, whereas most random byte changes are rejected immediately.
  */
 import protobuf from "protobufjs/minimal.js";
 import { joined } from "./bytes.mjs";
@@ -22,7 +22,7 @@ const FIXED = [...DOUBLES, Buffer.alloc(8, 0xff)];
 /** Field numbers of OTLP. Common ones occur more often. */
 const NUMBERS = [1, 1, 1, 2, 2, 2, 3, 4, 5, 5, 7, 7, 9, 9, 11, 15];
 
-/** Returns a copy of `bytes` if they do not parse. */
+/** Makes one to three random changes to a message. Returns an unchanged copy if `bytes` is not valid protobuf. */
 export function mutateProtobuf(random, bytes) {
   const fields = parse(bytes, 0);
   if (fields === undefined || fields.length === 0) return Uint8Array.from(bytes);

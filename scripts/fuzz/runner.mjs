@@ -2,7 +2,7 @@
 const MAX_TEXT = 500;
 
 export class Run {
-  /** By case id: how many cases were sent, and how often each result occurred. */
+  /** Counts, for each case id, how many cases were sent and how often each result occurred. */
   tally = new Map();
   failures = [];
 

@@ -1,4 +1,7 @@
-/** `fuzz self-test`: checks that the fuzzers find planted faults and nothing else. A proxy in front of a real console plants wrong answers. */
+/**
+ * `fuzz self-test` checks that the fuzzers find deliberately injected ("planted") faults, and report nothing else. A
+ * proxy in front of a real console injects the wrong answers.
+ */
 import { request as httpRequest } from "node:http";
 import { text } from "node:stream/consumers";
 import { serve } from "../../tests/kit/http-server.mjs";

@@ -40,7 +40,7 @@ export function anyValue(random, depth = 0) {
   return kinds[random.weighted({ text: 4, number: 3, boolean: 1, null: 1, array: nested, object: nested, deep })]();
 }
 
-/** A valid value, as far as the schema's keywords tell. If a string must name a node, it is one of `names`. */
+/** Returns a random value that satisfies the schema. Strings that must name a node are picked from `names`. */
 export function fittingValue(random, schema, check, names) {
   const own = check.resolve(schema);
   const fitting = (part) => fittingValue(random, part, check, names);

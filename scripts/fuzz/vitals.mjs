@@ -1,9 +1,11 @@
 /**
- * Checks that a process does not grow during fuzzing. Open handles and resident memory come from /proc, and the process reports its own heap.
+ * Checks that a process does not leak memory or handles during fuzzing. Open handles and resident memory come from
+ * /proc, and the process reports its own heap.
  *
- * We skip the first fifth of the samples, because a process first fills its buffers and caches. Then we compare the two halves of
- * the rest. For the heap we compare the lowest value of each half, because V8 may delay garbage collection for long on a machine
- * with much memory. (Measured: a console with 365 MB resident memory after 48,000 requests held only 47 MB after a collection.)
+ * We skip the first fifth of the samples, because a process first fills its buffers and caches. Then we compare the
+ * first and the second half of the remaining samples. For the heap we compare the lowest value of each half, because V8
+ * can postpone garbage collection when memory is plentiful. (After 48,000 requests, one console had 365 MB of resident
+ * memory, but held only 47 MB after a collection.)
  */
 import { existsSync, readdirSync } from "node:fs";
 import { memory } from "../../bench/lib/proc.mjs";
@@ -45,7 +47,7 @@ export class VitalSigns {
       const handles = readdirSync(`/proc/${this.#pid}/fd`).length;
       this.#samples.push({ ...figures, handles, rssBytes: memory(this.#pid).rssMB * MB });
     } catch {
-      // The process has ended. Other checks report that.
+      // Skip this sample, because the process has ended. Other checks report the exit as a failure.
     }
   }
 

@@ -12,7 +12,7 @@ export const topicOf = (mesh) => hashHex(text(mesh));
 const text = (value) => new TextEncoder().encode(value);
 const TRACEPARENT = `00-${"ab".repeat(16)}-${"cd".repeat(8)}-01`;
 
-/** Returns `{ tag: frames[] }`. Gossip frames need a topic header before them. */
+/** Returns `{ tag: frames[] }`. On a stream, gossip frames must follow a header that names the gossip channel. */
 export function wireCorpus({ secretKey, id, victimId, topic }) {
   const privateKey = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, secretKey]), format: "der", type: "pkcs8" });
   const signed = (message) => sign(null, message, privateKey);

@@ -1,6 +1,6 @@
 /**
- * Makes docs/api.md from the public types and their comments. It throws if a type has no section, if a member has no
- * comment, or if the comment of an optional option has no sentence that begins with "Default".
+ * Generates docs/api.md from the public types and their comments. It throws if a type has no section or a member has no
+ * comment. It also throws if an optional setting's comment lacks a sentence that begins with "Default".
  */
 import { readFileSync } from "node:fs";
 import ts from "typescript";

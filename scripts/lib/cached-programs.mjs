@@ -12,8 +12,9 @@ import { CACHE_DIR } from "./cache-dir.mjs";
 export class CannotInstall extends Error {}
 
 /**
- * Begins a shell script that unpacks Debian packages into the directory `$1`. It defines `apt get` and `apt cache`,
- * which keep their own package lists: a new machine has no lists, and only root may write those of the system.
+ * The first lines of a shell script that unpacks Debian packages into the directory `$1`. They define the commands `apt
+ * get` and `apt cache`, which use private package lists. The system's lists are empty on a new machine, and only root
+ * may update them.
  */
 export const PRIVATE_APT = `set -eu
 cd "$1/.." && mkdir -p lists/partial cache
@@ -28,7 +29,7 @@ export function install(directory, programIn, fill) {
   const staging = join(temporary, "files");
   try {
     fill(staging);
-    // Another checkout may have installed the same program meanwhile.
+    // If another checkout has installed the same program meanwhile, keep that installation and discard ours.
     if (existsSync(programIn(directory))) return;
     rmSync(directory, { recursive: true, force: true });
     renameSync(staging, directory);

@@ -13,9 +13,15 @@ import { patchCrates, patchedCrates, patchOptions } from "./patched-crates.mjs";
 
 const WORKSPACE = join(CACHE_DIR, "crate-tests");
 const FEATURES = "tokio/full,tokio/test-util,iroh/test-utils,iroh/metrics,noq/bloom";
-/** Besides the unit tests, these tests of tokio cover the scheduler and the I/O driver, which its patch extends. */
+/**
+ * The test targets. Besides the unit tests, two of tokio's integration tests run, because our tokio patch extends the
+ * scheduler and the I/O driver.
+ */
 const TARGETS = ["--lib", "--test", "rt_basic", "--test", "io_driver"];
-/** Only examples, benchmarks and other tests need these large dependencies. */
+/**
+ * Matches large dev-dependencies, which are removed from the manifests. They are needed only by examples, benchmarks
+ * and tests that we do not run.
+ */
 const UNUSED =
   /^\[.*dev-dependencies\.(criterion|patchbay|testdir|indicatif|wasm-bindgen-test|futures-concurrency)\]\n(.+\n)*/gm;
 

@@ -1,8 +1,9 @@
-/** Compares what a module's declarations promise with what it exports at run time. */
+/** Compares the exports in a module's type declarations with its exports at run time. */
 import ts from "typescript";
 
 /**
- * Returns the names that are declared as values and missing at run time, and those that exist there without a declaration.
+ * Returns two lists of names. `missing` names are declared as values but not exported at run time. `undeclared` names
+ * are exported at run time but not declared.
  * @param {string} declarations path of the `.d.ts` file
  * @param {string} module URL of the module
  * @returns {Promise<{ missing: string[], undeclared: string[] }>}

@@ -1,9 +1,11 @@
 /**
- * Builds a real Jaeger and a real OpenTelemetry Collector with the Go toolchain. The sources are Go modules, verified by Go's checksum database.
+ * Builds a real Jaeger and a real OpenTelemetry Collector with the Go toolchain. The sources are Go modules, verified
+ * by Go's checksum database.
  *
- * Jaeger's go.mod contains a `replace`, which `go install` refuses for remote modules. We therefore build Jaeger inside a copy of
- * its module. The Collector is built in the same copy, with the versions from Jaeger's go.sum. It is a plain one: OTLP in,
- * OTLP/HTTP out. Its tests/full/otelcol/main.go is what the Collector's builder would generate.
+ * Jaeger's go.mod contains a `replace`, which `go install` refuses for remote modules. We therefore build Jaeger inside
+ * a copy of its module. The Collector is built in the same copy, with the versions from Jaeger's go.sum. This Collector
+ * only receives OTLP and exports OTLP/HTTP. Its source, tests/full/otelcol/main.go, matches what the official Collector
+ * builder would generate.
  *
  * The programs are cached under ~/.cache/meshwork/. The first build takes minutes.
  */

@@ -1,10 +1,10 @@
 /** Generates the README's section "Measured" from the reports of the benchmarks and the soaks. */
 
 /**
- * Returns the lines of the README with a new section.
+ * Returns the lines of the README, with the section "Measured" regenerated.
  * @param {string} readme
- * @param {any} report As `npm run bench` writes it.
- * @param {{ plain: any, withEvents: any }} soaks The reports of the hours without and with stored events.
+ * @param {any} report The report of `npm run bench`.
+ * @param {{ plain: any, withEvents: any }} soaks The reports of the one-hour soak tests without and with stored events.
  * @returns {string[]}
  */
 export function withHeadlines(readme, report, soaks) {

@@ -6,7 +6,10 @@ import { CannotInstall, install, pythonIn, run, succeeds } from "./cached-progra
 
 /** The last release that runs on Python 3.13. */
 const HOME_ASSISTANT = "2026.2.3";
-/** The manifest of the integration `mqtt` names this version. Home Assistant would otherwise download it while it runs. */
+/**
+ * The version of paho-mqtt that Home Assistant's `mqtt` integration requires. It is installed in advance, because Home
+ * Assistant would otherwise download it during the test.
+ */
 const PAHO = "2.1.0";
 /** The last release that runs on Node 20. */
 const NODE_RED = "4.1.18";

@@ -5,8 +5,8 @@ import { CACHE_DIR } from "./cache-dir.mjs";
 import { CannotInstall, install, pythonIn, run, succeeds } from "./cached-programs.mjs";
 
 /**
- * The pinned versions. Hypothesis is pinned too, because it generates the requests of Schemathesis, and another version
- * would generate different requests from the same seed.
+ * The pinned versions. Schemathesis generates its requests with Hypothesis, so Hypothesis is pinned too. Another
+ * version would generate different requests from the same seed.
  */
 const VERSIONS = { requests: "2.34.2", httpx: "0.29.0", schemathesis: "4.32.5", hypothesis: "6.178.0" };
 const IS_SUITABLE_PYTHON = "import sys, ensurepip; sys.exit(sys.version_info < (3, 10))";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 
 /**
- * Whether npm has this version of the package, which it then refuses to publish again.
+ * Whether this version of the package is already on npm. npm refuses to publish a version twice.
  * @param {{ name: string, version: string }} manifest
  */
 export function isPublished({ name, version }) {

@@ -1,4 +1,4 @@
-/** Turns texts from the code into Markdown for the generated reference pages. */
+/** Converts help texts and descriptions from the source code into Markdown for the generated reference pages. */
 import { posix } from "node:path";
 
 /** Returns the text. Throws if it is missing, so that no entry of a reference stays unexplained. */

@@ -7,7 +7,8 @@
  */
 
 /**
- * Returns a row of the benchmark `age`: a cost at the baseline, and its factors when one size grows tenfold.
+ * Returns a table row for the benchmark `age`. The row shows a cost at the baseline, and how much that cost grows with
+ * ten times as many events, restarts, writers or keys.
  * @param {"keeper" | "box"} node
  * @param {string} label
  * @param {string} unit

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { SECTIONS, TARGETS } from "./measurement-labels.mjs";
 
-/** The figures that no benchmark report contains. This file is edited directly. */
+/** The path of a text file with the figures that no benchmark report contains. That file is not generated. */
 const OTHER_FIGURES = new URL("./other-measurements.txt", import.meta.url);
 
 /** When the work on each version began, newest first. */
@@ -76,7 +76,7 @@ function tableLines(name, { title, setup, rows }, figures) {
   ];
 }
 
-/** How each benchmark runs the programs that it compares with. */
+/** Describes, for each benchmark, how the other systems in the comparison are configured. */
 const COMPARISONS = {
   wire: "`mosquitto_pub` uses TLS, QoS 1 and a keep-alive of 60 s, and may have 2,000 messages in flight. All devices run once and at the same time, each behind a NAT of its own. A month is extrapolated from a few minutes on an open connection, so it leaves out reconnections and what a leaf does hourly or daily.",
   kafka:

@@ -1,8 +1,8 @@
 /**
- * Builds the native library: for this machine with its own compilers, or reproducibly for one of the `TARGETS`.
+ * Builds the native library, either with this machine's own compilers, or reproducibly for one of the `TARGETS`.
  *
- * A reproducible build depends on nothing of the machine: the versions of Rust and of zig, which compiles C and links, are fixed, and the paths of the
- * sources are replaced.
+ * A reproducible build produces the same bytes on every machine. It pins the versions of Rust and of zig, which serves
+ * as C compiler and linker. It also replaces the local source paths with fixed paths.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -18,7 +18,7 @@ const RUST = "1.95.0";
 const TOOLS = { ziglang: "0.17.1", "cargo-zigbuild": "0.24.1" };
 const TOOLS_DIR = join(CACHE_DIR, `zig-${TOOLS.ziglang}-${TOOLS["cargo-zigbuild"]}`);
 export const ZIG = join(TOOLS_DIR, "ziglang", "zig");
-/** Node.js loads a library for musl only if it is linked dynamically. */
+/** On musl, Node.js can load the library only if the library links to the C runtime dynamically. */
 const DYNAMIC = "-Ctarget-feature=-crt-static";
 /**
  * The platforms whose libraries can be built on Linux. `glibc` is the oldest version on which a library runs.
@@ -98,8 +98,8 @@ export function buildReproducibly(cargo, platform) {
   env.RUSTFLAGS = `--remap-path-prefix=${workspace}=/meshwork --remap-path-prefix=${crates}=/crates`;
   if (flags !== undefined) env.RUSTFLAGS += ` ${flags}`;
   if (os === "win32") env.LIBNODE_PATH = emptyLibnode(join(workspace, "libnode"));
-  // Build the standard library from source for other systems, because not every distribution of Rust includes a
-  // compiled one.
+  // When cross-compiling, build Rust's standard library from source. Not every Rust installation has it precompiled for
+  // other targets.
   const buildsStd = platform !== "linux-x64-gnu";
   if (buildsStd) {
     const sysroot = spawnSync("rustc", ["--print", "sysroot"], { env, encoding: "utf8" }).stdout.trim();

@@ -23,7 +23,7 @@ const DIST = join(CRATE, "dist");
 export const libraryOf = (platform) => join(DIST, `${platform}.node`);
 /** Nodes of this checkout load this file. */
 export const NATIVE_LIBRARY = libraryOf(PLATFORM);
-/** This file holds the digest of the library's sources. */
+/** Returns the path of the stamp file that records the digest of a library's sources. */
 const stampOf = (library) => `${library}.sources`;
 
 function libc() {
@@ -71,7 +71,7 @@ export function writeManifest(rows) {
   writeFileSync(MANIFEST, `${JSON.stringify(rows, null, 2)}\n`);
 }
 
-/** The libraries in the repository that come from the current sources. */
+/** Returns the checked-in libraries that were built from the current sources. */
 export function prebuiltLibraries() {
   const sources = sourcesDigest();
   const platforms = Object.entries(readManifest()).filter(([, row]) => row.sources === sources);

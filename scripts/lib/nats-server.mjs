@@ -8,7 +8,10 @@ import { CACHE_DIR } from "./cache-dir.mjs";
 const VERSION = "v2.15.3";
 export const NATS_SERVER = join(CACHE_DIR, `nats-server-${VERSION}`);
 
-/** Returns whether the program is there now. Prints why if it cannot be built. */
+/**
+ * Builds `nats-server` unless it is already cached, and returns whether it is available. Prints the reason if the build
+ * fails.
+ */
 export function buildNatsServer() {
   if (existsSync(NATS_SERVER)) return true;
   mkdirSync(CACHE_DIR, { recursive: true });

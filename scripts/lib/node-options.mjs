@@ -1,4 +1,7 @@
-/** Writes the type of the options of `startNode` from their table, with the comments that editors show. */
+/**
+ * Generates the TypeScript type of `startNode`'s options from the option table, including the doc comments that editors
+ * show.
+ */
 import { OPTIONS, rangeOf } from "@meshwork/node/parts";
 import { required } from "./markdown.mjs";
 
@@ -33,8 +36,8 @@ export function nodeOptionsSource(options = OPTIONS) {
 }
 
 /**
- * Returns the sentence about an option's default. It is empty for an option without a variable, whose description
- * already states the default.
+ * Returns the sentence about an option's default. If the option has no environment variable, its description already
+ * states the default, and the result is empty.
  */
 function defaultOf({ variable, type, default: preset = "none" }) {
   if (variable === undefined) return "";

@@ -1,4 +1,7 @@
-/** Puts the packages that people install into directories, from which npm packs or publishes them. Run it in the root of the repository. */
+/**
+ * Copies the files of each released package into a staging directory, from which npm packs or publishes it. The working
+ * directory must be the root of the repository.
+ */
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

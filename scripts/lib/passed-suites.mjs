@@ -1,6 +1,6 @@
 /**
- * Remembers for which inputs a suite has passed on this machine, so that `.ci/run` can leave it out until they change.
- * The stamps are in the cache that all checkouts share, one file for each suite.
+ * Records a digest of a suite's input files when the suite passes. `.ci/run` then skips that suite until the files
+ * change. Each suite has one stamp file in the cache that all checkouts share.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";

@@ -1,4 +1,6 @@
-/** Copies the sources of the crates that the native library changes, and applies `packages/iroh-native/patches` to the copies. */
+/**
+ * Copies the sources of the third-party crates that we patch, and applies `packages/iroh-native/patches` to the copies.
+ */
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -11,7 +13,7 @@ import { readPatches } from "./native-library.mjs";
  */
 const REFERENCE = join(import.meta.dirname, "..", "..", "interop", "Cargo.toml");
 
-/** Each path in a patch begins with the name of its crate. */
+/** Returns the names of the patched crates. Each file path in a patch begins with the name of its crate. */
 export const patchedCrates = () => [
   ...new Set(readPatches().flatMap(({ diff }) => diff.match(/(?<=^diff --git a\/)[^/]+/gm))),
 ];

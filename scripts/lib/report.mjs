@@ -9,7 +9,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-// A reader may end early (`| head`). The run continues, because its report goes to a file.
+// Ignore a closed output pipe, as with `| head`. The run can continue, because its report goes to a file.
 process.stdout.on("error", (error) => {
   if (error.code !== "EPIPE") throw error;
 });

@@ -14,8 +14,8 @@ const LONGEST_FAILURE = 300;
 const SUMMARY = /^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/;
 
 /**
- * The CPU time that has already been attributed to finished suites. The next suite to finish is charged with the rest
- * of `endedChildrenSeconds`.
+ * The CPU time that has already been attributed to finished suites. When a suite finishes, its CPU time is
+ * `endedChildrenSeconds()` minus this value.
  */
 let accountedSeconds = 0;
 

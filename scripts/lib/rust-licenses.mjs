@@ -10,10 +10,10 @@ import { patchOptions } from "./patched-crates.mjs";
 const OWN_LICENSE = join(import.meta.dirname, "..", "..", "LICENSE");
 
 /**
- * Throws if cargo can't list the packages.
+ * Returns the licence texts as Markdown. Throws if cargo cannot list the packages.
  * @param {string} cargo
- * @param {string} workspace where the library was built
- * @param {readonly string[]} targets of the compiler
+ * @param {string} workspace The directory in which the library was built.
+ * @param {readonly string[]} targets Rust's target triples.
  */
 export function rustLicenses(cargo, workspace, targets) {
   const sections = new Map();

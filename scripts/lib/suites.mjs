@@ -55,7 +55,7 @@ import { NATIVE_LIBRARY } from "./native-library.mjs";
 
 /** The newest release of Node. */
 export const NEWER_NODE = "26.15.1";
-/** The package is installed under these supported versions, besides the one that runs the suites. */
+/** The suite `install` tests the package on these Node.js versions, in addition to the version that runs the suite. */
 export const OTHER_NODES = ["22.24.0", "24.24.0", NEWER_NODE];
 const promtool = join(CACHE_DIR, "promtool", "usr", "bin", "promtool");
 /** Code that uses Node's own APIs directly, which a newer Node could break. */
@@ -77,7 +77,7 @@ const npm = (...args) => ["npm", "--silent", ...args];
 const mesh = (...args) => node("packages/meshwork/bin/mesh.js", ...args);
 const MANUAL = "tests/integration/manual.full.test.ts";
 const FULL = { MESH_TEST_FULL: "1" };
-/** A version of Node that `.ci/install` has fetched. */
+/** Returns the path of a Node.js binary that `.ci/install` has downloaded. */
 export const nodeBinary = (version) => join(CACHE_DIR, `node-${version}`, "bin", "node");
 const NEWER = { PATH: `${dirname(nodeBinary(NEWER_NODE))}:${process.env.PATH}` };
 const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
@@ -88,10 +88,10 @@ const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
  * @property {string[]} command
  * @property {Record<string, string>} [env]
  * @property {number} [niceness]
- * @property {boolean} [isFirst] The suite fills the processor by itself, so it runs alone before the others.
- * @property {boolean} [isBeside] The suite runs beside the others, and takes none of the slots.
+ * @property {boolean} [isFirst] The suite uses all cores, so it runs alone before the other suites.
+ * @property {boolean} [isBeside] The suite runs in parallel, and does not count towards `SLOTS` in ci.mjs.
  * @property {readonly string[]} [inputs] The files on which its result depends, as pathspecs of git (passed-suites.mjs).
- * @property {Suite} [substitute] A part of the suite that has more inputs. It runs when the suite is left out.
+ * @property {Suite} [substitute] A shorter suite that runs instead if `inputs` are unchanged.
  */
 
 /** Lowers the priority of CPU-bound suites, so that they do not slow down the tests that run real processes. */
@@ -115,7 +115,10 @@ const INTEROP_INPUTS = [
   "interop",
   "tests/interop",
 ];
-/** An installation from a git URL builds the package. It depends on these files, besides the sources. */
+/**
+ * The files that control how the package is built during an installation from a git URL. The source files are not
+ * listed here.
+ */
 const BUILD_INPUTS = [
   "packages/*/package.json",
   "packages/*/tsconfig.json",

@@ -61,9 +61,9 @@ export async function runVitest(
 }
 
 /**
- * Returns the environment without NODE_EXTRA_CA_CERTS. With that variable, each of the thousands of processes reads all
- * certificates, which doubles its startup time. Only the full tests keep the variable, because they install earlier
- * versions from the network.
+ * Returns the environment without NODE_EXTRA_CA_CERTS. That variable makes Node.js load all certificates at startup,
+ * which doubles the startup time of each of the tests' thousands of processes. Only the full tests keep the variable,
+ * because they install earlier versions from the network.
  */
 function environmentOfTests() {
   const { NODE_EXTRA_CA_CERTS: _, ...withoutCertificates } = process.env;

@@ -20,7 +20,7 @@ async function rateOf(megabytes) {
   return (megabytes * 1_000) / (performance.now() - startMs);
 }
 
-// The first stream warms up.
+// The first transfer is a warm-up, and is not counted.
 await rateOf(100);
 process.stdout.write(`${Math.round(await rateOf(500))}\n`);
 await Promise.all([sender.close(), receiver.close()]);

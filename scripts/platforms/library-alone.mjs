@@ -1,4 +1,7 @@
-/** Tries a native library without meshwork, for a Node.js that cannot run nodes. The argument is the library's platform. */
+/**
+ * Loads and tests a native library on its own, for a Node.js version that is too old for meshwork. The argument is the
+ * library's platform.
+ */
 import assert from "node:assert/strict";
 import { generateKeyPairSync, sign } from "node:crypto";
 import { createRequire } from "node:module";

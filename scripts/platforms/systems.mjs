@@ -8,7 +8,10 @@ import { ZIG } from "../lib/native-build.mjs";
 
 const NODE = "20.20.2";
 const MUSL_NODE = "22.20.0";
-/** npm has no later Node.js for armv7. This version is too old for meshwork, so it can only try the library. */
+/**
+ * The newest Node.js for armv7 that is available on npm. It is too old for meshwork, so the suite tests only the native
+ * library there.
+ */
 const ARMV7_NODE = "20.11.0";
 const OLD_GLIBC = ["sysroot_linux-64=2.28=h4ee821c_9", "libstdcxx=13.3.0", "libgcc=13.3.0"];
 
@@ -20,14 +23,17 @@ trixie() { apt get -qq -o Dir::Etc::SourceList="$PWD/sources.list" -o Dir::Etc::
 trixie update && trixie download "musl/trixie"
 dpkg -x musl_*.deb "$1"`;
 
-/** wine 8 lacks the library from which Rust takes random numbers, so this builds one that forwards the call. */
+/**
+ * Rust gets random numbers from bcryptprimitives.dll, which wine 8 lacks. This script builds a replacement that
+ * forwards the call to advapi32.
+ */
 const ADD_RANDOM_LIBRARY = `set -eu
 cd "$1" && : > empty.c
 echo "EXPORTS ProcessPrng = advapi32.SystemFunction036" > random.def
 "$2" cc -target x86_64-windows-gnu -c empty.c -o empty.obj
 "$2" lld-link /dll /noentry /machine:x64 /def:random.def empty.obj /out:bcryptprimitives.dll`;
 
-/** Node.js under wine can write to files, but not to pipes. */
+/** Runs Node.js under wine. The output goes through a file, because Node.js cannot write to pipes there. */
 const RUN_WINE = `export WINEPREFIX="$PWD/wine" WINEDEBUG=-all WINEDLLOVERRIDES="mscoree,mshtml="
 wine winecfg -v win10 > /dev/null 2>&1
 cp -n bcryptprimitives.dll wine/drive_c/windows/system32/

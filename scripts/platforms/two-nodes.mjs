@@ -1,4 +1,7 @@
-/** Two nodes join, exchange 50 requests, a stream of 1 MB and 1,000 events, and print their QUIC library. */
+/**
+ * Starts two nodes that exchange 50 requests, a stream of 1 MB and 1,000 events. Then prints which QUIC library they
+ * used.
+ */
 import assert from "node:assert/strict";
 import { buffer } from "node:stream/consumers";
 import { startNode } from "meshwork";

@@ -3,8 +3,8 @@
  * quarter of them die at once (docs/simulation.md).
  */
 /**
- * The simulated CPU cost of each operation, on one processor. It corresponds to two cores that run four processes with
- * fifty nodes each.
+ * The CPU cost of each operation on the single simulated processor. The values model a two-core machine that runs four
+ * processes with fifty nodes each.
  */
 const COST = { connectionMs: 5, inputMs: 0.15, limitMs: 180_000 };
 const COMPLETE_MS = 120_000;

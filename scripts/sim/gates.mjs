@@ -6,13 +6,16 @@ import { mean, round } from "../../bench/lib/stats.mjs";
 import { worst } from "./replay.mjs";
 
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
-/** Limits for the mean over all rounds, from upstream's tests. */
+/**
+ * The limits from iroh-gossip's tests, which apply to the mean over all rounds. `ldh` is the hop count of the last
+ * delivery, and `rmr` is the relative message redundancy.
+ */
 const BOUNDS = [
   { senders: "single", ldh: 15, rmr: 0.2 },
   { senders: "random", ldh: 18, rmr: 1 },
   { senders: "all", ldh: 30, rmr: 3 },
 ];
-/** The seeds and scenarios of upstream's simulations/all.toml. */
+/** The seeds and scenarios of iroh-gossip's simulations/all.toml. */
 const FILE_SEEDS = [0, 1, 212_312_388_123, 123];
 const FILE = [
   { senders: "single", nodes: 20, rounds: 30 },
@@ -41,7 +44,7 @@ export function gatesPlan() {
   return { tasks, judge };
 }
 
-/** Checks the results against the limits. With `--seed`, some rows have no run. */
+/** Checks the results against the limits. With `--seed`, scenarios that do not use that seed have no results. */
 function judge(finished, { check, table }) {
   const of = (group, match) =>
     finished.filter(

@@ -1,8 +1,9 @@
 /**
- * `npm run sim -- membership`: checks the limits of docs/membership.md. All pairs of nodes have a latency of 10–50 ms.
+ * `npm run sim -- membership` checks the limits of docs/membership.md. All pairs of nodes have a latency of 10–50 ms.
  *
- * Each task boots one mesh and runs its cases in turn. Booting 1,000 nodes is expensive, so they start with complete directories, and share one
- * mesh. `sample` selects a small part of each row.
+ * Each task boots one mesh and runs its cases in turn. Booting 1,000 nodes is expensive, so those nodes start with
+ * complete directories, and all cases of that size share one mesh. With `sample`, only the short task list `SAMPLE`
+ * runs.
  */
 import { Histogram } from "../../packages/simulator/dist/index.js";
 import { worst } from "./replay.mjs";
@@ -26,11 +27,11 @@ const LIMITS = {
   healedMs: 30_000,
   completeMs: 1_000,
   bytesPerNodeSecond: 1_000,
-  /** Traffic per node at the largest size, relative to the smallest. */
+  /** The maximum ratio between a node's traffic in the largest mesh and in the smallest mesh. */
   bytesGrowth: 1.5,
   /**
-   * The limits for a bad network: how often a node that is frozen for two seconds may be declared dead, and how soon
-   * all nodes must list it again.
+   * The limits for a bad network. `mistakesPerFreeze` is how often a two-second freeze may get a node declared dead.
+   * `absentMs` is how soon all nodes must then list that node again.
    */
   mistakesPerFreeze: 1 / 10_000,
   absentMs: 5_000,
@@ -157,7 +158,7 @@ function times(results, key) {
 
 const longest = (data) => Histogram.of(data).quantileMs(1);
 
-/** Sent bytes by purpose. Omits purposes below 1 %. */
+/** Returns the bytes sent for each kind of message. Omits kinds that make up less than 1 % of the total. */
 function sentByKind(results) {
   const kinds = new Map();
   for (const { bytesByKind } of results) {

@@ -1,7 +1,7 @@
 /**
- * `npm run sim -- scale` simulates boot, broadcast, a failure of 30 % of the nodes, and recovery, in two sizes. With
- * 2,000 nodes, every node keeps a directory. With 10,000 nodes, only 500 keep a directory, in which they list each
- * other, and the rest only gossip. A run needs at most 12 GB of memory.
+ * `npm run sim -- scale` simulates boot, broadcast, a failure of 30 % of the nodes, and recovery, for two mesh sizes.
+ * With 2,000 nodes, every node keeps a directory. With 10,000 nodes, only 500 keep a directory and list each other. The
+ * other 9,500 only forward gossip. A run needs at most 12 GB of memory.
  */
 import { LIMITS } from "./cost.mjs";
 

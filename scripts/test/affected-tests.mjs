@@ -1,22 +1,24 @@
 /**
- * Decides which tests `npm test -- changed` runs. This file is pure; changed.mjs reads the checkout.
+ * Decides which tests `npm test -- changed` runs. This file does no I/O; changed.mjs reads the checkout.
  *
- * A test is affected if it uses a changed file, directly or through other files. A change in a basic package affects
- * nearly all tests, so they are taken in this order until a minute is full:
+ * A test is affected if it uses a changed file, directly or through other files. A change in a low-level package
+ * affects nearly all tests. Tests are therefore selected in this order, until their estimated run time reaches a
+ * minute:
  *
  * 1. Changed test files, and the test beside each changed file. These always run.
  * 2. The tests of the changed package.
- * 3. The simulator, whose schedules find most faults of the packages that it runs.
- * 4. The integration file of the changed capability.
+ * 3. The simulator's tests, whose random schedules find most bugs in the simulated packages.
+ * 4. The integration test that capabilities.mjs assigns to the changed source.
  * 5. All other tests.
  *
- * Within each step, tests that are fewer folders away from the change come first, and then the cheaper ones.
+ * Within each step, tests that are fewer folders away from the change come first. Among equally near tests, the fastest
+ * comes first.
  */
 import { posix } from "node:path";
 
 /**
- * The total CPU time and duration of the test files that fit into about a minute on two cores, with several files
- * running at a time.
+ * The budget for a run of about a minute on two cores. Both values are sums over the selected test files. `seconds`
+ * exceeds 60 because several files run at a time.
  */
 export const MINUTE = { processorSeconds: 80, seconds: 280 };
 /** A change of these files, or of a file that they use, can affect every test. */

@@ -1,6 +1,6 @@
 /**
  * `npm test` runs one integration file for each capability. The other files of `tests/integration` run in the suite
- * `integration` of CI. `sources` are the folders for whose changes `npm test -- changed` prefers the file.
+ * `integration` of CI. After a change in one of the folders in `sources`, `npm test -- changed` gives `file` priority.
  *
  * @type {readonly { capability: string, file: string, sources: readonly string[] }[]}
  */

@@ -1,4 +1,4 @@
-/** Reads what `npm test -- changed` needs from git and the checkout, and says what it will run. */
+/** Finds the changed files and the import graph for `npm test -- changed`, and reports how many tests will run. */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { posix, relative, sep } from "node:path";
@@ -20,7 +20,10 @@ const READ_UNNAMED = [
   [/^packages\/iroh-native\/prebuilt\//, /^packages\/transport\/src\/.*\.test\.ts$/],
   [/^packages\/[^/]+\/src\/.*(?<!\.test)\.ts$/, /^packages\/.*\/(options|variables)\.test\.ts$/],
 ];
-/** The suites that `changed` does not run, with the files that only they test. */
+/**
+ * The suites that `npm test -- changed` does not run. If a changed file matches a suite's pattern, the user is told to
+ * run that suite too.
+ */
 const OTHER_SUITES = {
   "test:native": /^(packages\/iroh-native|tests\/native)\//,
   "test:browser": /^(packages\/dashboard|tests\/browser)\//,
@@ -42,7 +45,8 @@ const changedSince = (commit) => [
 ];
 
 /**
- * The change is what differs from `since`. By default it is the uncommitted work, or else the last commit.
+ * Returns the files that differ from the commit `since`. Without `since`, returns the uncommitted files, or the files
+ * of the last commit if the working tree is clean.
  * @param {string | undefined} since
  */
 function findChange(since) {
@@ -92,7 +96,8 @@ export function readCheckout(changed) {
 }
 
 /**
- * Returns the sources that may read or start a file that nobody imports, such as a page, an example or test data.
+ * Returns the source files that mention this file's name. That finds the users of files that are read or started
+ * instead of imported, such as pages, examples and test data.
  * @param {string} file
  * @param {ReadonlyMap<string, string>} sources
  */

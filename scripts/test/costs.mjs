@@ -9,9 +9,9 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const TABLE = join(import.meta.dirname, "costs.json");
-/** The table leaves out files that take less than this. */
+/** costs.json lists only test files that take at least this long. */
 const SLOW_SECONDS = 2;
-/** The assumed cost of a file that is not in the table, which is the mean of all such files. */
+/** The cost assumed for a test file that costs.json does not list. It is the mean cost of the unlisted files. */
 const QUICK_FILE = { seconds: 0.4, processorSeconds: 0.2 };
 const SLOWEST_SHOWN = 20;
 

@@ -7,7 +7,7 @@ import ts from "typescript";
 
 /**
  * One import or export that names another module. `names` maps each local name to the name that the other module
- * exports. It is undefined if the statement takes the whole module.
+ * exports. `names` is undefined if the statement imports or re-exports the whole module.
  * @typedef {{ from: string, names: Map<string, string> | undefined }} Link
  * @typedef {{ imports: Link[], reexports: Link[], declared: Set<string> }} Module
  */
@@ -44,8 +44,8 @@ export function usersOfFiles(sources, entries) {
 }
 
 /**
- * Returns the files through which `file` exports a name, up to the one that declares it. The list is empty if the file
- * does not export the name.
+ * Returns the chain of re-exports for a name, from `file` to the file that declares the name. The list is empty if
+ * `file` does not export the name.
  * @param {Map<string, Module>} modules @param {string} file @param {string} name
  * @returns {string[]}
  */
@@ -70,7 +70,7 @@ function allBehind(modules, file) {
   return found;
 }
 
-/** Matches a string that names a file nearby, as in `import()`, `new URL()` and the start of a worker. */
+/** Matches a string literal with a relative file path, as passed to `import()`, `new URL()` or `new Worker()`. */
 const RELATIVE_FILE = /["'`](\.\.?\/[\w./-]+\.\w+)["'`]/g;
 const DYNAMIC_PACKAGE = /\bimport\("([^".][^"]*)"\)/g;
 

@@ -2,7 +2,10 @@ import { relative, sep } from "node:path";
 import { BaseSequencer } from "vitest/node";
 import { costOf } from "./costs.mjs";
 
-/** Lets vitest start the slowest files first, also in a fresh clone, so that none of them runs alone at the end. */
+/**
+ * Makes vitest start the slowest files first, so that no slow file runs alone at the end. The durations come from
+ * costs.json, so this also works in a fresh clone.
+ */
 export class SlowestFirst extends BaseSequencer {
   /** @param {import("vitest/node").TestSpecification[]} files */
   async sort(files) {
