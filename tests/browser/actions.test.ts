@@ -1,6 +1,6 @@
 /**
- * Tests the actions of the console's web page on real processes. The user confirms each action with the node's name,
- * and the other nodes report the action's result.
+ * Tests the actions of the console's web page, such as killing a node, on real processes. The confirmation must name
+ * the node, and the displayed result must come from the other nodes' reports.
  */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
@@ -159,7 +159,7 @@ test("kill by the card's button: the other nodes report it as dead, and the page
   const [name, other] = [await oneOf("mesh1"), await oneOf("mesh1", "gateway")];
   const { pid } = (await detailOf(name)).process!;
   await page.getByTestId(`kill-${name}`).waitFor();
-  // The launcher does not supervise the console, so it has no kill button.
+  // The console's own node has no kill button, because it is not one of the launcher's supervised nodes.
   expect(await page.locator("[data-testid^='kill-mesh1.console.']").count()).toBe(0);
   await page.getByTestId(`kill-${name}`).click();
   const dialog = page.getByTestId("action-dialog");
@@ -244,7 +244,8 @@ test("a killed console: the page shows it, then reconnects by itself, with all n
   const live = (await nodesOf()).length;
   const pidOf = async () => (await cluster.api<ClusterSummary>("/api/cluster")).console.pid;
   const pid = await pidOf();
-  // Start waiting before the kill, because the console may return quickly.
+  // Start watching for the disconnection before the kill, because the console may restart too quickly to see it
+  // afterwards.
   const told = [
     page.locator("[data-testid=connection]:is([data-state=reconnecting], [data-state=stale])").waitFor(),
     page.getByTestId("stale-note").waitFor(),

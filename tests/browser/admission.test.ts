@@ -67,7 +67,7 @@ test("a node joins with the ticket from the page, which loads the QR code only t
   await dialog.waitFor({ state: "detached" });
   expect(await page.content()).not.toContain(ticket);
 
-  // Use the ticket in upper case, as a scanner reads it from the QR code.
+  // Use the ticket in upper case, which is how a scanner reads it from the QR code.
   const guest = spawn(process.execPath, [MESH_BIN, "node", "--json", "--data-dir", temporaryDirectory()], {
     stdio: ["ignore", "pipe", "ignore"],
     env: { ...process.env, MESH_TICKET: ticket.toUpperCase() },

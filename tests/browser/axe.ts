@@ -26,8 +26,8 @@ async function violationsOf(page: Page): Promise<string[]> {
 }
 
 /**
- * Expects that axe finds no accessibility violations. It polls, because the console's web page turns grey for a moment
- * when an update from the server is late.
+ * Expects that axe finds no accessibility violations. It polls, because the page turns grey for a moment when a server
+ * update is late, and grey text fails the contrast check.
  */
 export async function expectAccessible(page: Page, what: string): Promise<void> {
   await expect.poll(() => violationsOf(page), { message: what }).toEqual([]);

@@ -11,7 +11,7 @@ const SHOTS = join(import.meta.dirname, "..", "..", "out", "browser");
 
 let browser: Promise<Browser> | undefined;
 
-/** The cluster that all test files share (global.ts). Tests must not harm it. */
+/** The cluster that all test files share (global.ts). Tests must not kill or stop its nodes. */
 export const shared = {
   ...inject("cluster"),
   async api<T>(path: string, init: RequestInit = {}): Promise<T> {
@@ -23,7 +23,7 @@ export const shared = {
 };
 
 export interface WatchedPage extends Page {
-  /** Console errors and uncaught exceptions so far. */
+  /** The errors in the browser's JavaScript console and the uncaught exceptions so far. */
   readonly faults: string[];
 }
 
@@ -95,7 +95,10 @@ export async function screenshot(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: join(SHOTS, `${name}.png`), fullPage: true });
 }
 
-/** Expects that the page does not scroll horizontally. It polls, because the layout follows a new width only after the next measurement. */
+/**
+ * Expects that the page does not scroll horizontally. It polls, because the page needs a moment to measure a resized
+ * window and adapt its layout.
+ */
 export async function expectNoOverflow(page: Page, what: string): Promise<void> {
   const excess = () => page.evaluate<number>("document.documentElement.scrollWidth - window.innerWidth");
   await expect.poll(excess, { message: what }).toBeLessThanOrEqual(0);
@@ -105,7 +108,10 @@ export async function textOf(page: Page, testId: string): Promise<string> {
   return (await page.getByTestId(testId).first().textContent()) ?? "";
 }
 
-/** The values of an attribute, over all elements with the test id or, if given, those that match `selector`. */
+/**
+ * Returns an attribute's value for each element with this test id. If `selector` is given, it selects the elements
+ * instead.
+ */
 export async function valuesOf(
   page: Page,
   testId: string,

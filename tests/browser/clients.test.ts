@@ -1,4 +1,7 @@
-/** Opens examples/clients/orders.html in more tabs than the browser allows connections to one server. */
+/**
+ * Tests examples/clients/orders.html in many tabs at once. The number of tabs exceeds the browser's limit of six
+ * connections per server.
+ */
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -92,7 +92,7 @@ test("1,000 sent messages increase the page's counts by exactly 1,000, at both e
   for (let sent = 0; sent < 1_000; sent += 10) await Promise.all(Array.from({ length: 10 }, send));
   const expected = before.map((count) => count + 1_000);
   await expect.poll(counts).toEqual(expected);
-  // The counts must not change after that: nothing is counted twice.
+  // Wait for one more update, and check that it does not count the same frames again.
   const seen = await textOf(page, `tx-total-${target}`);
   await expect.poll(() => textOf(page, `tx-total-${target}`)).not.toBe(seen);
   expect(await counts()).toEqual(expected);

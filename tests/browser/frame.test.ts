@@ -1,6 +1,6 @@
 /**
- * Tests the frame around the views: the wall view, the title of the browser's tab, and the download size of the first
- * view.
+ * Tests the parts of the console's page that belong to no single view: the full-screen wall display, the browser tab's
+ * title, and the initial download size.
  */
 import type { ClusterHealth } from "@meshwork/console/api-types";
 import { afterEach, expect, test } from "vitest";

@@ -1,6 +1,6 @@
 /**
- * The health summary above all views is never green while something is wrong. Each test runs against the cluster of
- * `mesh up`, and against a closed mesh from `mesh init`, whose nodes no launcher watches.
+ * Tests that the health summary at the top of the console's page is never green while something is wrong. Each test
+ * runs twice: against the cluster of `mesh up`, and against a closed mesh from `mesh init`, which has no launcher.
  */
 import { type MeshNode, startNode } from "meshwork";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -15,9 +15,9 @@ interface TestedMesh {
   readonly token: string;
   /** The only keeper of the topic `orders`. */
   readonly keeper: Process;
-  /** A node that keeps nothing. */
+  /** A node that keeps no topic. */
   readonly site: Process;
-  /** Starts a further node in this process, as the user of such a mesh would. */
+  /** Starts another node in the test's process, and joins it to the tested mesh. */
   join(type: string): Promise<MeshNode>;
   stop(): Promise<unknown>;
 }
@@ -96,7 +96,8 @@ describe.each([
   });
 
   test("calls that fail are reported", async () => {
-    // The console learns of calls only from telemetry. Nodes that do not know its URL need this setting.
+    // The console learns about calls only from telemetry. These nodes do not know the console's URL, so make them send
+    // their telemetry through the mesh.
     vi.stubEnv("MESH_TELEMETRY_MESH", "always");
     onTestFinished(() => void vi.unstubAllEnvs());
     const [store, customer] = [await tested.join("store"), await tested.join("customer")];

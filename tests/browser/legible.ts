@@ -45,7 +45,7 @@ export async function expectLegible(page: WatchedPage, names: readonly string[],
   await expect.poll(async () => (await field.screenshot()).equals(before)).toBe(false);
   await screenshot(page, `${shots}-near`);
 
-  // The table renders only visible rows, and more while scrolling.
+  // The table renders only the visible rows, and renders further rows as the user scrolls.
   await show(page, "nodes");
   await page.getByTestId("sort-name").click();
   const [first, last] = [[...names].sort()[0], [...names].sort().at(-1)];

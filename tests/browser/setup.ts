@@ -1,4 +1,4 @@
-/** Runs for each test file: closes all pages after a test, so that no test sees those of another. */
+/** Closes all browser pages after each test, so that no test sees another test's pages. */
 import { afterAll, afterEach } from "vitest";
 import { removeLeftovers } from "../kit/leftovers.mjs";
 import { closePages } from "./browser.js";

@@ -293,7 +293,7 @@ describe("topology", () => {
     const { page } = await open(nodes, linksAmong(nodes));
     await page.setViewportSize({ width, height: 900 });
     await expect.poll(() => page.locator(".card").count()).toBe(count);
-    // The layout follows the new width only after the next measurement.
+    // Wait until the map has measured the resized window and adapted its width.
     await page.waitForFunction(
       "document.querySelector('[data-testid=map]').getBoundingClientRect().right <= window.innerWidth",
     );
@@ -328,8 +328,8 @@ describe("topology", () => {
 
 describe("members' states", () => {
   /**
-   * Returns the demo's nodes, changed so that each state of a member occurs. The suspected member is suspected by the
-   * console.
+   * Returns the demo's nodes, modified so that every member state occurs. For the state `suspected`, the console itself
+   * is the node that suspects.
    */
   function troubled() {
     const nodes = demoNodes();

@@ -174,7 +174,8 @@ test("timeline: the slider moves the map back and forth in time, and events can 
   await page.getByTestId("moment-now").click();
   expect(await search()).not.toContain("at=");
   await expect.poll(cards).toBe(LIVE);
-  // Clicking a row selects its node at that past moment, and the page's URL then reproduces this view.
+  // Clicking a timeline row selects the row's node, and shows the mesh as it was at the row's time. The URL must
+  // reproduce this view.
   await page.getByTestId("mark-table").getByRole("button").first().click();
   // The URL must change at once, so that a reload right after the click still shows the chosen time.
   expect(await search()).toMatch(/at=\d+/);

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { openLive, screenshot, shared, type WatchedPage } from "./browser.js";
 
-/** The nodes of a separate mesh. They only send their spans to the console. */
+/** The nodes of this test, which form their own mesh. The console knows them only from the spans that they export. */
 const nodes: MeshNode[] = [];
 let customer: MeshNode;
 

@@ -105,8 +105,8 @@ test("a killed console still has its alerts, its traces and its timeline", async
   const { marks } = await cluster.api<HistoryView>("/api/history");
   const { pid } = (await cluster.api<ClusterSummary>("/api/cluster")).console;
   const [kept, mark] = [traces.at(-1)!, marks.find(({ kind }) => kind === "node.joined")!];
-  // The console saves its history every two seconds. Wait for a trace that is five seconds newer, so that the chosen
-  // trace and timeline entry are on disk before the kill.
+  // The chosen trace and timeline entry must be on disk before the kill. The console saves its history every two
+  // seconds, so wait until it has a trace that is five seconds newer.
   const newest = async () => (await cluster.api<TraceList>("/api/traces")).traces[0]!.startedAtMs;
   await expect.poll(newest).toBeGreaterThan(Math.max(traces[0]!.startedAtMs, mark.atMs) + 5_000);
   process.kill(pid, "SIGKILL");

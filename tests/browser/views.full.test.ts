@@ -39,7 +39,8 @@ test("200 real nodes in four processes beside a cluster of four meshes", async (
   try {
     const perMesh = NODES / 4 - 2;
     const { nodes: first } = await cluster.api<NodeList>("/api/nodes");
-    // One process per mesh starts its nodes one after another, because two boots at once are no faster in one event loop.
+    // Each mesh has one process, which starts its nodes one after another. Starting them concurrently would be no
+    // faster, because they share one event loop.
     await Promise.all(
       MESHES.map(async (mesh) => {
         const contact = first.find((node) => node.mesh === mesh && node.type === "registry")!;

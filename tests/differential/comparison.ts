@@ -1,7 +1,7 @@
 /**
- * Runs a script against Mosquitto and records what each client receives at each step. Then it runs the script against
- * another broker, waits at each step for the same number of messages, and compares them. A surplus message that arrives
- * late is detected in the next step.
+ * Runs a script against Mosquitto, and records what each client receives at each step. Then it runs the same script
+ * against the broker under test. At each step, it waits for as many messages as Mosquitto sent, and compares them. If
+ * an extra message arrives late, the next step detects it.
  */
 import { type Inbox, printMessage } from "./inbox.js";
 import { hasOpenOrder, mergeCopies } from "./intended-differences.js";
@@ -15,7 +15,10 @@ interface Batch {
   readonly hasOpenOrder: boolean;
 }
 
-/** Throws an error with the seed, the first difference and the script up to that step. */
+/**
+ * Runs the script against both brokers. If they differ, throws an error with the seed, the first difference and the
+ * script up to that step.
+ */
 export async function compareBrokers(script: Script, mosquitto: Broker, candidate: Broker): Promise<void> {
   const recording: Map<string, Batch>[] = [];
   await play(script, mosquitto, "the reference", async (player, step) => {

@@ -1,6 +1,6 @@
 /**
- * A raw MQTT connection on `mqtt-packet`. It acknowledges messages, but never retries or reconnects.
- * It fails its script if the broker sends a forbidden reason code, exceeds Receive Maximum, or closes without a cause.
+ * A raw MQTT connection, built on `mqtt-packet`. It acknowledges messages, but never retries or reconnects. It makes
+ * the test fail if the broker sends a forbidden reason code, exceeds Receive Maximum, or closes unexpectedly.
  */
 import { connect, type NetConnectOpts, type Socket } from "node:net";
 import { generate, type IConnectPacket, type IPublishPacket, type Packet, parser } from "mqtt-packet";
@@ -48,7 +48,7 @@ export class Connection {
       packets.parse(chunk);
       options.progress.notify();
     });
-    // The event "close" follows each error.
+    // Ignore socket errors. Each error is followed by "close", whose listener reports an unexpected disconnect.
     this.#socket.on("error", () => {});
     this.#socket.on("close", () => {
       this.isClosed = true;
@@ -62,7 +62,7 @@ export class Connection {
     return this.#heldAcknowledgements !== undefined || this.#socket.isPaused();
   }
 
-  /** Writes the packets in one piece, and waits until the broker has completed them. */
+  /** Sends the packets in a single write, and waits until the broker has fully acknowledged them. */
   async request(packets: readonly Packet[] = []): Promise<void> {
     if (packets.length > 0) this.#socket.write(this.#encode(packets));
     await this.#until("has its answers", () => this.#requests.size === 0);
@@ -78,7 +78,7 @@ export class Connection {
     if (!this.isSlow && !this.ignoresMessages) await this.#until("has each PUBREL", () => this.#inFlight.size === 0);
   }
 
-  /** Writes the packets and the end of the stream in one piece, and waits until the broker has closed, too. */
+  /** Sends the packets and closes the socket in a single call. Then waits until the broker has closed its side too. */
   async close(packets: readonly Packet[]): Promise<void> {
     this.mayClose = true;
     this.#socket.end(this.#encode(packets));
@@ -112,7 +112,8 @@ export class Connection {
   #receive(packet: Packet): void {
     const forbidden = forbiddenReasonCode(packet, this.version);
     if (forbidden !== undefined) this.#fail(`got ${packet.cmd} with the forbidden code 0x${forbidden.toString(16)}`);
-    // Ignore packets after the client has closed, because it depends on timing which of them still arrive.
+    // Ignore packets that arrive after the client has closed. Their number depends on timing, so they cannot be
+    // compared.
     if (this.#socket.writableEnded) return;
     if (packet.cmd === "pingresp") {
       this.#openPings--;

@@ -1,4 +1,7 @@
-/** Draws a script from a seed. The generator tracks the state of each client, so that every step is valid. */
+/**
+ * Generates a random MQTT script from a seed. The generator tracks the state of each client, so that every step is
+ * valid.
+ */
 import { Random } from "@meshwork/protocol/testing";
 import {
   mayHaveIdentifier,
@@ -25,7 +28,7 @@ interface Actor {
   readonly usesNoLocal: boolean;
   state: "away" | "connected" | "hold acknowledgements" | "stop reading" | "ignore messages";
   isLasting?: boolean;
-  /** The broker holds this will for the client. */
+  /** The will message that the client has registered at the broker. */
   will?: Message;
   isInGroup?: boolean;
 }
@@ -181,8 +184,8 @@ class Generator {
 
   #moveMember(member: Actor): void {
     const random = this.#random;
-    // Only an MQTT 5 client may also have ordinary subscriptions. The test tells shared from ordinary messages by their
-    // subscription identifiers, which MQTT 3.1.1 lacks.
+    // A client of the shared subscription may have ordinary subscriptions only if it uses MQTT 5. The test
+    // distinguishes the two kinds of messages by their subscription identifiers, which MQTT 3.1.1 lacks.
     if (member.version === 5 && random.chance(0.15)) this.#subscribe(member);
     else if (member.isInGroup && random.chance(0.4)) this.#publish(member);
     else {

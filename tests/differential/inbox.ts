@@ -20,7 +20,10 @@ export interface Received {
   readonly properties: string;
 }
 
-/** Stores answers and messages separately, because the standard defines no order between the two. */
+/**
+ * The packets that one client has received. Answers (such as SUBACK) and messages are stored separately, because the
+ * standard defines no order between the two.
+ */
 export interface Inbox {
   readonly messages: Received[];
   readonly answers: string[];

@@ -28,9 +28,9 @@ export function mergeCopies(messages: readonly Received[]): Received[] {
 }
 
 /**
- * Returns whether a script may give a subscription an identifier. It may not if the subscription has QoS 0 and the
- * session can be persistent. Mosquitto drops QoS 0 copies while a client is offline, so their identifiers would be
- * missing, while the hub's single copy lists all identifiers.
+ * Returns false if a subscription must not have an identifier: it has QoS 0, and its session can be persistent.
+ * Mosquitto drops QoS 0 copies while a client is offline, so that subscription's identifier would never arrive. The
+ * hub's single copy lists all identifiers, so the two brokers would differ.
  */
 export const mayHaveIdentifier = (levels: readonly QoS[], mayLast: boolean): boolean => !mayLast || !levels.includes(0);
 
@@ -67,8 +67,8 @@ export const QOS_BEFORE_CLOSING: readonly QoS[] = [0, 1];
 export const QOS_FOR_ABSENT_MEMBERS: readonly QoS[] = [1, 2];
 
 /**
- * 5. The retained messages of a subscription come in any order.
- * [MQTT-3.3.1-9]: the server sends the retained messages that match. The sentence names no order.
+ * 5. A new subscription may receive its retained messages in any order. [MQTT-3.3.1-9] requires the server to send the
+ * matching retained messages, but does not specify an order.
  */
 export const hasOpenOrder = (step: Step): boolean => step.do === "subscribe" || step.do === "compare group";
 
@@ -78,8 +78,10 @@ export const hasOpenOrder = (step: Step): boolean => step.do === "subscribe" || 
 export const TAKEN_OVER = "disconnect 0x8e";
 
 /**
- * 7. [MQTT-3.1.2-8]: a will is published when its delay has passed or the session ends. Mosquitto drops a will without
- * delay if a takeover resumes the session, and a will with delay if a clean start ends the session.
+ * 7. [MQTT-3.1.2-8]: a will is published when its delay has passed or the session ends. Mosquitto loses the will in two
+ * cases:
+ * - The will has no delay, and a new connection takes over and resumes the session.
+ * - The will has a delay, and a clean start ends the session.
  */
 export function mosquittoLosesWill(will: Message, isLasting: boolean, cleanStart: boolean): boolean {
   const isResumed = isLasting && !cleanStart;

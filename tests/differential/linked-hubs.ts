@@ -1,6 +1,6 @@
 /**
- * Three hubs in a network namespace of their own. A firewall rule there cuts one hub off from the others.
- * Clients reach the hubs through Unix sockets, which socat passes on, so a cut does not affect them.
+ * Runs three hubs in a separate network namespace, where a firewall rule can cut one hub off from the others. Clients
+ * connect to Unix sockets, which socat forwards to the hubs, so a cut does not affect the clients.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -15,7 +15,7 @@ export const HUBS = [0, 1, 2];
 const meshPortOf = (hub: number) => 4711 + hub;
 const mqttPortOf = (hub: number) => 1883 + hub;
 
-/** Returns why this machine cannot cut links, or undefined if it can. */
+/** Returns why this machine cannot simulate a network partition, or undefined if it can. */
 export function cuttingProblem(): string | undefined {
   const missing = ["nft", "socat"].find((program) => spawnSync(program, ["-h"]).error !== undefined);
   return namespaceProblem() ?? (missing && `the ${missing} command is missing`);

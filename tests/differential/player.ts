@@ -7,7 +7,7 @@ import { dropRetainedForGroup, mosquittoMustComplete, stepForMosquitto, TAKEN_OV
 import { Progress } from "./progress.js";
 import { GROUP_IDENTIFIER, type Message, type Step, type Subscription, WITNESS } from "./script.js";
 
-/** The messages of the shared subscription go to the inbox with this name, whichever member receives them. */
+/** The name of the inbox that collects all messages of the shared subscription, whichever client receives them. */
 export const GROUP = "group";
 const SESSION_EXPIRY_SECONDS = 3_600;
 const DISCONNECT_WITH_WILL = 0x04;
@@ -73,9 +73,9 @@ export class Player {
   }
 
   /**
-   * Waits until the broker has nothing more to send. It pings all clients that are not slow, and repeats that until no
-   * other packet arrives during a round. That is conclusive for Mosquitto, whose single thread handles all packets in
-   * order.
+   * Waits until the broker has nothing more to send. It pings all clients that are not slow, and repeats that until a
+   * round brings only ping responses. Mosquitto handles all packets in order on one thread, so it then has no message
+   * pending.
    */
   async settle(): Promise<void> {
     const connections = [...this.#connections.values()].filter(({ isSlow }) => !isSlow);

@@ -1,4 +1,7 @@
-/** Lets a script wait for its connections. Every packet and every fault wakes the script, so it never polls. */
+/**
+ * Lets a script wait for a condition on its connections. The condition is checked again after every packet and every
+ * error, so the script never polls.
+ */
 
 /**
  * The timeout of a step, which is reached only if a packet is missing. It is shorter than HANG_LIMIT_MS, because every

@@ -1,4 +1,7 @@
-/** Draws the messages and filters of one script. There are few topics, so that most messages match several filters. */
+/**
+ * Generates the random messages and filters of one script. There are few topics, so that most messages match several
+ * filters.
+ */
 import type { Random } from "@meshwork/protocol/testing";
 import type { QoS } from "mqtt-packet";
 import type { Message } from "./script.js";

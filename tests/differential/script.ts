@@ -25,7 +25,10 @@ export interface Subscription {
   readonly filter: string;
   readonly qos: QoS;
   readonly isShared?: boolean;
-  /** No Local, Retain As Published and Retain Handling have the names that `mqtt-packet` uses. */
+  /**
+   * The subscription options No Local (`nl`), Retain As Published (`rap`) and Retain Handling (`rh`), named as in
+   * `mqtt-packet`.
+   */
   readonly nl?: boolean;
   readonly rap?: boolean;
   readonly rh?: number;
@@ -44,9 +47,12 @@ export type Action =
   | { do: "subscribe"; subscriptions: Subscription[]; identifier?: number }
   | { do: "unsubscribe"; subscriptions: Pick<Subscription, "filter" | "isShared">[] }
   | { do: "publish"; messages: Message[] }
-  /** The client writes its last messages and closes at once. `awaitedWill` names a will that follows after a delay. */
+  /**
+   * The client sends its last messages and closes at once. If its will is delayed, `awaitedWill` names that will, and
+   * the step waits for it.
+   */
   | { do: "close"; how: "disconnect" | "disconnect with will" | "drop"; messages: Message[]; awaitedWill?: string }
-  /** The client is slow until its step `resume`. */
+  /** The first two steps make the client slow, and `resume` returns it to normal. */
   | { do: "hold acknowledgements" | "stop reading" | "resume" }
   /** The client neither records nor acknowledges messages until its connection ends, as if the network had failed. */
   | { do: "ignore messages" }

@@ -1,9 +1,9 @@
 /**
  * Runs a script with its clients spread over three hubs, and then checks that all hubs have the same retained messages.
  *
- * Subscribers must also have seen the final value of each retained message. The script's own clients cannot show that,
- * because options such as No Local hide messages from them. Extra subscribers ("watchers") therefore connect to each
- * hub before each part of the script. They stay connected, and subscribe with Retain As Published.
+ * Subscribers must also have seen the final value of each retained message. The script's own clients are unsuitable for
+ * that check, because options such as No Local hide messages from them. Extra subscribers ("watchers") therefore
+ * connect to each hub before each part of the script. They stay connected, and subscribe with Retain As Published.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { expect } from "vitest";
@@ -14,8 +14,8 @@ import { ALL_QOS } from "./random-messages.js";
 import { type Message, prefixOf, printScript, type Script } from "./script.js";
 
 /**
- * How long the hubs may take to agree on the retained messages. They may still be exchanging them when live messages
- * already flow between all hubs.
+ * How long the hubs may take to agree on the retained messages. After a partition, retained messages can take longer to
+ * replicate than live messages.
  */
 const AGREEMENT_LIMIT_MS = 60_000;
 
@@ -119,7 +119,7 @@ export class SpreadScript {
     return client;
   }
 
-  /** Publishes a marker, and returns its name. */
+  /** Publishes a uniquely named message for which the test can wait, and returns its name. */
   async #mark(client: string): Promise<string> {
     const marker: Message = { name: `k${++this.#markers}`, topic: "marker", bytes: 8, qos: 1, retain: false };
     await this.#player.take({ client, do: "publish", messages: [marker] });

@@ -1,4 +1,7 @@
-/** Compares the demo's traces in a real Jaeger with those in the console. They reach Jaeger directly and through a real Collector. */
+/**
+ * Compares the demo's traces in a real Jaeger with those in the console. The traces are sent to Jaeger both directly
+ * and through a real OpenTelemetry Collector.
+ */
 import type { ServiceGraph, TraceView } from "@meshwork/console/api-types";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Cluster, startCluster } from "../kit/cluster.mjs";

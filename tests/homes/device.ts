@@ -9,7 +9,8 @@ const HABITS = [
   { qos: 0, announcedQos: 0, retain: true, protocolVersion: 4 },
   { qos: 1, announcedQos: 0, retain: true, protocolVersion: 4 },
   { qos: 1, announcedQos: 1, retain: true, protocolVersion: 5 },
-  // Like Zigbee2MQTT, this device does not retain its states. It repeats them when Home Assistant says that it is online.
+  // Like Zigbee2MQTT, this device does not retain its states. It publishes them again whenever Home Assistant comes
+  // online.
   { qos: 1, announcedQos: 1, retain: false, protocolVersion: 4 },
 ] as const;
 const PLATFORMS = { temperature: "sensor", power: "sensor", motion: "binary_sensor", relay: "switch" } as const;
@@ -40,7 +41,7 @@ export class Device {
     });
     this.#client.on("connect", () => this.#announce());
     this.#client.on("message", (topic, payload) => this.#receive(topic, payload.toString()));
-    // Connections fail while a hub is down, and the client then tries again.
+    // Ignore connection errors. They are expected while a hub is down, and the client reconnects by itself.
     this.#client.on("error", () => {});
   }
 

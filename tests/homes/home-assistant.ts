@@ -1,4 +1,4 @@
-/** Starts home-assistant.py, and follows the states that it shows. */
+/** Starts a real Home Assistant through home-assistant.py, and tracks the states of its entities. */
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { freePort } from "../kit/free-port.mjs";

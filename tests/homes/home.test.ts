@@ -86,7 +86,10 @@ async function commandsArrive(): Promise<void> {
   await showsCurrentValues();
 }
 
-/** Checks that live messages flow in both directions, and that no late will makes a connected device unavailable. */
+/**
+ * Checks that live messages flow in both directions. Also checks that no outdated will message marks a connected device
+ * as unavailable.
+ */
 async function keepsWorking(): Promise<void> {
   homeAssistant.becameUnavailable.clear();
   changeAll();
@@ -124,8 +127,8 @@ test("all values are current after the link between the hubs was cut", async ({ 
   homeAssistant.becameUnavailable.clear();
   const beforeCut = statesOf(atTwo);
   const cut = sites.cutLink();
-  // The first change is sent before the hubs have noticed the cut. The later changes are sent after they have declared
-  // each other dead.
+  // The first change is sent before the hubs have noticed the cut. The later changes are sent after the hubs have
+  // declared each other dead.
   changeAll();
   await cut;
   changeAll();

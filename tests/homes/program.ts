@@ -5,7 +5,9 @@ import { join } from "node:path";
 import { killOnExit, temporaryDirectory } from "../kit/leftovers.mjs";
 
 const LOGS = join(import.meta.dirname, "..", "..", "out", "homes");
-/** The logs that this run has begun. A program that restarts continues its log. */
+/**
+ * The log files that this test run has already opened. A restarted program appends to its log instead of replacing it.
+ */
 const begun = new Set<string>();
 
 export function startProgram(name: string, command: string, args: readonly string[]): ChildProcessWithoutNullStreams {

@@ -72,7 +72,8 @@ async function startProcess(command: string, args: readonly string[], settings: 
   const closed = new Promise((resolve) => child.once("close", resolve));
   const output: string[] = [];
   let rest = "";
-  // `linesOf` does not fit here, because the `readline` of newer versions of Node also ends a line at U+2028.
+  // Split the lines here instead of using `linesOf`. That helper uses `readline`, which in newer versions of Node also
+  // ends a line at U+2028.
   child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
     const lines = (rest + chunk).split("\n");
     rest = lines.pop()!;

@@ -1,15 +1,19 @@
 /**
- * One scenario with each HTTP client, directly and behind nginx, while the node is restarted with SIGTERM.
+ * Runs the same scenario with each HTTP client, directly and behind nginx, while the node is restarted with SIGTERM.
  *
- * Each program of `programs/` does five things at the same time. It prints what it sees as lines `KIND TEXT`, and this test judges them.
- * 1. It appends numbered orders with an Idempotency-Key, and retries until the node answers. After order n, it repeats order n / 2.
- * 2. It exports the topic `archive` until one export ends properly. The first export pauses after one line.
+ * Each program of `programs/` does five things at the same time. It prints its observations as lines `KIND TEXT`, which
+ * this test checks.
+ * 1. It appends numbered orders with an Idempotency-Key, and retries until the node answers. After order n, it repeats
+ * order n / 2.
+ * 2. It exports the topic `archive`, and retries until an export completes. The first export pauses after one line.
  * 3. It reads the orders as a named reader, and confirms each order.
- * 4. It works on the orders in a group, and pauses in job 10. It sends each confirmation only once, as examples/clients/checks.py does.
- * 5. It stores a 64-bit number in a table. After the restart, it changes the number with a weak, a current and an outdated ETag.
+ * 4. It works on the orders in a group, and pauses in job 10. It sends each confirmation only once, as
+ * examples/clients/checks.py does.
+ * 5. It stores a 64-bit number in a table. After the restart, it changes the number with a weak, a current and an
+ * outdated ETag.
  *
- * The job goes on shortly after the SIGTERM. The export goes on only after the drain time, so the node has to cut it.
- * After a failure, `out/http-clients` has the program's output.
+ * The paused job resumes shortly after the SIGTERM. The paused export resumes only after the node's grace period
+ * (`DRAIN_MS`), so the node has to abort it. After a failure, `out/http-clients` has the program's output.
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -37,8 +41,8 @@ const AFTER_DRAIN_MS = 300;
 /** After the node's SIGTERM, the client waits this long before it finishes its paused job. */
 const REST_OF_JOB_MS = 500;
 /**
- * How long the export pauses before the SIGTERM. After 2 s, the node stops reading ahead for a slow client, so by then
- * the export only waits for its client.
+ * How long the export is paused before the SIGTERM. The node stops reading ahead for a slow client after 2 s. This
+ * pause is longer, so the SIGTERM hits an export that is only waiting for its client.
  */
 const EXPORT_PAUSE_MS = 3_000;
 const ORDERS_AFTER_RESTART = 10;

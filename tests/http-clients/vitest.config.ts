@@ -10,8 +10,8 @@ export default defineConfig({
     setupFiles: ["tests/kit/setup.ts"],
     testTimeout: 600_000,
     pool: "forks",
-    // Run one file at a time, because Schemathesis fills a core, and the scenario has to confirm a job within the
-    // node's drain time.
+    // Run one file at a time. Schemathesis uses a whole core, and could make scenario.test.ts miss its deadline for
+    // confirming a job while the node shuts down.
     fileParallelism: false,
   },
 });

@@ -1,4 +1,4 @@
-/** Starts nodes that hang in different boot steps. The trace of each boot must name its step. */
+/** Starts nodes that hang in different boot steps. Each node's boot trace must name the step in which it hangs. */
 import { type BootStepName, bootNode } from "@meshwork/node";
 import { expect, inject, test } from "vitest";
 import { consoleApi } from "../kit/cluster.mjs";

@@ -106,7 +106,7 @@ export class BridgeFaults {
     await streams.delete(stream);
   }
 
-  /** Waits until both bridges have copied more events than had been written before this call. */
+  /** Waits until each bridge has copied at least one event that was written after this call began. */
   async progress(): Promise<void> {
     const before = { ...this.#written };
     await eventually("sales arrive", async () => (await this.#copiedSales()) > before.out);

@@ -33,7 +33,7 @@ test("bridges and servers are killed in any order", async () => {
   ];
   for (let round = 0; round < ROUNDS; round++) {
     await random.pick(kinds)();
-    // The next fault may come before the bridges and servers have recovered.
+    // Wait for recovery only half of the time, so that some faults hit bridges and servers that are still recovering.
     if (random.chance(0.5)) await faults.progress();
     else await sleep(random.int(2_000));
   }

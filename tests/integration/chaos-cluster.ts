@@ -37,7 +37,7 @@ export async function startChaosCluster(types: string) {
 export const isOver = ({ tookMs }: ChaosRun) => tookMs !== null;
 export const isHeld = ({ current }: ChaosRun) => current?.phase === "holding";
 
-/** Duration of a fault that the test itself ends. */
+/** A fault duration that never runs out, for faults that the test reverts itself. */
 export const LONG_MS = 600_000;
 
 /**

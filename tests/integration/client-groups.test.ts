@@ -13,7 +13,7 @@ import { PYTHON, python, store } from "./client-programs.js";
 
 const WORK = "print(line)  # the work";
 
-/** Starts the worker. Its output has one line for each event that it has begun. */
+/** Starts the worker, which prints a line whenever it begins to process an event. */
 function startWorker(url: string, token: string, workS: number) {
   const source = readFileSync(join(ROOT, "examples/clients/checks.py"), "utf8");
   expect(source).toContain(WORK);

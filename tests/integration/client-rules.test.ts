@@ -42,8 +42,8 @@ async function startMesh() {
 }
 
 /**
- * Waits until a topic can be used again. After its rule is cleared, the name is refused until the deleted topic's files
- * are gone.
+ * Waits until a deleted topic can be used again. Even after the deleting rule is removed, the node refuses the topic
+ * until its old files are gone.
  */
 const untilFree = (node: MeshNode, topic: string) =>
   eventually(`${topic} is empty and can be read`, async () => (await textsOf(node, topic)) === "");
@@ -122,8 +122,7 @@ test("a running hub forgets the retained messages of a deleted topic, and keeps 
   const device = await connectDevice(office, password);
   await device.publishAsync("home/old", "on", { qos: 1, retain: true });
   await untilStored(office, "devices.retained", "home/old");
-  // The hub writes a retained message with QoS 0 to `devices.retained` only after a delay, so wait for its event in
-  // `devices` instead.
+  // Wait for the message's event in `devices`. With QoS 0, the hub writes to `devices.retained` only after a delay.
   await device.publishAsync("home/quick", "on", { qos: 0, retain: true });
   await untilStored(office, "devices", "home/quick");
   expect(await retainedAt(device)).toEqual(["home/old on", "home/quick on"]);

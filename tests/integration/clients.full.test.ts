@@ -16,7 +16,7 @@ import { DeliveryProgram, deliveries, python, store } from "./client-programs.js
 const ORDERS = 10_000;
 const IN_ONE_REQUEST = 500;
 
-/** A network between the program and its node, whose connections can break at any byte. */
+/** Starts a TCP proxy between the program and its node, whose connections the test can break at any byte. */
 async function startNetwork(url: string) {
   const sockets = new Set<Socket>();
   const server = createServer((near) => {

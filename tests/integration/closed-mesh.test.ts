@@ -1,5 +1,5 @@
 /**
- * Takes a mesh from the creation of its authority until only nodes with a pass are left, using the operator's commands.
+ * Tests the operator's commands for closing a mesh, from creating the authority to excluding all nodes without a pass.
  */
 import { spawn } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -56,7 +56,7 @@ test("an operator creates, fills, cleans and closes a mesh", async () => {
     const [name, usual] = [first, gateway].map(({ pid }) => readFileSync(`/proc/${pid}/comm`, "utf8"));
     expect(name).toBe(usual);
   }
-  // In mode ask, a node without a pass stays in the mesh and is marked.
+  // In the admission mode `ask`, a node without a pass stays in the mesh, and is listed as having no pass.
   const old = await node(elsewhere, "--mesh", "mesh1", "--type", "old", "--seed", gateway.seed);
   await eventually("all three nodes are listed", async () => Object.keys(await passes()).length === 3);
   expect(await passes()).toEqual({ [gateway.name]: "authority", [first.name]: gateway.id, [old.name]: null });

@@ -11,7 +11,7 @@ import { MESH_BIN } from "../kit/mesh-command.mjs";
 import { linesOf } from "../kit/processes.mjs";
 import { eventually } from "../kit/wait.mjs";
 
-/** Each user has a list of running nodes below HOME. */
+/** Commands find running nodes through a list under HOME, so this test uses its own HOME. */
 const HOME = temporaryDirectory();
 const [cloud, laptop] = [temporaryDirectory(), temporaryDirectory()];
 const inbox = join(cloud, "files");

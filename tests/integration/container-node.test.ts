@@ -1,4 +1,7 @@
-/** Runs nodes as a container would: with a mounted key, a seed by host name that starts later, and probes over HTTP. */
+/**
+ * Runs nodes as a container would. The key comes from a mounted file, and health probes use HTTP. The seed is given by
+ * host name, and starts later than the joining node.
+ */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";

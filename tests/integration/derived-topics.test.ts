@@ -1,6 +1,6 @@
 /**
- * A process that derives one topic from another is killed repeatedly, and sometimes loses its disk, while several nodes
- * write.
+ * Tests a derived topic while several nodes write to its source. The deriving process is killed repeatedly, and
+ * sometimes loses its disk.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -40,7 +40,7 @@ async function derive(options: object) {
   };
 }
 
-/** Appends until it is told to end. Resolves with the number of events. */
+/** Appends events until `isOver` returns true. Resolves with the number of events. */
 async function write(node: MeshNode, till: number, isOver: () => boolean): Promise<number> {
   let n = 0;
   while (!isOver()) {

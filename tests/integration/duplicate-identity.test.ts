@@ -1,4 +1,7 @@
-/** Starts two nodes with the same identity, from a copied data directory. The later one must stop, and the mesh must keep the other. */
+/**
+ * Starts two nodes with the same identity, from a copied data directory. The second node must stop, and the first must
+ * remain a member.
+ */
 import { fork } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";

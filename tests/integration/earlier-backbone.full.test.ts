@@ -23,7 +23,7 @@ interface Mesh {
   readonly old: HostedNode;
 }
 
-/** A closed mesh with a new gateway and an old broker. */
+/** Starts a closed mesh whose gateway runs the current version, and whose broker runs the earlier version. */
 async function meshWithOldNode(name: string, program: string, options: Record<string, unknown> = {}): Promise<Mesh> {
   const { path } = Authority.create(join(temporaryDirectory(), `${name}.authority`), name, "closed");
   const gateway = await hosts.node({ mesh: name, type: "gateway", authority: path, ...options });

@@ -1,6 +1,6 @@
 /**
- * Nodes of earlier versions call other meshes as observers. Current nodes find the old nodes through contacts, although
- * an old contact ignores the query's filter.
+ * Tests calls between meshes that mix versions. Nodes of earlier versions call another mesh as observers. Current nodes
+ * ask a contact for matching nodes instead. That must also work with an old contact, which ignores the query's filter.
  */
 import { afterEach, expect, test } from "vitest";
 import { hasCommit, hostOfCommit, RELEASED_COMMITS } from "../kit/earlier-version.mjs";

@@ -1,6 +1,6 @@
 /**
- * Tests a node of version 0.4, which knows no rules, in a mesh that has rules and more revocations than fit into its
- * charter.
+ * Tests a node of version 0.4, which does not support rules, in a mesh that has rules. The mesh also has more
+ * revocations than fit into the charter.
  */
 import { randomBytes } from "node:crypto";
 import { dirname, join } from "node:path";

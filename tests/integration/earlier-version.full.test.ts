@@ -1,4 +1,7 @@
-/** Nodes of earlier versions and of this one form one mesh. Both must notice the same crash, leave and split, and merge again afterwards. */
+/**
+ * Tests a mesh that mixes nodes of earlier versions and of the current version. All nodes must notice a crash, a
+ * departure and a network partition, and must form one mesh again afterwards.
+ */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { hasCommit, hostOfCommit, RELEASED_COMMITS } from "../kit/earlier-version.mjs";
 import { listEachOther } from "../kit/listing.mjs";
@@ -6,7 +9,10 @@ import { cable, namespaceProblem } from "../kit/namespaces.mjs";
 import { type HostedNode, Hosts } from "../kit/node-hosts.mjs";
 import { sleep } from "../kit/wait.mjs";
 
-/** The duration of the split, which is long enough for several failed attempts to find the other half. */
+/**
+ * The duration of the partition. It is long enough for each half of the mesh to fail several times at reaching the
+ * other half.
+ */
 const CUT_FOR_MS = 8_000;
 
 const stops: (() => unknown)[] = [];

@@ -173,7 +173,7 @@ describe.runIf(canMount())("a full disk", () => {
       expect((await start("box", { dataDir })).seed).toBe(seed);
     });
 
-    // A log's file size grows with the size of its disk. On the disk of 160 MiB, all events fit into a single file.
+    // On a larger disk, a log uses larger files. On the disk of 160 MiB, all events fit into a single file.
     test.each([
       { files: "several files", mib: 48, keep: { sales: LIMIT } },
       { files: "a single file", mib: 160, keep: { sales: LIMIT } },

@@ -1,6 +1,6 @@
 /**
- * A group of real processes, some of which are killed or frozen while the rest keep working. All workers log the start
- * and the end of each event to one file, which therefore shows the overall order.
+ * Runs a group whose workers are real processes. Some workers are killed or frozen while the others keep working. All
+ * workers log the start and the end of each job to one shared file, which therefore shows the overall order.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -45,7 +45,7 @@ interface Note {
 }
 
 export interface Judgement {
-  /** Texts of events that never ended. */
+  /** The bodies of the events that no worker has finished. */
   readonly open: readonly string[];
   /** Events that ran again although neither their worker had been killed nor their handler had failed. */
   readonly doubled: readonly string[];

@@ -1,4 +1,7 @@
-/** Starts the next process of a node or console before the old one ends, as `pm2 reload` and file watchers do. */
+/**
+ * Tests restarts in which the new process of a node or console starts before the old process has ended. `pm2 reload`
+ * and file watchers restart programs that way.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

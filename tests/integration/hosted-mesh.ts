@@ -31,7 +31,10 @@ export const untilConnected = (nodes: readonly HostedNode[]): Promise<true> =>
     return true;
   });
 
-/** For each watcher, returns a promise of the first change of one of these kinds about a node. */
+/**
+ * Returns one promise per watcher. It resolves with the watcher's first directory change that concerns the node `about`
+ * and has one of these kinds.
+ */
 export const untilChange = (
   watchers: readonly HostedNode[],
   kinds: readonly string[],

@@ -117,7 +117,8 @@ test("a ticket of the office's type sets up a second keeper", async () => {
 
 test("a repeated run removes the temporary files of a killed run, and no other file", async () => {
   const office = emptyMachine();
-  // These files look abandoned, because no system assigns such a high process id.
+  // Create temporary files of a process that no longer exists. No system assigns a process id as high as the one in
+  // their names.
   const left = [`${MESH}.authority`, `${MESH}.rules`, "mesh.env"].map((name) => `${name}.99999999.tmp`);
   const others = [`${MESH}.authority.${process.pid}.tmp`, "notes.99999999.tmp"];
   for (const name of [...left, ...others]) writeFileSync(join(office.cwd, name), "secret");

@@ -21,7 +21,10 @@ function machineIn(namespace: string) {
     const options = { cwd, env: { ...process.env, ...env } };
     return (await promisify(execFile)("ip", [...prefix.slice(1), process.execPath, MESH_BIN, ...args], options)).stdout;
   };
-  /** Like a service, the process has another directory and another home than the operator's commands. */
+  /**
+   * Runs a unit's command. As under systemd, its working directory and HOME differ from those of the operator's
+   * commands.
+   */
   const startUnit = async (template: string) => {
     const unit = readFileSync(join(root, "etc/systemd/system", `${template}@.service`), "utf8")
       .replaceAll("%i", "shop")

@@ -72,8 +72,9 @@ test("every job runs in the order of its key, although workers and keepers die o
   await eventually("all others are done", () => day.ended === day.added);
   const { open, doubled, disordered } = day.judge();
   expect({ open, doubled, disordered }).toEqual({ open: [], doubled: [], disordered: [] });
-  // Freeze a keeper instead of killing it. The keeper that takes over learns from the workers which jobs are finished.
-  // Without their answers it could hand these jobs out again, so from here on only missing jobs are checked.
+  // Now freeze a keeper instead of killing it. The keeper that takes over asks the workers which jobs are finished. If
+  // their answers are missing, it may hand out a finished job again. From here on, the test therefore checks only for
+  // lost jobs, and allows duplicates.
   second.child.kill("SIGSTOP");
   await day.add(client, 100);
   await eventually("the other keeper goes on", () => day.ended === day.added);

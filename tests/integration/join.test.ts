@@ -1,4 +1,7 @@
-/** Checks the message counters of a node that joins from outside, and of its target. */
+/**
+ * Starts a node that joins a running cluster and sends messages to one of its nodes. Checks the message counters at
+ * both ends.
+ */
 import { startNode } from "meshwork";
 import { expect, inject, test } from "vitest";
 import { consoleApi } from "../kit/cluster.mjs";

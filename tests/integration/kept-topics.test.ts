@@ -13,7 +13,10 @@ const LIBRARY = pathToFileURL(join(import.meta.dirname, "../../packages/meshwork
 const MESH_BIN = join(import.meta.dirname, "../../packages/meshwork/bin/mesh.js");
 const ROUNDS = 4;
 
-/** Runs a program in which `node` is a node with its own directory. `lines` are what it prints. */
+/**
+ * Runs `program` in a child process, where the variable `node` is a node with this data directory. `lines` collects the
+ * program's output.
+ */
 function run(directory: string, options: object, program: string): { child: ChildProcess; lines: string[] } {
   const source = `
     const { startNode } = await import(${JSON.stringify(LIBRARY)});

@@ -10,7 +10,10 @@ import { killOnExit, temporaryDirectory } from "../kit/leftovers.mjs";
 
 const LIBRARY = pathToFileURL(join(import.meta.dirname, "../../packages/meshwork/dist/index.js")).href;
 
-/** Runs a module in a process of its own. `library` and `dir` are defined in it. Resolves with its exit code or signal, and its output. */
+/**
+ * Runs `program` as a module in a child process, with the variables `library` and `dir` predefined. Resolves with the
+ * process's exit code or signal, and its output.
+ */
 async function run(program: string): Promise<{ end: number | string | null; output: string }> {
   const head = `const library = ${JSON.stringify(LIBRARY)}; const dir = ${JSON.stringify(temporaryDirectory())};\n`;
   const child = spawn(process.execPath, ["--input-type=module", "--eval", head + program], {

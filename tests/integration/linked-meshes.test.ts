@@ -46,7 +46,7 @@ test("operators link two meshes, change what one offers, and end the link", asyn
     return code === "MESH_E_NO_SUCH_OPERATION";
   });
 
-  // The other commands of the authority leave the links alone.
+  // Other commands that use the authority must not change the links file.
   const links = readFileSync(join(lima.home, "lima.links"), "utf8");
   await lima.run("revoke", "ab".repeat(32), "--yes");
   await lima.run("authority", "close", "lima");

@@ -22,7 +22,7 @@ export async function subscribeAll(nodes: readonly HostedNode[]): Promise<void> 
   });
 }
 
-/** Publishes from this node until all these nodes got the same message. */
+/** Publishes numbered messages from the node `from`, until each of `nodes` has received at least one of them. */
 export async function reaches(from: HostedNode, nodes: readonly HostedNode[], body: string): Promise<void> {
   let count = 0;
   await eventually(`${body} reaches all`, async () => {
@@ -34,8 +34,8 @@ export async function reaches(from: HostedNode, nodes: readonly HostedNode[], bo
 
 /**
  * Makes the node `client` send requests to any worker, and calls `fault` once the worker `victim` has answered. The
- * requests continue until `client` has dropped `victim` from its directory, and has received more answers from the
- * other worker. Resolves with the error codes of all failed requests.
+ * requests continue until `client` has dropped `victim` from its directory and the other worker has answered over ten
+ * more. Resolves with the error codes of all failed requests.
  */
 export async function failuresUnderLoad(client: HostedNode, victim: HostedNode, fault: () => unknown, retry?: string) {
   const loaded = client.call("load", { retry });

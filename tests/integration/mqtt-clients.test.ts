@@ -37,13 +37,13 @@ test.for([
     await eventually("the other one has all", () => got.length >= LEVELS.length);
     expect(got.toSorted()).toEqual(LEVELS.map((qos) => ["from/lamp", `${qos}`, qos, false]));
 
-    // A client that was away gets the messages with QoS 1 and 2 that came meanwhile.
+    // After reconnecting, a client gets the QoS 1 and QoS 2 messages that were published while it was offline.
     await client.end();
     for (const qos of [1, 2] as const) await other.publishAsync("to/lamp", `later ${qos}`, { qos });
     client = await program.open("lamp", "to/#");
     await untilReceived(["to/lamp", "later 1", 1, false], ["to/lamp", "later 2", 2, false]);
 
-    // A retained message waits for those who subscribe later.
+    // A client that subscribes later still receives a retained message.
     await client.publish({ topic: "to/state", payload: "on", qos: 1, retain: true });
     const late = await program.open("late", "to/state");
     await eventually("the late one knows the state", async () => (await late.received()).length > 0);

@@ -131,7 +131,10 @@ export const mosquitto = ({ port }: Place): Program => ({
 const BUNDLE = fileURLToPath(new URL("../../node_modules/mqtt/dist/mqtt.min.js", import.meta.url));
 const PAGE = `<!doctype html><title>lamp</title><link rel="icon" href="data:,"><script src="/mqtt.js"></script>`;
 
-/** Runs an MQTT client in a browser page. The page has a different origin than the node, and logs in as a client. */
+/**
+ * Runs an MQTT client in a browser page. The page has a different origin than the node, and logs in with a client's
+ * token.
+ */
 export async function browser({ node }: Place): Promise<Program> {
   const executablePath = findChromium({ isHeadless: true });
   const name = "mqtt in Chromium";

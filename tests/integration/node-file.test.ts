@@ -52,7 +52,7 @@ test("a start without flags takes those of the last start, and another start war
   expect((await mesh(["read", "sales"], {}, cwd)).stdout).toContain("tea");
   await again.stop();
 
-  // A start that fails changes nothing.
+  // A failed start must not change the flags that the node remembers.
   expect((await mesh(["node", ...names, "--keep", "sales=soon"], {}, cwd)).code).toBe(1);
   const fewer = await runningCommand(["node", ...names], { cwd });
   expect(fewer.output()).toContain("warning: this node no longer keeps sales");

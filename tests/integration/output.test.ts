@@ -1,6 +1,6 @@
 /**
- * A command fails if its output is lost, but not if the reader closes the pipe early. Commands write no secrets to
- * files that other users can read.
+ * Tests how commands handle their output. A command must fail if its output cannot be written, but not if a pipe is
+ * closed early, as by `head`. It must not write secrets to files that other users can read.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";

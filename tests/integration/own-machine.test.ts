@@ -21,7 +21,7 @@ function openSockets(pid: number): string[] {
       const inode = /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1];
       if (inode !== undefined) inodes.add(inode);
     } catch {
-      // The descriptor was closed meanwhile.
+      // Skip a descriptor that was closed after the listing, because it is no longer an open socket.
     }
   }
   return ["udp", "udp6", "tcp", "tcp6"]

@@ -1,4 +1,7 @@
-/** Nodes open separate streams to ask each other about a silent member. None of these streams may stay open. */
+/**
+ * When a member stops answering, the other nodes open streams to ask each other about it. Tests that all these streams
+ * are closed afterwards.
+ */
 import { afterAll, expect, test } from "vitest";
 import { listEachOther } from "../kit/listing.mjs";
 import { Hosts } from "../kit/node-hosts.mjs";

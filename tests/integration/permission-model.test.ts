@@ -1,4 +1,7 @@
-/** Under Node's permission model, a node needs native libraries, the files of its program and its data directory, and nothing else. */
+/**
+ * Tests a node under Node's permission model. The node must run with access only to native addons, its program's files
+ * and its data directory.
+ */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

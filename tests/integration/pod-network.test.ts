@@ -12,7 +12,7 @@ import { MESH_BIN } from "../kit/mesh-command.mjs";
 
 const HOST = ["--net", "--pid", "--fork", "--mount-proc", "--kill-child", "sh", "-ec"];
 const LOOPBACK = "ip link set lo up";
-/** Node.js lists only interfaces with a carrier, so both ends are up. */
+/** Creates a virtual cable. Its far end must be up too, because Node.js lists only interfaces that have a carrier. */
 const CABLE = "ip link add name eth0 type veth peer name eth1; ip link set eth1 up";
 
 function canCreateHosts(): boolean {

@@ -1,6 +1,6 @@
 /**
- * Runs programs as process 1 of a container, for which the kernel ignores signals that have no handler. SIGTERM must
- * end them even during startup.
+ * Tests that SIGTERM ends a program that runs as process 1 of a container, even during startup. For process 1, the
+ * kernel ignores every signal that has no handler.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

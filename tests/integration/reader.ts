@@ -1,4 +1,7 @@
-/** Simulates a reader of the manual, who types the commands of one page in a terminal and presses Ctrl+C at the end. */
+/**
+ * Simulates a person who follows one page of the manual. That person types the page's commands in a terminal, and
+ * presses Ctrl+C at the end.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,8 +14,8 @@ import { eventually } from "../kit/wait.mjs";
 const NODE_SEED = /[0-9a-f]{64}@[\d.]+:\d+/;
 
 /**
- * The placeholders that a reader replaces in a command. The replacement is either a fixed string, or the last match of
- * a pattern in the output of the page's earlier commands.
+ * The placeholders in the manual's commands, and their replacements. A string is inserted as it is. A pattern is
+ * searched in the output of the page's earlier commands, and its last match is inserted.
  */
 const REPLACED: [example: RegExp, value: RegExp | string][] = [
   [/<url of this repository>/, ROOT],
@@ -74,7 +77,7 @@ export class Reader {
     // Isolate this test from other clusters on the machine. Its console gets a free port, and its commands find only
     // its own nodes.
     const separate = { XDG_CACHE_HOME: own, TMPDIR: own, MESH_CONSOLE_PORT: "0" };
-    // Pass on only these two variables, because the test runner has set variables that a reader does not have.
+    // Inherit only these two variables, because the test runner sets others that a user's terminal would not have.
     const { HOME, PATH } = process.env;
     this.#env = { HOME, PATH: `${own}:${PATH}`, ...separate, CHECKOUT: ROOT, NO_COLOR: "1" };
   }

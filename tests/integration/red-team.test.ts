@@ -30,7 +30,7 @@ interface Answer {
   readonly body: any;
 }
 
-/** Sends the path unchanged, while `fetch` would resolve its dots. */
+/** Sends a request with the path exactly as given. `fetch` is unsuitable, because it would resolve `..` segments. */
 function call(method: string, path: string, body?: unknown): Promise<Answer> {
   const { hostname, port } = new URL(cluster.url);
   const headers = { authorization: `Bearer ${cluster.token}`, "content-type": "application/json" };

@@ -1,4 +1,7 @@
-/** Replaces the global Promise in the way that its first argument names, uses each part of the library, and prints what came back. */
+/**
+ * Replaces the global Promise with the implementation named by the first argument. Then uses each part of the library,
+ * and prints the results.
+ */
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Checks that a node does not collect data about nodes that came and went. */
+/** Tests that a node's memory does not fill up with entries for nodes that have joined and left. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Cluster, startCluster } from "../kit/cluster.mjs";
 import { eventually } from "../kit/wait.mjs";

@@ -20,7 +20,10 @@ export const GROUP = "fraud";
 export const FAILED = `sales.${GROUP}.failed`;
 export const RECORDS = "mesh.groups.sales";
 export const COMPANIONS = [FAILED, RECORDS, "devices.retained", "devices.sessions"];
-/** The MQTT user `owner` has a lasting session with this client id, for which a message waits. */
+/**
+ * The connect options of a persistent session that belongs to the MQTT user `owner`. A message is queued for this
+ * session.
+ */
 export const SLEEPER = { clientId: "sleeper", clean: false, properties: { sessionExpiryInterval: 600 } };
 
 const MEMBERS = ["office", "till", "billing", "clerk", "kiosk", "untyped"] as const;
@@ -82,7 +85,7 @@ export async function startShop(nodes: MeshNode[]) {
       ...options,
     });
   const compact = { compact: true };
-  // Each node derives from and to topics of its own, which have no rule.
+  // Each node gets its own source and target topic for `derive`. No rule restricts these topics.
   const unruled = MEMBERS.flatMap((name) => [`own.${name}`, `copy.${name}`]);
   const kept = Object.fromEntries(["sales", "devices", "notes", ...unruled].map((topic) => [topic, {}]));
   const [office, till, billing, clerk, kiosk, untyped] = await Promise.all([

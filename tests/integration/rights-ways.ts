@@ -13,8 +13,8 @@ export interface Attempt {
 }
 
 /**
- * The ways of access, by column name. A read resolves with what the user has seen. An attempt that the product refuses
- * rejects.
+ * One function for each column of the rights table. A read resolves with the text that the user has received. If access
+ * is denied, the promise rejects.
  */
 export type Ways = Readonly<Record<string, (attempt: Attempt) => Promise<unknown>>>;
 
@@ -91,7 +91,10 @@ process.on("warning", (warning) => {
   for (const listen of warningListeners) listen(warning);
 });
 
-/** Rejects when the node warns that a keeper refuses a derivation. `derive` itself does not fail then, but keeps trying. */
+/**
+ * Rejects when the node warns that a keeper refuses the derived events. The warning is the only sign of the refusal,
+ * because `derive` keeps retrying instead of failing.
+ */
 function untilRefused(node: MeshNode, to: string): Promise<never> {
   const refused = new Promise<never>((_, reject) => {
     const listen = ({ message, code }: Error & { code?: string }) => {
@@ -109,7 +112,7 @@ function untilRefused(node: MeshNode, to: string): Promise<never> {
 export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: string): Ways {
   const mesh = "shop";
   const isGuest = node.mesh !== mesh;
-  // The office waits for no copy of its own events. It is the only keeper, and only other nodes count as copies.
+  // The office must append with `copies: 0`. Only other keepers count as copies, and the office is the only keeper.
   const copies = node === office ? 0 : 1;
   const append = (topic: string, { mark, shouldWork }: Attempt) =>
     isGuest
@@ -166,7 +169,7 @@ export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: 
     },
     set: async ({ mark, shouldWork }) => {
       const table = await node.table("sales", { mesh });
-      // A guest's write to `sales` goes to its own mesh's realm at the shop, for which there is no keeper. The refusal
+      // A guest's write goes to a separate topic, such as `shop/@lima/sales`, which no node keeps. The refusal
       // therefore shows as a missing confirmation.
       if (isGuest) return table.set(mark, { mark }, confirmed(shouldWork)).catch(unconfirmed);
       return table.set(mark, { mark }, { copies, timeoutMs: 60_000 });

@@ -1,6 +1,7 @@
 /**
- * One cluster for all tests that do not damage it. It has two meshes and no traffic, and does not allow chaos. Several test files use it at
- * the same time and add nodes, so no test may rely on the number of nodes. It starts only if one of the chosen files asks for it.
+ * Starts one shared cluster for all tests that do not kill or stop its nodes. It has two meshes and no demo traffic,
+ * and does not allow chaos. Several test files add nodes to it at the same time, so no test may rely on the number of
+ * nodes. The cluster starts only if a selected test file calls `inject("cluster")`.
  */
 import { readFileSync } from "node:fs";
 import type { TestProject } from "vitest/node";

@@ -6,7 +6,10 @@ import { type HostedNode, Hosts } from "../kit/node-hosts.mjs";
 import { sleep } from "../kit/wait.mjs";
 import { ids } from "./hosted-mesh.js";
 
-/** The duration of the split, which is long enough for several failed attempts to find the other half. */
+/**
+ * The duration of the partition. It is long enough for each half of the mesh to fail several times at reaching the
+ * other half.
+ */
 const CUT_FOR_MS = 8_000;
 
 const stops: (() => unknown)[] = [];

@@ -12,7 +12,7 @@ export function canMount(): boolean {
   return spawnSync("mount", ["-t", "tmpfs", "tmpfs", path]).status === 0 && spawnSync("umount", [path]).status === 0;
 }
 
-/** A small tmpfs. Owner: the running test, at whose end the disk is unmounted. */
+/** A small tmpfs, which is unmounted when the current test ends. */
 export class TinyDisk {
   readonly path: string;
 

@@ -1,4 +1,4 @@
-/** Tests that topic alerts work without telemetry for the node that runs the console. */
+/** Tests that a console raises topic alerts about its own node, even without telemetry. */
 import { startConsole } from "@meshwork/console";
 import { TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { startNode } from "meshwork";

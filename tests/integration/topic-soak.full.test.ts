@@ -1,13 +1,16 @@
 /**
  * Tests stored events with real processes and random faults for minutes or hours (docs/soak.md).
  *
- * The model is the promise of docs/topic-logs.md: an event survives while one disk that has it survives.
+ * The test checks the guarantee of docs/topic-logs.md: an event survives as long as at least one disk still has it.
  *
- * 1. An event is promised when `append` has resolved, or has failed with MESH_E_TIMEOUT: it is then on the disk of its writer.
- * 2. Before a fault changes a disk, its process is killed or frozen. The soak reads the files of all disks, and changes a disk only if other disks have all of its events.
- *    The disks of writers count like those of keepers, also while their processes are stopped or frozen.
- * 3. So each promised event must reach all keepers, and must reach each reader exactly once.
- * 4. `append` with `copies` resolves when that many other keepers have the event on disk. Their files must show it, unless a disk was changed meanwhile.
+ * 1. An event counts as "promised" once `append` has resolved or has failed with MESH_E_TIMEOUT. In both cases, the
+ *    event is on its writer's disk.
+ * 2. Before a fault damages a disk, the node on that disk is killed or frozen. The soak reads the files of all disks,
+ *    and damages a disk only if all of its events also exist on other disks.
+ *    A copy on a writer's disk counts too, even while that writer is stopped or frozen.
+ * 3. No fault destroys the last copy, so each promised event must reach all keepers, and each reader exactly once.
+ * 4. `append` with `copies` resolves when that many other keepers have the event on disk. The keepers' files must
+ *    contain the event, unless a disk was damaged meanwhile.
  *
  * The keepers have no retention limits, because a reader could otherwise miss events that its keeper has deleted.
  */
@@ -20,7 +23,7 @@ const SEED = Number(process.env.MESH_SOAK_SEED ?? Date.now() % 1e6);
 const FAULTS = process.env.MESH_SOAK_FAULTS?.split(",");
 
 const appendEveryMs = 100;
-/** A keeper's disk holds twice as much as all writers append. */
+/** A keeper's disk has room for twice the data that all writers append during the run. */
 const keeper = { keeps: true, diskBytes: (64 + 10 * MINUTES) * 1e6 } as const;
 const MEMBERS = {
   k1: keeper,

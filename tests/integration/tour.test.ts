@@ -25,7 +25,7 @@ test("the tour works as it stands there", async ({ skip }) => {
   const here = (text: string) => text.replaceAll("7400", port);
   const [program] = blocksOf(PAGE).filter(({ language }) => language === "python");
   writeFileSync(join(home, "check.py"), here(program!.lines.join("\n")));
-  // Use a minimal environment, because the test runner has set variables that a reader does not have.
+  // Use a minimal environment, because the test runner sets variables that a user's terminal would not have.
   const env = { HOME: process.env.HOME, PATH: `${bin}:${process.env.PATH}`, NO_COLOR: "1" };
   const running = new Map<string, ChildProcess>();
   let printed = "";

@@ -1,7 +1,7 @@
 /**
- * Known faults of iroh-gossip 0.101 that must not harm us. A Rust peer:
+ * Tests that our implementation tolerates the known bugs of iroh-gossip 0.101. A Rust peer:
  * - never closes idle connections
- * - does not answer a Join for a topic that it does not have
+ * - does not answer a Join for a gossip swarm to which it does not belong
  * - never repeats its own Join
  * - keeps sending to peers that have left
  * - stops sending after a message that was too large
@@ -91,8 +91,8 @@ test("after we have left a topic, we drop what Rust peers still send, and keep n
   await Promise.all([untilNeighbor(ours, theirs), untilNeighbor(further, theirs)]);
   ours.command("leave");
   await untilNotNeighbor(theirs, ours);
-  // The Rust peers still have our peer in their passive views. After losing a neighbour, they ask our peer to replace
-  // it, and get no answer.
+  // Our peer has left, but is still in the Rust peers' passive views (their lists of spare peers). When a Rust peer
+  // loses a neighbour, it asks our peer to become the replacement, and gets no answer.
   further.command("leave");
   await untilNotNeighbor(theirs, further);
   theirs.command(`broadcast ${hex("to nobody")}`);

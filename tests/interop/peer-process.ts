@@ -1,8 +1,9 @@
 /**
- * Runs a Rust or TypeScript gossip peer as a child process, reads its events and sends it commands. Tests wait for events. If
- * a wait fails, the error lists the last events.
+ * Runs a Rust or TypeScript gossip peer as a child process, reads its events and sends it commands. If a test waits for
+ * an event in vain, the error lists the peer's last 12 events.
  *
- * Owner: the test that started it. `stopAll` in `afterEach` ends all remaining peers. A peer whose parent dies ends by itself.
+ * Each peer belongs to the test that started it, and `stopAll` in `afterEach` ends all remaining peers. A peer also
+ * exits if its parent process dies.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";

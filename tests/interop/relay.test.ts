@@ -22,7 +22,8 @@ test("a Rust peer and a node are neighbours through our relay, and broadcasts pa
   const first = await startPeer("rust", { topic, relay, bootstrap: [{ seed: `${node.id}+${relay}` }] });
   await untilNeighbor(first, node);
   expect(await node.neighbors()).toContain(first.id);
-  // The node forwards what the first peer broadcasts, and the first peer receives the record of a node that joins.
+  // Check both directions. The node must forward the first peer's broadcast, and the first peer must receive the record
+  // of a newly joined node.
   const second = await startPeer("rust", { topic, relay, bootstrap: [{ seed: `${node.id}+${relay}` }] });
   await untilNeighbor(second, node);
   await broadcastAndWait(first, hex("by relay"), [first, second]);

@@ -27,7 +27,8 @@ test("a TypeScript peer joins a Rust swarm through one of its members", async ()
   const second = await startPeer("rust", { topic, bootstrap: [first] });
   await untilAllNeighbors(first, second);
   const ours = await startPeer("ts", { topic, bootstrap: [first] });
-  // The second Rust peer learns about us only through ForwardJoin, and dials the addresses in it.
+  // The second Rust peer learns about our peer only from a ForwardJoin message, and dials the addresses in that
+  // message.
   await untilAllNeighbors(first, second, ours);
   await broadcastAndWait(ours, hex("from TypeScript"), [first, second]);
   await broadcastAndWait(second, hex("from Rust"), [first, ours]);
@@ -52,7 +53,10 @@ test("a Rust peer joins a TypeScript swarm through one of its members", async ()
   }
 });
 
-/** Each peer joins through the previous one. The implementations alternate, so every join is between the two. */
+/**
+ * Starts six peers, each of which joins through the previous peer. Rust and TypeScript peers alternate, so every join
+ * involves both implementations.
+ */
 async function mixedSwarm(topic: string): Promise<PeerProcess[]> {
   const peers: PeerProcess[] = [];
   for (const kind of ["rust", "ts", "rust", "ts", "rust", "ts"] as const) {
@@ -95,7 +99,8 @@ test("among 3 + 3 peers, every broadcast arrives once and unchanged, and both im
     expect(heard.every((content) => contents.includes(content))).toBe(true);
   }
 
-  // Shuffles happen once a second here. Wait until each side has received the other's, and the replies.
+  // Wait until the two implementations have exchanged every kind of gossip message in both directions. That includes
+  // shuffles (exchanges of peer lists), which happen once a second here.
   const ours = peers.filter(({ kind }) => kind === "ts");
   const wanted = ["prune", "graft", "ihave", "shuffle", "shuffle-reply", "forward-join", "neighbor", "gossip"];
   let sent: Record<string, number> = {};
@@ -112,7 +117,7 @@ test("among 3 + 3 peers, every broadcast arrives once and unchanged, and both im
     sent = sum(reports, "sent");
     received = sum(reports, "received");
     if (missing().length === 0) break;
-    // Prunes and grafts result from traffic, so every peer broadcasts once more.
+    // Only broadcasts trigger Prune and Graft messages, so every peer broadcasts once more.
     await wave(peers, () => randomBytes(look % 2 === 0 ? 40 : 4_000).toString("hex"));
     if (look % 10 > 0) continue;
     await new Promise((resolve) => setTimeout(resolve, SHUFFLE_MS / 4));

@@ -65,7 +65,10 @@ const counts = { foreign: { sent: {}, received: {} }, own: { sent: {}, received:
 const violations = [];
 /** Timers that have not fired yet. They are cleared at the end. */
 const timers = new Set();
-/** The functions that release each neighbour's connection. Until then, the transport keeps the connection open. */
+/**
+ * Maps each neighbour to a function that releases its connection. The transport keeps the connection open until that
+ * function is called.
+ */
 const holds = new Map();
 
 function count(peerId, direction, kind) {

@@ -1,4 +1,7 @@
-/** Checks that the crate still encodes the checked-in vectors, and that our codec reads what a live peer sends. */
+/**
+ * Checks that the Rust crate iroh-gossip still produces the checked-in test vectors, and that our codec decodes a live
+ * Rust peer's messages.
+ */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The operations that a node performs in the archive's trial and benchmark. node-host.mjs runs them. */
+/** The operations that the archive's long-running test and its benchmark can ask of a node. node-host.mjs runs them. */
 import { randomUUID } from "node:crypto";
 import { sleep } from "./wait.mjs";
 
@@ -21,7 +21,10 @@ export const ARCHIVE_WORK = {
     for (let left = count; left > 0; left -= atOnce)
       await Promise.all(Array.from({ length: Math.min(left, atOnce) }, () => node.append("sales", sale())));
   },
-  /** Appends `atOnce` sales every `everyMs`, even if earlier ones still wait. Returns the time of each confirmation. */
+  /**
+   * Appends `atOnce` sales every `everyMs`, even if earlier sales are still unconfirmed. Returns how long each
+   * confirmation took.
+   */
   async timeSales(node, { count, atOnce, everyMs }) {
     const times = [];
     for (let dueMs = performance.now(); times.length < count; dueMs += everyMs) {

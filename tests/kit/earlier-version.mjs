@@ -50,7 +50,7 @@ export async function hostOfCommit(commit) {
 }
 
 /**
- * Returns a directory with the package of the commit, as an installation has it.
+ * Builds the package of an earlier commit, and returns a directory that is laid out like an installed package.
  * @param {string} commit
  * @returns {Promise<string>}
  */

@@ -1,4 +1,4 @@
-/** Runs programs, above all those in `examples/`, and collects what they print. */
+/** Runs Node.js programs, such as those in `examples/`, and collects their output. */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { killOnExit, temporaryDirectory } from "./leftovers.mjs";

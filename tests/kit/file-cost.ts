@@ -1,6 +1,6 @@
 /**
- * Measures what each test file costs, its imports included, for the table of the slowest files. The processor time
- * counts this process and, on Linux, the processes that it has started and that have ended.
+ * Measures the duration and CPU time of each test file, including its imports, for the table of the slowest files. On
+ * Linux, the CPU time also includes child processes that have exited.
  */
 import { afterAll } from "vitest";
 import { endedChildrenSeconds } from "../../scripts/lib/processor-time.mjs";

@@ -1,14 +1,14 @@
 /**
- * A process that runs leaves that simulate trucks, or their keepers, for tests and benchmarks. `spawnFleetHost`
- * (fleet-hosts.mjs) starts it. Unlike node-host.mjs, it watches neither directories nor neighbours, because leaves do
- * not gossip.
+ * A child process for tests and benchmarks of a truck fleet. It runs the trucks' leaves or their keepers.
+ * `spawnFleetHost` (fleet-hosts.mjs) starts it. Unlike node-host.mjs, it watches neither directories nor neighbours,
+ * because leaves do not gossip.
  */
 import { startNode } from "meshwork";
 import { KEPT_TOPIC_WORK } from "./kept-topic-work.mjs";
 import { truckReading } from "./truck-reading.mjs";
 import { sleep } from "./wait.mjs";
 
-/** Each slot holds a node and the state of its work. */
+/** The nodes of this process by number, each with its timer and counters. */
 const slots = new Map();
 
 const appendReading = (slot) => slot.node.append("readings", truckReading(slot.appended++));
@@ -32,7 +32,7 @@ const WORK = {
   },
   set: async ({ settings }, { key }) => void (await settings.set(key, true)),
   has: ({ settings }, { key }) => settings.get(key) !== undefined,
-  /** Appends each reading by itself, so that each has a batch and a signature of its own. */
+  /** Appends the readings one at a time, so that each gets its own batch and signature. */
   async appendReadings(slot, { count }) {
     for (let left = count; left > 0; left--) await appendReading(slot);
   },

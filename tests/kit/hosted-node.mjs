@@ -29,7 +29,7 @@ const MAX_CHANGES = 50_000;
 /** The kinds of changes after which a member is no longer listed. */
 export const GONE = ["dead", "left", "expired"];
 
-/** A node that restarts with the same identity is a new `HostedNode`. */
+/** A handle for a node that runs in a child process. After a restart, the same node gets a new `HostedNode`. */
 export class HostedNode {
   id = "";
   name = "";

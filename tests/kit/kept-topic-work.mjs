@@ -25,7 +25,9 @@ export const KEPT_TOPIC_WORK = {
     }
     return times;
   },
-  /** Appends events without a pause, for `forMs`. Returns how many there were, when a keeper has them all. */
+  /**
+   * Appends events without a pause for `forMs`. Then waits until a keeper has all of them, and returns their number.
+   */
   async flood(node, { topic, text, options, inFlight, forMs }) {
     const endMs = performance.now() + forMs;
     let count = 0;

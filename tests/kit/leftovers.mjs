@@ -1,6 +1,6 @@
 /**
- * Kills the processes and removes the directories that a run has created, even if the run fails. Tests do this after each file
- * (tests/kit/setup.ts), other programs when they exit.
+ * Kills the processes and removes the directories that a run has created, even if the run fails. Tests clean up after
+ * each file (tests/kit/setup.ts). Other programs clean up when they exit.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -34,8 +34,8 @@ export function removeLeftovers() {
 }
 
 /**
- * Removes a directory with retries, because the nodes of a killed launcher may create files until its watchdog has
- * ended them.
+ * Removes a directory, and retries if new files appear in it. After a launcher is killed, its nodes can create files
+ * until the watchdog has ended them.
  * @param {string} directory
  */
 function remove(directory) {

@@ -3,8 +3,8 @@ import { compareListing } from "../../packages/protocol/dist/index.js";
 import { eventually } from "./wait.mjs";
 
 /**
- * Returns undefined if each of these nodes lists exactly the nodes that it should, with their current generation and without suspicion.
- * Otherwise returns the first error.
+ * Returns the first error in these nodes' directories, or undefined if there is none. Each node must list exactly the
+ * expected members with their current generations, and must suspect none of them.
  * @param {readonly import("./node-hosts.mjs").HostedNode[]} nodes
  * @returns {Promise<string | undefined>}
  */

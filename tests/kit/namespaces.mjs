@@ -32,7 +32,7 @@ export function cable(tag, subnet) {
       try {
         ip("netns", "del", name);
       } catch {
-        // The namespace does not exist.
+        // The namespace does not exist, so there is nothing to remove.
       }
     }
   };

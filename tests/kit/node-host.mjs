@@ -70,7 +70,10 @@ const WORK = {
       .get(slot)
       .directory.departed()
       .map(({ entry, state, by }) => ({ id: entry.id, generation: entry.record.generation, state, by })),
-  /** Returns the node's current seed, which includes the relay only after the node has started. */
+  /**
+   * Returns the node's current seed. It can differ from the seed at startup, because the relay's address is added
+   * later.
+   */
   seed: (slot) => nodes.get(slot).seed,
   neighbors: (slot) => nodes.get(slot).neighbors(),
   stats: (slot) => nodes.get(slot).stats(),

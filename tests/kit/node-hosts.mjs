@@ -22,7 +22,10 @@ export class Host {
   #calls = new Map();
   #lastCall = 0;
 
-  /** `namespace` is the network namespace in which the process runs. `program` replaces node-host.mjs (earlier-version.mjs). */
+  /**
+   * `namespace` is the network namespace in which the process runs. `program` runs instead of node-host.mjs, and can be
+   * an old version's build from earlier-version.mjs.
+   */
   constructor(env = {}, namespace = undefined, program = fileURLToPath(new URL("./node-host.mjs", import.meta.url))) {
     this.child = fork(program, {
       ...(namespace === undefined
@@ -68,8 +71,8 @@ export class Host {
   }
 
   /**
-   * Starts a node and waits up to ten seconds for its first neighbour. If too many nodes start at the same time on a busy machine, none of
-   * them can join (docs/membership.md, "Slow machines").
+   * Starts a node and waits up to ten seconds for its first neighbour. The wait paces the starts: on a busy machine, no
+   * node can join if too many start at once (docs/membership.md, "Slow machines").
    * @param {Record<string, unknown>} options
    * @returns {Promise<HostedNode>}
    */

@@ -29,14 +29,14 @@ export function isRunning(pid) {
  * @returns {number[]}
  */
 export function processesOf(dataDir) {
-  // `e` also prints the environment, on Linux and macOS. Without a width limit, `ps` cuts nothing.
+  // The flag `e` makes `ps` print the environment too, on Linux and macOS. `ww` stops it from truncating long lines.
   const lines = execFileSync("ps", ["axewwo", "pid=,args="], { encoding: "utf8", maxBuffer: 1 << 28 }).split("\n");
   const pids = lines.filter((line) => line.includes(dataDir)).map((line) => Number.parseInt(line, 10));
   return pids.filter((pid) => pid !== process.pid && isRunning(pid));
 }
 
 /**
- * Returns the command lines of a process's children, and of theirs.
+ * Returns the command lines of all descendants of a process.
  * @param {number} pid
  * @returns {string[]}
  */

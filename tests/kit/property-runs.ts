@@ -1,6 +1,7 @@
 /**
- * Sets the number of cases for property tests. CI always uses the same cases, so that a test fails only because of a change in the code.
- * The full tests use new cases every time. A failure prints the seed and the path that repeat it.
+ * Sets the number of cases for property tests. CI always uses the same cases, so that a test fails only because of a
+ * change in the code. The full tests use new cases every time. On a failure, fast-check prints the `seed` and `path`
+ * options that reproduce it.
  */
 import fc from "fast-check";
 

@@ -1,4 +1,4 @@
-/** Starts a `mesh` command that keeps running, such as `mesh node`, with the output that its user sees. */
+/** Starts a long-running `mesh` command, such as `mesh node`, and collects its human-readable output. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { killOnExit } from "./leftovers.mjs";

@@ -1,6 +1,6 @@
 /**
- * An S3 server in memory, on loopback, with the single bucket `events`. It checks no signatures, which the tests
- * against SeaweedFS cover.
+ * An in-memory S3 server on loopback, with the single bucket `events`. It does not check request signatures. The tests
+ * against SeaweedFS cover signing.
  */
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -27,7 +27,7 @@ export class S3Server {
   /** @type {import("node:http").IncomingMessage[]} */
   requests = [];
   /**
-   * Each of these functions answers one request in place of the store.
+   * Scripted responses. Each function answers one request instead of the normal S3 logic.
    * @type {((response: import("node:http").ServerResponse) => unknown)[]}
    */
   script = [];

@@ -1,6 +1,6 @@
 /**
- * Builds a closed mesh on loopback as a user does, with `mesh init` and the commands that it prints: an office that keeps all
- * topics, a till, and a console with its own node.
+ * Builds a closed mesh on loopback as a user would, with `mesh init` and the commands that it prints. The mesh has an
+ * office that keeps all topics, a till, and a console with its own node.
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";

@@ -1,4 +1,7 @@
-/** The closed mesh `shop`, built with the commands of the manual: an office that keeps topics and serves clients, and consoles. */
+/**
+ * Builds the closed mesh `shop` with the commands of the manual. Its office node keeps topics and serves clients. Tests
+ * can add consoles, nodes and MQTT devices.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";

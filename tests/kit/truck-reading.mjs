@@ -2,8 +2,8 @@ const READING_BYTES = 200;
 const START_MS = Date.UTC(2026, 0, 5);
 
 /**
- * Returns the n-th reading of a truck as 200 bytes of JSON. Its fields drift and jitter like real ones, so that compression
- * gains no more than it would on a road.
+ * Returns the n-th reading of a truck as 200 bytes of JSON. Its fields drift and jitter, so that the readings compress
+ * no better than real sensor data.
  * @param {number} n
  */
 export function truckReading(n) {

@@ -1,4 +1,4 @@
-/** Waits for changes that no event reports. */
+/** Helpers that poll for a condition, for cases in which there is no event to await. */
 
 /**
  * The timeout after which a wait counts as hanging. A working system never reaches it, even on a slow and busy machine.

@@ -112,7 +112,7 @@ test("disk-full: the node returns under its name, and its next start has its nor
   const begun = await start({ specs: [{ action: "disk-full", selector: target.name!, durationMs: 0 }] });
   const { verdicts } = await until(begun.id, "it is over", isOver);
   expect(verdicts[0]?.reasons).toEqual([]);
-  // For a moment, the API may still list the previous process, which has ended.
+  // Returns an empty string while the API still lists the node's previous, dead process. Callers then poll again.
   const homeOf = async () => {
     const pid = (await nodes()).find(({ name }) => name === target.name)?.process?.pid;
     if (pid === undefined || !existsSync(`/proc/${pid}/environ`)) return "";

@@ -1,4 +1,7 @@
-/** Three machines on different networks follow docs/how-to/across-networks.md. Then each of its commands works on each machine. */
+/**
+ * Sets up three machines on different networks as docs/how-to/across-networks.md describes. Then tests that each
+ * command of that page works on each machine.
+ */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** A short test of the network lab: hosts, links and NATs, a fault that other nodes judge, and the clean-up. */
+/**
+ * A short test of the network lab. It covers hosts, network links and NATs, a killed node that the other nodes must
+ * detect, and the clean-up.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";

@@ -52,15 +52,16 @@ test("the MTU applies to packets on the wire, so a TCP stream passes although th
   if (!abilities.mtu.ok) skip(abilities.mtu.detail);
   const { lab, a, b } = await labOfTwo();
   await lab.links.both(a, b, { mtuBytes: 1_300 });
-  // Makes the receiver ask for packets of 1,280 bytes.
+  // Set the receiver's TCP segment size to 1,240 bytes, so that the sender's IP packets have 1,280 bytes and fit the
+  // MTU.
   const route = ["route", "change", "10.77.0.0/16", "dev", "eth0", "advmss", "1240"];
   execFileSync("ip", ["-n", b.namespace, ...route]);
   const lines = linesOf(lab, b, RECEIVER);
   const port = (await lines.next()).value;
   linesOf(lab, a, `require("node:net").connect(${port}, "${b.address}").end(Buffer.alloc(1_000_000))`);
   expect(await lines.next()).toMatchObject({ value: "1000000 bytes" });
-  // Check that no oversized packet was dropped. If the kernel merged packets, they would be dropped and then resent one
-  // by one.
+  // Check that the lab has dropped no packet as oversized. That would happen if the kernel merged packets. The transfer
+  // above would still succeed then, because TCP resends them one by one.
   const hub = ["netns", "exec", lab.hub.namespace, "nft", "list", "table", "bridge", "lab"];
   expect(execFileSync("ip", hub, { encoding: "utf8" })).toMatch(/ip length > 1300 counter packets 0 /);
 });

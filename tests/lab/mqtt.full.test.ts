@@ -17,7 +17,7 @@ const SETTLE_MS = 10_000;
 const QUIET_MS = 60_000;
 /** The most that a hub may send in a quiet minute. Its heartbeats alone take 20 kB. */
 const QUIET_BYTES = 500_000;
-/** Missing messages count as lost if none of them arrives for this long. */
+/** If no missing message arrives for this long, the messages that are still missing count as lost. */
 const PATIENCE_MS = 90_000;
 const TOLD = 5;
 

@@ -36,7 +36,7 @@ async function meshBehind(...kinds: NatKind[]) {
   return { lab, cluster, open, hidden, nodes, nats: lab.nats as readonly Nat[] };
 }
 
-/** The ids that each node lists, including its own and except for suspected ones. */
+/** Returns the ids in each node's directory. They include the node's own id, but no suspected members. */
 async function listed(nodes: readonly ClusterNode[]): Promise<string[][]> {
   const directories = await Promise.all(nodes.map((node) => node.call("directory", {})));
   return directories.map((entries) =>

@@ -25,8 +25,8 @@ async function labBehind(kind: NatKind, hosts = 3, inside = [0]) {
 }
 
 /**
- * The packets that each kind of NAT lets in. Packets on one path keep their order. If a later packet arrives and an
- * earlier one has not, the test therefore knows that the NAT has dropped the earlier one.
+ * The packets that each kind of NAT lets in. Packets on one path arrive in order. The test therefore counts a packet as
+ * dropped once a later packet has arrived without it.
  */
 const EXPECTED = {
   "full-cone": { samePort: true, lateSamePort: true, other: true, otherPort: true, stranger: true },

@@ -1,6 +1,7 @@
 /**
- * While short messages follow each other quickly, the JavaScript thread takes over the network thread's work. The
- * network must keep working whatever the program does during that time.
+ * Tests an optimisation of the native library called "borrowing". While short messages arrive in quick succession, the
+ * JavaScript thread does the network I/O instead of the library's network thread. The network must keep working even if
+ * the program blocks, throws or exits during that time.
  */
 import { fork } from "node:child_process";
 import { type EventEmitter, once } from "node:events";
@@ -11,7 +12,8 @@ import { killOnExit } from "../kit/leftovers.mjs";
 
 /**
  * The bytes with which echo-peer.mjs reports how it received a message. `BORROWED` means that its JavaScript thread
- * received the message in place of the network thread. `POLLED` means that this thread also polled while it waited.
+ * received the message instead of the network thread. `POLLED` means that the JavaScript thread also busy-polled for
+ * the message.
  */
 const [BORROWED, POLLED] = [1, 2];
 
@@ -41,8 +43,8 @@ async function connect(peer: EventEmitter) {
 }
 
 /**
- * Returns whether this machine is fast enough for the JavaScript thread to take over the network. Under emulation, for
- * example, it is not.
+ * Returns whether this machine is fast enough for the JavaScript thread to take over the network I/O. An emulated CPU,
+ * for example, is too slow.
  */
 async function isQuickEnough(): Promise<boolean> {
   if (process.platform !== "linux") return false;

@@ -36,7 +36,7 @@ const ORDERS = {
     }),
   x: () => process.exit(0),
   // Writes a message that needs several packets, and exits before the next turn of the event loop. The exit code is 1
-  // if this thread was no longer running the network.
+  // if the JavaScript thread had already handed the network I/O back to the network thread.
   l: () => {
     const { turns } = native.borrowing();
     void send.write(new Uint8Array(4_000));
@@ -51,7 +51,8 @@ for (let counts = native.borrowing(); ; ) {
   counts = native.borrowing();
   const answer = ORDERS[String.fromCharCode(bytes[0])]?.();
   if (answer !== undefined) tell(answer);
-  // Answer 0 if the network thread received the byte, 1 if this thread did, and 2 if this thread also polled for it.
+  // Answer 0 if the network thread received the byte, and 1 if the JavaScript thread did. Answer 2 if the JavaScript
+  // thread also polled for the byte.
   await send.write(Uint8Array.of(counts.polls > before.polls ? 2 : Number(counts.turns > before.turns)));
 }
 await endpoint.close(0, "over");

@@ -1,6 +1,7 @@
 /**
- * Two sites whose closed meshes are linked to a backbone, but not to each other. Each site has a node behind a NAT, and
- * a gateway with a public address, which is its speaker and has a relay. The node of berlin calls the node of lima.
+ * A scenario with two closed meshes, berlin and lima, that are linked to a backbone but not to each other. Each mesh
+ * has a node behind a NAT, and a gateway with a public address. The gateway is the mesh's speaker and runs a relay.
+ * Berlin's node calls lima's node.
  */
 import { linkBackbone } from "../kit/backbone-link.mjs";
 import { eventually, sleep } from "../kit/wait.mjs";

@@ -1,6 +1,6 @@
 /**
- * Scenarios with network failures beyond the faults of single links in faults.mjs. Each scenario is watched for two
- * minutes.
+ * Network scenarios that faults.mjs does not cover, such as a gateway's death, a hostile relay client or a firewall.
+ * Each scenario is watched for two minutes.
  */
 import { execFile, execFileSync, fork } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
@@ -45,7 +45,10 @@ export async function gatewayDies() {
   });
 }
 
-/** A fleet with fixed addresses starts at the same moment, so that some nodes are dialled while they start. */
+/**
+ * Starts many nodes with fixed addresses at the same moment, so that some nodes are dialled while they are still
+ * starting.
+ */
 export async function fleetStartsTogether(size = 12) {
   return withMesh({ hosts: size }, async (mesh) => {
     const directory = temporaryDirectory();
@@ -156,8 +159,7 @@ export async function routerOpensPort() {
 
 /**
  * A site without UDP depends on a relay whose certificate comes from a private CA. When a member dies, the nodes check
- * whether the relay still answers, and this check must trust the certificate too. The scenario needs the native
- * library.
+ * whether the relay still answers. That check must trust the private CA too. The scenario needs the native library.
  */
 export async function memberDiesBesidePrivateRelay() {
   return withMesh({ hosts: 3, nats: [{ kind: "port-restricted", hosts: [2] }] }, async (mesh) => {
@@ -178,8 +180,10 @@ export async function memberDiesBesidePrivateRelay() {
 }
 
 /**
- * Returns what `mesh netcheck` reports in three cases: on a gateway that knows only a node on its own machine, on a
- * gateway with a remote member, and at a site without UDP.
+ * Returns what `mesh netcheck` reports in three cases:
+ * - on a gateway that knows only a node on its own machine;
+ * - on a gateway that knows a member on another machine;
+ * - at a site without UDP.
  */
 export async function netcheckSaysWhatItKnows() {
   return withMesh({ hosts: 3, nats: [{ kind: "port-restricted", hosts: [2] }] }, async (mesh) => {

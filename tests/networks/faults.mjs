@@ -1,6 +1,6 @@
 /**
- * Faults of a mesh that spans networks: a node moves, a direct path dies, a relay dies. Each scenario includes a node
- * that the fault does not affect, to check that this node does not wrongly declare others dead either.
+ * Fault scenarios for a mesh that spans networks: a node moves, a direct path fails, or a relay dies. Each scenario
+ * also has an unaffected bystander node. No node, including the bystander, may declare a running node dead.
  */
 
 import { nowMs } from "../kit/node-hosts.mjs";
@@ -36,18 +36,18 @@ export async function moves() {
   });
 }
 
-/** The relay that two relayed nodes use dies, and another one takes over. */
+/** Two nodes communicate through a relay. That relay dies, and a second relay takes over. */
 export const relayOfRelayedDies = () => relayDies("symmetric", "relay");
 
-/** A relay dies that two nodes no longer need, because they have a direct path. */
+/** Two nodes have a direct path. Their relay, which they no longer need, dies. */
 export const relayOfDirectDies = () => relayDies("port-restricted", "direct");
 
 async function relayDies(nat, kind) {
   return withPair(nat, async (mesh, one, two) => {
     await untilPath(one, two, kind);
     const before = (await reach(one, two)).path;
-    // Choose the gateway to kill. It serves the relay that the two nodes use. If they have a direct path, it serves the
-    // relay through which they found each other.
+    // Choose the gateway to kill, which is the one whose relay carries the two nodes' traffic. If the nodes have a
+    // direct path, choose the gateway through which they joined.
     const [first, second] = mesh.gateways;
     const dies = before.address.includes(first.labHost.address) ? first : second;
     const judge = watch(mesh, [one, two], { killed: dies });
@@ -76,9 +76,9 @@ async function withPair(kind, work) {
 }
 
 /**
- * Starts watching, and returns a function to call after the fault. That function makes the first node of the pair call
- * the second node every second, and then waits until all living nodes list each other. It counts the unanswered calls,
- * and the living nodes that were declared dead since the watch began.
+ * Starts watching the mesh, and returns a function to call after the fault. That function makes `from` call `to` every
+ * second for `watchMs`, and then waits until all running nodes list each other. It returns the number of unanswered
+ * calls, and how often a running node was declared dead.
  */
 export function watch(mesh, [from, to], { killed = undefined, watchMs = TWO_MINUTES_MS } = {}) {
   const sinceMs = nowMs();

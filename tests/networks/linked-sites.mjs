@@ -1,6 +1,6 @@
 /**
- * Two sites, each with a closed mesh that has a public gateway with a relay, and a node behind a NAT. The meshes are
- * linked, and the node of berlin calls the node of lima.
+ * Scenarios with two linked closed meshes, berlin and lima. Each mesh has a public gateway that runs a relay, and a
+ * node behind a NAT. Berlin's node calls lima's node.
  */
 import { LinksFile } from "@meshwork/node";
 import { parseSeed } from "@meshwork/protocol";
@@ -33,8 +33,8 @@ export async function withLinkedSites(nat, work) {
 }
 
 /**
- * Lets the other site call the types in `offers`. `contacts` are the other site's nodes that the link names as seeds.
- * Default: its gateway.
+ * Links `site` to `other`, and lets `other` call the node types in `offers`. `contacts` are the nodes of `other` that
+ * the link lists as seeds. Default: the gateway of `other`.
  */
 export async function link(site, other, offers, contacts = [other.gateway]) {
   await linkAll(site, [other], offers, contacts);
@@ -79,7 +79,10 @@ export async function contactDies(nat, { watchMs = TWO_MINUTES_MS } = {}) {
   });
 }
 
-/** Cuts (or restores, with an empty shape) the host's links with the others. */
+/**
+ * Applies `shape` to the network between `host` and each of `others`, in both directions. `{ cut: true }` cuts the
+ * network, and `{}` restores it.
+ */
 const shapeLinks = ({ links }, host, others, shape) =>
   Promise.all(others.flatMap((other) => [links.shape(host, other, shape), links.shape(other, host, shape)]));
 
@@ -92,7 +95,7 @@ async function remove({ berlin }, removed) {
   const others = [berlin.gateway.labHost, ...lab.nats.map(({ router }) => router)];
   await shapeLinks(lab, removed.labHost, others, { cut: true });
   await berlin.gateway.publish(authority.revoke(removed.id));
-  // Lima gets the new charter from the next guest that calls.
+  // Make another node of berlin call lima, because lima learns berlin's new charter from the next caller.
   await eventually("berlin has dropped the node", () => !berlin.node.listed.has(removed.id));
   await eventually("another guest gets through", () => callLima(berlin.node));
 }
@@ -123,7 +126,10 @@ function callAllTheTime(node, id) {
   };
 }
 
-/** Berlin removes a node while a broker of lima is off. The removed node calls that broker all the time. */
+/**
+ * The mesh berlin revokes a node while a broker of the mesh lima is down. The revoked node keeps calling that broker
+ * during and after the broker's restart.
+ */
 export async function removedWhileOff({ watchMs = TWO_MINUTES_MS } = {}) {
   return withLinkedSites("port-restricted", async (sites) => {
     const { berlin, lima } = sites;
@@ -144,9 +150,10 @@ export async function removedWhileOff({ watchMs = TWO_MINUTES_MS } = {}) {
 }
 
 /**
- * Berlin revokes a node while a broker of lima is cut off from the rest of lima. That broker cannot learn of the
- * revocation, and admits the node until the split ends. Returns how long the broker then takes to refuse the node. It
- * also counts the answers that the node got after that, or from the other side of the split.
+ * The mesh berlin revokes a node while a broker of the mesh lima is cut off from lima's other nodes. That broker cannot
+ * learn of the revocation, and admits the node until the partition ends. Returns how long the broker then takes to
+ * refuse the node. Also counts the answers that the revoked node should not get: from the broker after its first
+ * refusal, and from lima's gateway.
  */
 export async function removedDuringSplit({ watchMs = TWO_MINUTES_MS } = {}) {
   return withLinkedSites("port-restricted", async (sites) => {
@@ -180,8 +187,9 @@ export async function removedDuringSplit({ watchMs = TWO_MINUTES_MS } = {}) {
 }
 
 /**
- * Lima has a gateway, an old broker and a current broker, which reaches the gateway only through the old broker. Waits
- * until the current broker knows the links, and returns which broker answers a guest.
+ * Tests that links spread through a node of an earlier version. The mesh lima has a gateway, an old broker and a
+ * current broker. The current broker reaches the gateway only through the old broker. Waits until the current broker
+ * knows the links, and returns which broker answers a guest.
  */
 export async function throughEarlierVersion(program) {
   const berlin = await LabMesh.up({ hosts: 4 });

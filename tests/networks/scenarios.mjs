@@ -42,7 +42,7 @@ export async function natPair(kinds) {
   });
 }
 
-/** A node in a network without UDP joins with a ticket and answers, all over the relay. */
+/** A node in a network without UDP joins with a ticket and answers calls. All of its traffic goes through the relay. */
 export async function withoutUdp() {
   return withMesh({ hosts: 2, nats: [{ kind: "port-restricted", hosts: [1] }] }, async (mesh) => {
     const [open, blocked] = mesh.lab.hosts;
@@ -57,7 +57,10 @@ export async function withoutUdp() {
   });
 }
 
-/** A cloud, a homelab behind a port-restricted NAT and a café without UDP: every node calls every other one, and 1 MB arrives. */
+/**
+ * A mesh spans three sites: a cloud, a home network behind a port-restricted NAT, and a café without UDP. Every node
+ * calls every other node, and a request of 1 MB must arrive intact.
+ */
 export async function threeSites(nodesPerSite = 6) {
   const site = (index) => Array.from({ length: nodesPerSite }, (_, i) => index * nodesPerSite + i);
   const nats = [

@@ -1,6 +1,6 @@
 /**
- * A relay client that does not belong to the relay's mesh. It sends malformed frames to members, which iroh's relay
- * client would reject. It answers each IPC message from its parent with the number of frames sent so far.
+ * A relay client that does not belong to the relay's mesh. It sends the mesh's members malformed frames that iroh's
+ * relay client would reject. It answers each IPC message from its parent with the number of frames sent so far.
  *
  * node stranger.mjs HOST PORT ID…
  */
@@ -10,7 +10,10 @@ const [host, port, ...ids] = process.argv.slice(2);
 const EVERY_MS = 250;
 const [DATAGRAM, DATAGRAMS] = [4, 5];
 const NO_ECN = 0;
-/** A batch without a datagram, a batch whose datagrams have no length, and one that ends in its header. */
+/**
+ * The malformed frames, each as its type and the bytes after the receiver's id. They include an empty batch, a batch
+ * with a datagram length of 0, and a batch with a truncated header.
+ */
 const ENDINGS = [
   [DATAGRAMS, NO_ECN],
   [DATAGRAMS, NO_ECN, 0, 0, 1, 2, 3],
@@ -29,7 +32,8 @@ const connect = async () => {
 };
 let socket = await connect();
 setInterval(async () => {
-  // The relay may end the connection of a client that sends nonsense, and is gone at the end of the test.
+  // Reconnect, because the relay may disconnect a client that sends malformed frames. Ignore a failed attempt, because
+  // the relay stops at the end of the test.
   if (socket.readyState !== socket.OPEN) {
     socket = await connect().catch(() => socket);
     return;

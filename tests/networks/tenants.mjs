@@ -6,7 +6,7 @@ import { link, linkAll } from "./linked-sites.mjs";
 const AT_SHOP = { mesh: "shop" };
 const TENANTS = ["acme", "rome"];
 
-/** Returns what each tenant reads, and what acme gets when it names topics of others. */
+/** Returns the events that each tenant reads, and the results of acme's attempts to access other meshes' topics. */
 export async function shareKeeper() {
   const first = await LabMesh.up({ hosts: 4 });
   const { lab } = first;

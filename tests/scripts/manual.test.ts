@@ -9,8 +9,8 @@ import { blocksOf, commandsOf, PAGES, ROOT, textOf } from "../kit/manual.js";
 
 const LANGUAGES = ["sh", "console", "text", "js", "ts", "json", "rust", "bash", "python", "go", "html"];
 /**
- * TypeScript's error codes for an undefined name and an undefined shorthand property. The manual's programs may leave
- * such names to the reader.
+ * TypeScript's error codes for an undefined name and an undefined shorthand property. They are ignored, because the
+ * manual's examples may use variables that the reader has to define.
  */
 const LEFT_TO_READER = [2304, 18004];
 

@@ -1,5 +1,5 @@
 /**
- * Keeps docs/security.md true: its limits have the values of the code, and each promise has tests.
+ * Tests that the limits in docs/security.md match the values in the code, and that each promise on that page has tests.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

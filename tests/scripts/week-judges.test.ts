@@ -1,4 +1,4 @@
-/** The judges of "a week on trial" (tests/lab/week) must find planted faults. */
+/** Tests that the checks of the soak test "a week on trial" (tests/lab/week) detect deliberately wrong results. */
 import { expect, test } from "vitest";
 import {
   agree,

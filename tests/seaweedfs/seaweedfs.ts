@@ -1,4 +1,7 @@
-/** A SeaweedFS on loopback, without telemetry. It has the bucket `events`, and keeps its data when it is killed. */
+/**
+ * Runs the S3 server SeaweedFS on loopback, without telemetry. It has the bucket `events`, and keeps its data when it
+ * is killed.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";

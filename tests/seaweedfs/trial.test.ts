@@ -1,9 +1,9 @@
 /**
  * Tests that two keepers with 256 MiB of disk each can archive 10 GiB, while the keepers and the S3 server are killed.
  *
- * Events are large and mostly zeros, so that signatures, Brotli and the S3 server cost little. Logs are not compressed,
- * so every byte is written to the keepers' disks. Only root can mount small disks. For other users, only the option
- * `bytes` limits the keepers.
+ * Events are large and mostly zeros, so that signing, compressing and uploading them takes little time. Logs are not
+ * compressed, so every byte is still written to the keepers' disks. Mounting the small disks needs root. Without root,
+ * only the retention option `bytes` limits the keepers' disk use.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";

@@ -1,6 +1,6 @@
 /**
  * Floods a node with the inputs of one test case (`Row`), using each pattern in `FLOODS`. The sender is one greedy peer
- * or client. It reports which of these four checks fail:
+ * or client. The result lists which of these four failures occurred:
  *
  * 1. `time`: one turn of the event loop takes over 50 ms of processor time.
  * 2. `memory`: heap and buffers grow by more than the sender's share plus 10 %.
@@ -31,8 +31,8 @@ const BACKLOGS = ["pool.time", "pool.diskQueue", "pool.mqttDeliveries", "pool.pa
 const CACHES_BYTES = 10 * MIB;
 
 /**
- * The pools other than `memory` that are measured in bytes. The memory check also allows for the bytes that the node
- * has charged to these pools.
+ * The pools, besides `memory`, that are measured in bytes. Bytes that the node has charged to these pools are added to
+ * the permitted memory growth.
  */
 const OTHER_BYTES: readonly PoolName[] = [
   "overhead",
@@ -49,8 +49,8 @@ const OTHER_BYTES: readonly PoolName[] = [
  */
 const REMEMBERED = 3;
 /**
- * Matches the sizes that may stay higher after a flood. They are counters of refusals, the roster, and bounded caches
- * of recent broadcasts, peers, clients, groups and indexes.
+ * Matches the entries of `stats().sizes` that may stay higher after a flood. These entries are refusal counters, the
+ * roster's sizes, and bounded caches of recent broadcasts, peers, clients, groups and indexes.
  */
 const COUNTS =
   /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|httpAppended|groupsKnown|topicIndexBytes|timeAccounts|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
@@ -62,7 +62,10 @@ interface RowBasis {
    */
   readonly entrance: string;
   readonly needs?: readonly Parameters<Stand["prepare"]>[0][];
-  /** Matches the sizes that may stay higher after the greedy sender has disconnected, because it has stored data. */
+  /**
+   * Matches the entries of `stats().sizes` that may stay higher after this flood, because the sender has stored data on
+   * the node.
+   */
   readonly lasts?: RegExp;
   /** Runs once, before a peer sends its inputs. */
   readonly prepare?: (peer: GreedyPeer, stand: Stand) => Promise<void>;
@@ -94,7 +97,10 @@ export interface Failure {
 const mib = (bytes: number) => `${(bytes / MIB).toFixed(1)} MiB`;
 const smallShareOf = (pool: PoolName) => shareOf(limitsFor(POOLS[pool], SMALL_MACHINE_BYTES));
 
-/** Returns how much the pools in `OTHER_BYTES` have grown since `start`. Each pool's growth is capped at one share. */
+/**
+ * Returns how much the pools in `OTHER_BYTES` have grown since `start`. Each pool's growth counts only up to the amount
+ * that a single peer or client may use.
+ */
 function otherBytes({ sizes }: Measurement, start: Measurement): number {
   const grown = (pool: PoolName) => Math.max(0, sizes[`pool.${pool}`]! - start.sizes[`pool.${pool}`]!);
   return OTHER_BYTES.reduce((sum, pool) => sum + Math.min(grown(pool), smallShareOf(pool)), 0);
@@ -134,8 +140,8 @@ export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
 }
 
 /**
- * Waits until the node has processed most of the previous flood. That backlog uses up the sender's memory share, so the
- * node would refuse the next flood outright, and the flood would test nothing.
+ * Waits until the node has processed most of the previous flood. Until then, the backlog fills the sender's memory
+ * share. The node would refuse the next flood outright, and that flood would test nothing.
  */
 async function workedOff(stand: Stand): Promise<void> {
   for (const endMs = performance.now() + RETURN_MS; performance.now() < endMs; await sleep(50))
@@ -143,8 +149,8 @@ async function workedOff(stand: Stand): Promise<void> {
 }
 
 /**
- * Runs a flood, and returns its connections. A flood that could open no connection would pass every check without
- * testing anything, so in that case the sender reconnects and tries again.
+ * Runs a flood, and returns its connections. If the flood could open no connection, the sender reconnects and tries
+ * again. Otherwise every check would pass without testing anything.
  */
 async function wiresOf(input: Input, way: string, reconnect: () => Promise<unknown>): Promise<Wire[]> {
   for (let attempt = 0; attempt < FLOOD_ATTEMPTS; attempt++) {

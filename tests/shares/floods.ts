@@ -8,11 +8,11 @@ import type { Open, Wire } from "./wires.js";
 export interface Input {
   readonly name: string;
   readonly open: Open;
-  /** Returns what a connection begins with, such as a login. Connections are numbered from 0. */
+  /** Returns the first bytes to send on a new connection, such as a login. Connections are numbered from 0. */
   readonly opening?: (connection: number) => Uint8Array;
-  /** Returns the input itself. Inputs are numbered from 0, over all connections. */
+  /** Returns the bytes of the n-th request or packet. `n` counts from 0, across all connections. */
   readonly unit: (n: number) => Uint8Array;
-  /** Whether a connection takes only one such input. */
+  /** Whether only one `unit` can be sent on each connection. */
   readonly isSingle?: boolean;
 }
 
@@ -50,7 +50,7 @@ class Flood {
     return !this.#isOver && this.#bytes < this.#effort.bytes;
   }
 
-  /** Opens connections, `parallel` at a time, and lets `use` send on each. */
+  /** Opens up to `most` connections, `parallel` at a time, and calls `use` to send on each connection. */
   async run(parallel: number, most: number, isRead: boolean, use: (wire: Wire) => Promise<void>): Promise<Wire[]> {
     const { open, opening } = this.#input;
     let left = most;

@@ -228,8 +228,9 @@ export const HTTP_ROWS: readonly Row[] = [
     (name) => ({ "new keys": (n) => [`DELETE /tables/greedy.${name}/${n}${"k".repeat(1_000)}`] }),
     { lasts: either(TABLES, TOPICS) },
   ),
-  // The large bodies and replies go to another node. A call to the client's own node is charged to that node instead of
-  // the client, and the flood tests for requests already cover that memory.
+  // Send the calls with large bodies and replies to another node. If the node under test handled them itself, that
+  // memory would be charged to the node instead of the HTTP client. The flood tests for requests between nodes already
+  // cover the handler's memory.
   route("POST /call/{target}/{operation}", "call", (_, node) => ({
     "slow handlers": [`POST /call/${node}/slow`, "{}"],
     "the largest bodies": ["POST /call/till/slow", Buffer.alloc(MIB)],

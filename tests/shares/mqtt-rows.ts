@@ -38,12 +38,18 @@ const times = <T>(count: number, make: (n: number) => T) => Array.from({ length:
 const pairsOf = (count: number, chars: number) => times(count, (n) => [`p${n}`, "\u0001".repeat(chars)] as const);
 /** All 1,024 filters that match `greedy/a/a/…`, which has ten levels `a`. */
 const MATCHING = times(1_024, (n) => `greedy/${times(10, (level) => ((n >> level) & 1 ? "+" : "a")).join("/")}`);
-/** These 4,096 filters match a topic with 22 levels `a`, except for its last level. */
+/**
+ * 4,096 filters that almost match `greedy/a/a/…` with 22 levels `a`. Each filter differs from that topic only in the
+ * last level.
+ */
 const ALMOST_MATCHING = MATCHING.flatMap((filter) =>
   ["a/a", "a/+", "+/a", "+/+"].map((more) => `${filter}/${more}${"/a".repeat(9)}/z`),
 );
 
-/** A SUBSCRIBE with the id 1, no properties, and a million times the filter `x`. Its length is 4,000,003. */
+/**
+ * A SUBSCRIBE packet with the id 1, no properties, and a million copies of the filter `x`. Its Remaining Length field
+ * is 4,000,003.
+ */
 const MILLION_FILTERS = Buffer.concat([
   Uint8Array.of(0x82, 0x83, 0x92, 0xf4, 0x01, 0, 1, 0),
   Buffer.alloc(4e6, Uint8Array.of(0, 1, 120, 1)),
@@ -93,7 +99,10 @@ const ofServer = (entrance: string, type: number) =>
     "a large packet": () => Buffer.concat([Uint8Array.of(type << 4, 0x80, 0x80, 0x80, 0x01), Buffer.alloc(2 * MIB)]),
   });
 
-/** A masked frame of a WebSocket, with a mask that changes nothing. */
+/**
+ * Builds a WebSocket frame. Clients must mask their frames, so it has an all-zero mask, which leaves the payload
+ * unchanged.
+ */
 function frameOf(opcode: number, payload: Uint8Array): Uint8Array {
   const head = Buffer.alloc(payload.length < 126 ? 6 : 14);
   head[0] = 0x80 | opcode;

@@ -1,6 +1,6 @@
 /**
- * Runs the well-behaved `OrdinaryUser` in a separate process. Twenty greedy senders block the test's event loop for
- * many seconds, so in that process its requests would time out although the node has answered.
+ * Runs the well-behaved `OrdinaryUser` in a separate process. In the test's own process, twenty greedy senders block
+ * the event loop for many seconds. The user's requests would time out there even if the node answered promptly.
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";

@@ -30,17 +30,17 @@ const NOTHING = encodePosition(new Position());
 const LARGEST_BODY = Buffer.alloc(MIB, "x");
 const hexOf = (bytes: number) => randomBytes(bytes).toString("hex");
 
-/** Matches the sizes that stay higher after a peer has created a topic. */
+/** Matches the entries of `stats().sizes` that stay higher after a peer has created a topic. */
 export const TOPICS = /^(topicLogs|topicTenants|pool\.(topics|companionTopics|stored)|topicReaders|topicHandOvers)$/;
 /**
- * Matches the sizes that stay higher after a peer has used groups. A keeper leads a few groups for a minute after their
- * last worker has left, and remembers all groups.
+ * Matches the entries of `stats().sizes` that stay higher after a peer has used groups. A keeper remembers all groups,
+ * and keeps leading some of them for a minute after their last worker has left.
  */
 export const GROUPS = /^(groups(Led|Known)|group(Events|Bytes)|pool\.(groups|groupJobs|overhead)|topicReadings)$/;
 export const either = (...patterns: RegExp[]) => new RegExp(patterns.map(({ source }) => source).join("|"));
 /**
- * Matches the sizes that stay higher after gossip, because a node remembers the last minute's messages and the members
- * that it has heard of.
+ * Matches the entries of `stats().sizes` that stay higher after gossip. A node remembers the last minute's messages and
+ * the members that it has heard of.
  */
 const GOSSIP =
   /^(gossip|plumtree|received|cache|lazy|missing|directory|passive|tombstones|seen|sync|obituar|audit|witness|examin|member|testimon|heal|topicMessages|verified|callers|remote|departed)/i;
@@ -123,7 +123,10 @@ const forged = (document: Uint8Array, n: number) => {
 };
 
 let documents: readonly [rules: Uint8Array, page: Uint8Array] | undefined;
-/** Returns rules and a full page of revocations that the node does not have. They are signed once for each authority. */
+/**
+ * Returns two signed documents that are new to the node: a set of rules, and a full page of revocations. The documents
+ * are cached until the authority changes.
+ */
 function documentsOf(authority: Stand["authority"]) {
   const { mesh, root } = authority;
   if (documents !== undefined && wire.decodeRules(documents[0]).root === root) return documents;
@@ -193,7 +196,11 @@ function rosterInputs(peer: GreedyPeer): Input[] {
   ];
 }
 
-/** Returns a function that signs the peer's next batch. `shape` can give each batch an incarnation of its own. */
+/**
+ * Returns a function that builds and signs the peer's next batch. With the shape "line", all batches have the same
+ * incarnation. With "restarts", each batch continues the log under a new incarnation. With "branches", each batch
+ * starts a new branch at event 1.
+ */
 function batches(
   peer: GreedyPeer,
   topic: string,

@@ -1,6 +1,6 @@
 /**
- * Sets up the flood tests: a monitored node in a closed mesh, a linked mesh, and the greedy and well-behaved peers and
- * clients that use the node.
+ * Sets up the environment of the flood tests. It has a monitored node in a closed mesh, and a linked mesh. It also
+ * creates the node's peers and clients, both greedy and well-behaved.
  */
 
 import { type ChildProcess, fork } from "node:child_process";
@@ -38,7 +38,9 @@ export interface Measurement {
   readonly sizes: Readonly<Record<string, number>>;
 }
 
-/** An HTTP client, who is also an MQTT user. Its rights cover `history`, `prices`, and the topics `greedy.*`. */
+/**
+ * A client whose token works for both HTTP and MQTT. Its rights cover `history`, `prices`, and the topics `greedy.*`.
+ */
 export interface GreedyClient {
   readonly name: string;
   readonly token: string;

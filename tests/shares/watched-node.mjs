@@ -13,8 +13,8 @@ import { startNode } from "meshwork";
 const MIB = 2 ** 20;
 const LOOK_MS = 2;
 /**
- * The duration of `calibrate` on the machine on which the limit for one turn of the event loop was chosen. On a slower
- * machine, that limit is scaled up accordingly.
+ * The duration of `calibrate` on the reference machine. If it takes longer on this machine, the time limit for one turn
+ * of the event loop is scaled up accordingly.
  */
 const USUAL_CALIBRATION_MS = 12;
 
@@ -138,7 +138,7 @@ const WORK = {
 
   sizes: () => node.stats().sizes,
 
-  /** Returns the longest turn since the last call, and the memory after a garbage collection. */
+  /** Returns the longest turn of the event loop since the last call, and the memory use after a garbage collection. */
   async measure() {
     await new Promise((resolve) => setTimeout(resolve, 2 * LOOK_MS));
     const pausedMs = ({ fromMs, toMs }) =>

@@ -166,8 +166,8 @@ describe("membership", async () => {
   })();
 
   /**
-   * Returns the checks that fail if the values in `worse` replace the result of the case `name`, in all simulations
-   * with this number of nodes.
+   * Overrides the result of the case `name` with the values in `worse`, in all simulations with `nodes` nodes. Returns
+   * the checks that then fail.
    */
   const found = (name?: string, worse: Partial<CaseResult> = {}, nodes = 100) =>
     failures(plan, {}, ({ options }) => ({

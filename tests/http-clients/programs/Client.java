@@ -112,11 +112,11 @@ public class Client {
     setValue((1L << 53) + 1, "If-None-Match", "*");
     var tag = getValue();
     var input = new BufferedReader(new InputStreamReader(System.in));
-    input.readLine(); // The node has got SIGTERM.
+    input.readLine(); // Wait until the node has received SIGTERM.
     stopping.countDown();
-    input.readLine(); // The node's drain time is over.
+    input.readLine(); // Wait until the node's grace period for open requests is over.
     drained.countDown();
-    input.readLine(); // The node runs again.
+    input.readLine(); // Wait until the node has restarted.
     getValue();
     for (var match : List.of("W/" + tag, tag, tag)) setValue(Long.MAX_VALUE, "If-Match", match);
     getValue();

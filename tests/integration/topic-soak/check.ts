@@ -1,7 +1,8 @@
 /**
- * Checks that keepers and readers get everything, each event once, and that processes do not grow. It waits as long as events still arrive.
+ * Checks that every keeper and reader gets each event exactly once, and that no process leaks memory or handles. If
+ * events are missing, the check keeps waiting as long as their number shrinks.
  *
- * Owner: the soak.
+ * `Soak` owns this object.
  */
 import { sleep } from "../../kit/wait.mjs";
 import type { Contents, Disks } from "./disks.js";
@@ -28,7 +29,7 @@ export class Check {
   readonly #members: readonly Member[];
   readonly #disks: Disks;
   readonly #journal: Journal;
-  /** Missing events count as lost if none of them arrives for this long. */
+  /** If no missing event arrives for this long, the events that are still missing count as lost. */
   readonly #patienceMs: number;
   readonly #firstFigures = new Map<Member, Figures>();
 

@@ -1,7 +1,7 @@
 /**
- * Tracks which disks have which events, and damages a disk only while other disks have all of its events.
+ * Tracks which disks have which events. A disk is damaged only if all of its events also exist on other disks.
  *
- * Owner: the soak. Scans and changes of disks run one at a time.
+ * `Soak` owns this object. Scans and changes of disks run one at a time.
  */
 import { type Events, has, sizeOf, without } from "./events.js";
 import { explain } from "./explanation.js";
@@ -15,8 +15,8 @@ export class Disks {
   readonly #journal: Journal;
   #turn: Promise<unknown> = Promise.resolve();
   /**
-   * The time at which the latest damage to a disk stops having an effect. Keepers may have lost their copies of events
-   * that were appended before then, so the number of copies is checked only for later events.
+   * The time until which the latest disk damage could destroy copies of events. The number of copies is checked only
+   * for events that were appended after this time.
    */
   #changesUntilMs = 0;
 

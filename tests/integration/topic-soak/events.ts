@@ -1,4 +1,7 @@
-/** Sets of events. "w2.5/17" is the 17th event that the fifth process of the writer w2 has appended; "w2.5" is called the writer's life. */
+/**
+ * Set operations on the soak's events. An event name such as "w2.5/17" means the 17th event from the fifth process of
+ * the writer w2. The code calls one such process, here "w2.5", a "life".
+ */
 import { countOf, RangeSet, type Ranges, subtract, unite } from "@meshwork/log";
 
 /** The event numbers, keyed by the writer's process, such as "w2.5" for the fifth process of the writer w2. */

@@ -1,4 +1,7 @@
-/** Says what is known about missing events: their writers, the disks that have or had them, and the faults since then. */
+/**
+ * Writes a report on missing events. It lists their writers, the disks that have or had them, and the faults since they
+ * were appended.
+ */
 import { type Events, has } from "./events.js";
 import type { Journal } from "./journal.js";
 import type { Member } from "./member.js";

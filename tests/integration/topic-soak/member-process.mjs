@@ -1,6 +1,7 @@
 /**
- * A member of the soak: a node that keeps, appends and reads, as its options say. It writes what it has done into files of the run, so that a kill
- * loses none of it. kit/node-hosts.mjs controls the process.
+ * The process of one soak member. Depending on its options, its node keeps, appends to or reads the topic. The process
+ * records each appended and read event in a file, so that the records survive a kill. kit/node-hosts.mjs controls the
+ * process.
  */
 import {
   appendFileSync,
@@ -94,7 +95,7 @@ async function append({ life, copies, everyMs, maxBytes, file }) {
     };
     const stored = node.append(TOPIC, text, { copies, timeoutMs: COPIES_MS }).then(
       () => note({ copies }),
-      // After a timeout, the event is still stored on this node's disk.
+      // Record a timeout as a success with 0 copies, because the event is still stored on this node's disk.
       ({ code, message }) => note(code === "MESH_E_TIMEOUT" ? { copies: 0 } : { error: message }),
     );
     outcomes.add(stored);

@@ -1,6 +1,6 @@
 /**
- * A member of the soak, which is a process with its disk. Each restart begins a new "life" of the same member. Owner:
- * the soak.
+ * A member of the soak, which consists of a node process and its disk. Each restart begins a new "life" of the same
+ * member. `Soak` owns all members.
  */
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";

@@ -18,7 +18,7 @@ export interface SoakOptions {
   readonly members: Readonly<Record<string, Work>>;
   /** The faults to inject. Default: all. */
   readonly faults?: readonly string[] | undefined;
-  /** Missing events count as lost if none of them arrives for this long. Default 120,000. */
+  /** If no missing event arrives for this long, the events that are still missing count as lost. Default 120,000. */
   readonly patienceMs?: number;
 }
 
@@ -140,8 +140,8 @@ export class Soak implements Ground {
   }
 
   /**
-   * Picks a keeper, a writer and a reader that are never restarted in the second half of the run, so that a memory leak
-   * has time to show. Faults may still freeze them.
+   * Picks one keeper, one writer and one reader to run without restarts in the second half of the soak. A memory leak
+   * then has time to show. Faults may still freeze these members.
    */
   #pickSteady(): Member[] {
     const random = new Random(this.#options.seed, "steady");

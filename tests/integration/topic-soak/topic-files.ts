@@ -41,7 +41,7 @@ export class TopicFiles {
     const files = new Map<string, File>();
     for (const name of names.filter((each) => each.endsWith(".log"))) {
       const file = await this.#read(name).catch((error: NodeJS.ErrnoException) => {
-        // The node may have deleted the file meanwhile.
+        // Skip a file that the node has deleted since the listing. Its events are no longer on this disk.
         if (error.code !== "ENOENT") throw error;
       });
       if (file !== undefined) files.set(name, file);

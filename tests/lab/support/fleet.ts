@@ -98,7 +98,7 @@ export class Fleet {
     program.process = this.#spawn(name, program.role, program.host, program.seeds);
   }
 
-  /** Cuts all links between the named programs and all other programs. */
+  /** Cuts the network between the named programs and all other programs. */
   async separate(names: readonly string[]): Promise<void> {
     const cutOff = names.map((name) => this.#programs.get(name)!.host);
     const others = this.#lab.hosts.filter((host) => !cutOff.includes(host));

@@ -29,7 +29,7 @@ export function ping(from: LabHost, to: LabHost, count: number, patienceS = 60):
   };
 }
 
-/** Sends three packets, because the first may wait until the neighbour's address is resolved. */
+/** Whether a ping gets through. It sends three packets, because the first may be delayed by the ARP lookup. */
 export const reaches = (from: LabHost, to: LabHost): boolean => ping(from, to, 3, 1).lost < 3;
 
 /** Starts `mesh chaos run`. Resolves when the fault is active. */

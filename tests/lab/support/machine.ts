@@ -1,4 +1,7 @@
-/** A machine in a network lab: a user's home directory on one of its hosts, and a program that runs there. */
+/**
+ * Simulates a user's machine in the network lab. It consists of a lab host, a home directory, and one long-running
+ * program.
+ */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync, readFileSync, rmSync } from "node:fs";
@@ -77,7 +80,7 @@ export class Machine {
   async run(...command: readonly string[]): Promise<string> {
     const child = this.#spawn(command, { MESH_TICKET: "" }, "pipe");
     const [out, errors] = await Promise.all([text(child.stdout!), text(child.stderr!), once(child, "close")]);
-    // Exit code 3 means that a change to the mesh was saved, but none of its nodes is running.
+    // Accept exit code 3 too. It means that a change to the mesh was saved, but no node was running to receive it.
     if (child.exitCode !== 0 && child.exitCode !== 3)
       throw new Error(`${command.join(" ")}: exit code ${child.exitCode}, ${errors}`);
     return out.trim();

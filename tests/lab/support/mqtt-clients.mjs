@@ -11,7 +11,9 @@ const [site, devices] = process.argv.slice(2);
 const URL = "mqtt://127.0.0.1:1883";
 const MEAN_PAUSE_MS = 6_000;
 const RETAINED_SHARE = 0.3;
-/** The probability that a retained message is deleted again, and that a device loses its connection after a message. */
+/**
+ * The probability of two rare actions: a device deletes its retained message, or drops its connection after publishing.
+ */
 const RARE = 0.05;
 const MAX_SLEEP_MS = 40_000;
 const AGAIN_MS = 1_000;
@@ -36,9 +38,9 @@ function connect(clientId, options) {
 }
 
 /**
- * Publishes a message until the hub confirms it. After a reconnect, the `mqtt` package first resends its unconfirmed
- * messages. If the connection breaks again during that phase, the package rejects the messages that were published
- * meanwhile, so they need a retry. A message that never gets an answer makes the test fail.
+ * Publishes a message, and retries until the hub confirms it. After a reconnect, the `mqtt` package first resends its
+ * unconfirmed messages, and queues new ones. If the connection breaks again during that phase, the package rejects the
+ * queued messages, so they need a retry. A message that never gets an answer makes the test fail.
  */
 async function publish(client, message, payload, retain) {
   const { id, topic } = message;

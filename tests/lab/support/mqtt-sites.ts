@@ -1,5 +1,5 @@
 /**
- * Runs sites, each with a hub and MQTT clients, in a network lab. It cuts links, kills hubs, and records the time of
+ * Runs sites, each with a hub and MQTT clients, in a network lab. It cuts uplinks, kills hubs, and records the time of
  * each fault.
  */
 import type { ChildProcess } from "node:child_process";
@@ -131,7 +131,7 @@ export class MqttSites {
     this.#history.push({ atMs: Date.now(), what });
   }
 
-  /** Cuts links and kills hubs for `ms`. Afterwards, all links and hubs work again. */
+  /** Cuts uplinks and kills hubs at random for `ms`. Afterwards, all uplinks and hubs work again. */
   async trouble(ms: number): Promise<void> {
     const endsMs = performance.now() + ms;
     const pause = (longestMs: number) =>
@@ -167,7 +167,10 @@ export class MqttSites {
     await Promise.all([cutting(), killing()]);
   }
 
-  /** Tells which device sent a message, which faults there were at that time, and which hubs have the message. */
+  /**
+   * Returns a report on a lost message. It shows the sending device, the faults around that time, and the hubs that
+   * have stored the message.
+   */
   async story(message: Sent): Promise<string> {
     const { id, topic, sentMs, confirmedMs = Date.now() } = message;
     const all = [...this.#history, ...(await this.ask<Incident[]>("history")).flat()];

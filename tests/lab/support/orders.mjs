@@ -1,4 +1,7 @@
-/** Lets a forked process execute its parent's orders. It answers each call by number and ends with the parent. */
+/**
+ * Lets a forked process run commands that its parent sends over IPC. Each answer carries the number of its call. The
+ * process exits when the parent disconnects.
+ */
 export function serve(orders) {
   process.on("message", async ({ order, call, input }) => {
     try {

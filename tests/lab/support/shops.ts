@@ -1,4 +1,7 @@
-/** Runs examples/shops: each shop behind a router of its own, and headquarters, fraud checks, a partner and deliveries on the internet. */
+/**
+ * Runs examples/shops in the network lab. Each shop is behind its own NAT router. Headquarters, the fraud checks, a
+ * partner and the delivery program have public addresses.
+ */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -149,7 +152,7 @@ export class Shops {
   }
 
   /**
-   * Simulates the theft of the shop's last till. The chain revokes the till before the thief starts it elsewhere.
+   * Simulates the theft of the shop's last till. The operator revokes the till before the thief starts it elsewhere.
    * Returns a function that lists the thief's sales.
    */
   async steal(shop: Shop): Promise<() => Sale[]> {
