@@ -1,6 +1,6 @@
 /**
- * `@meshwork/node/parts`: parts of a node for other packages of meshwork, for example for the synthetic members of `mesh up --synthetic`.
- * Not part of the public API.
+ * This module (`@meshwork/node/parts`) exports a node's internals to other packages of meshwork. For example, `mesh up
+ * --synthetic` builds its synthetic members from them. The module is not part of the public API.
  */
 
 export { isRedeemed } from "./admission/follow-authorities.js";

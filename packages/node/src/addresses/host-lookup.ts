@@ -1,4 +1,4 @@
-/** Looks up host names from the operator's settings. The names never come from other nodes. */
+/** Resolves the host names that appear in the operator's settings. The names never come from other nodes. */
 import { lookup } from "node:dns/promises";
 
 /** Returns the IP addresses of a host, or throws. */

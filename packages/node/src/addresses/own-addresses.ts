@@ -1,9 +1,10 @@
 /**
- * The addresses that this node publishes: those of the option `advertise`, or else those on which it listens.
+ * Provides the addresses that this node publishes. They come from the option `advertise` if it is set, and are
+ * otherwise the addresses on which the node listens.
  *
- * Records contain only IP addresses, so a host name in `advertise` is looked up, at the start and then every minute. After a failure the
- * last addresses stay. The node's seed keeps the name.
- * Owner: the node. `stop` ends the look-ups.
+ * Records contain only IP addresses, so a host name in `advertise` is looked up at startup and then every minute. If a
+ * lookup fails, the previous addresses stay in use. The node's seed contains the host name itself. The node owns this
+ * object, and calls `stop` to end the lookups.
  */
 import { allSettled, isSocketAddress } from "@meshwork/protocol";
 import { advertisedAddresses, MAX_ADDRESSES } from "./advertised-addresses.js";

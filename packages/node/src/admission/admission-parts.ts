@@ -25,8 +25,8 @@ export interface AdmissionParts {
   readonly seeds: () => readonly Seed[];
   readonly broadcast: (mesh: Swarm, document: Uint8Array) => void;
   /**
-   * Called when this node, as an issuer, has admitted a new member to this node's own mesh, so that the roster can list
-   * the member.
+   * Called when this node has issued a pass to a new member of this node's own mesh. The callback adds the member to
+   * the roster.
    */
   readonly onAdmitted: (site: { id: string; type: string; label: string | undefined }) => void;
   /**

@@ -182,8 +182,8 @@ export class Authority {
   #united(one: Charter, other: Charter): Partial<Charter> {
     const union = unionOf(one, other);
     const issuers = union.issuers.filter(({ id }) => !this.revocations.has(id));
-    // Not all revocations may fit into the merged charter, and nodes of earlier versions see only those that do.
-    // Revocations that both charters contain get priority.
+    // The merged charter may be too small for all revocations, and nodes of earlier versions see only the revocations
+    // in the charter. Revocations that both charters contain get priority.
     const isInBoth = (id: string) => one.revoked.includes(id) && other.revoked.includes(id);
     const ids = [...union.revoked].sort((a, b) => Number(isInBoth(b)) - Number(isInBoth(a)));
     let count = Math.min(ids.length, MAX_REVOKED);
@@ -193,8 +193,8 @@ export class Authority {
   }
 
   /**
-   * Adopts a newer charter that another copy of this file signed. If the two copies have signed different charters with
-   * the same serial, signs a merged charter.
+   * Adopts a newer charter that was signed with another copy of the authority's file. If the two copies hold different
+   * charters with the same serial, this method signs a merged charter.
    */
   adopt(content: Uint8Array): void {
     const charter = decodeCharter(content);

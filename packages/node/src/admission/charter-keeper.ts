@@ -1,9 +1,9 @@
 /**
- * Applies charters and links to a running node. When a new document takes effect, this class saves it, removes members
- * that are no longer admitted, disconnects members and guests that have lost access, and forwards the document.
+ * Applies charters and links to a running node. When a new document takes effect, this class saves and forwards it. The
+ * class also removes members that are no longer admitted, and disconnects members and guests that have lost access.
  *
- * Owner: the node. Ends with `stop`. Bounds: one timer, one `CharterRepeats` per mesh, and the bounds of
- * `DocumentExchange`.
+ * The node owns this object and ends it with `stop`. The object holds one timer, one `DocumentExchange`, and one
+ * `CharterRepeats` per mesh.
  */
 
 import { textOf } from "@meshwork/events/values";
@@ -117,8 +117,8 @@ export class CharterKeeper {
   }
 
   /**
-   * Handles the charter serial that a peer reported in a sync. If the peer has missed the newest charter, it is
-   * broadcast again.
+   * Handles the charter serial that a peer reported during a directory sync. If the peer has missed the newest charter,
+   * this node broadcasts the charter again.
    */
   peerHas(mesh: string, serial: number): void {
     const topic = this.#parts.topics.find((candidate) => candidate.mesh === mesh);

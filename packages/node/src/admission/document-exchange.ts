@@ -1,10 +1,10 @@
 /**
- * Implements the operation `mesh.documents`, with which a member pulls the mesh's links and the charters of other
- * meshes from another member. With a backbone there can be many such documents, so they are not broadcast when a node
- * joins.
+ * Implements the operation `mesh.documents`, with which one member pulls signed documents from another. The documents
+ * are the mesh's links and the charters of other meshes. A mesh with a backbone can have many of these charters, so
+ * they are not broadcast when a node joins.
  *
- * Owner: CharterKeeper. Bounds: one pull at a time for each mesh, and a pause of 10 s after a pull that found nothing
- * new.
+ * `CharterKeeper` owns the exchange. It runs one pull at a time for each mesh, and pauses for 10 s after a pull that
+ * found nothing new.
  */
 import { DecodeError } from "@meshwork/protocol";
 import type { Handler } from "../api/types.js";

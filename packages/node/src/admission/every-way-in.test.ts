@@ -1,7 +1,7 @@
 /**
  * Tests that every entry point of a closed mesh, such as requests or gossip, checks admission. A node without a pass
- * and a revoked node try each entry point. They can connect at all because the tested node also observes an open mesh.
- * A member tries each entry point too, to prove that it works.
+ * and a revoked node try each entry point. The tested node accepts their connections only because it also observes an
+ * open mesh. A member tries each entry point too, to prove that the entry point works.
  */
 import {
   decodeReply,
@@ -82,7 +82,7 @@ async function sendSilently(peer: Transport, node: MeshNode): Promise<void> {
   peer.sendGossip(node.id, hexToBytes(TOPIC), JOIN, false);
   const frame = encodeOneWay({ operation: "echo", body: Buffer.from(peer.id) });
   const deadline = deadlineOf({ operation: "echo", timeoutMs, signal: undefined });
-  // The node may refuse the stream at once.
+  // Ignore a failed send, because the node may refuse the stream at once.
   await new MessageClient(peer).send(node.id, frame, deadline).catch(() => {});
 }
 

@@ -1,9 +1,9 @@
 /**
- * Finds the authority of each of a starting node's meshes, and obtains the node's pass. The first available source is
- * used:
+ * Runs when a node starts. For each of the node's meshes, it finds the authority and obtains the node's pass from the
+ * first available source:
  *
- * 1. With the authority's file, the node issues its own pass and becomes an issuer. The first node of a mesh does so at
- * once.
+ * 1. If the node has the authority's file, it issues its own pass and becomes an issuer. The first node of a mesh
+ * becomes an issuer at once.
  * 2. A stored pass is used if it has the same authority as the ticket.
  * 3. Otherwise the node redeems its ticket.
  */
@@ -59,8 +59,9 @@ export async function followAuthorities(
   try {
     if (followed.size > 0) writeMembership(dataDir, { mesh: ownMesh, type, addresses: [], meshes: followed });
   } catch (error) {
-    // A full disk is tolerated, because the running node retries the write. The exception is an authority that the file
-    // does not list yet: if it is not saved now, the next start may not know that the mesh has this authority.
+    // A full disk is tolerated, because the running node retries the write. However, startup fails if the membership
+    // file does not list one of the authorities yet. After a restart, the node might otherwise not know that the mesh
+    // has this authority.
     const isKnown = [...followed].every(([mesh, { root }]) => stored.get(mesh)?.root === root);
     if (!isKnown || !isNoSpace(error)) throw error;
   }

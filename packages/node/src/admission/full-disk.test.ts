@@ -10,7 +10,8 @@ vi.mock("node:fs", async (original) => {
   const fs = await original<typeof import("node:fs")>();
   return { ...fs, openSync: vi.fn(fs.openSync) };
 });
-// Test files share their modules. This file needs its own copy of the node, which uses the mocked file system above, and discards it at the end.
+// Test files share a module cache. Reset the cache, so that the node's modules are loaded again with the mocked file
+// system above. The cache is reset again after the tests.
 vi.resetModules();
 const { ClosedMesh, listEachOther, lists } = await import("./testing/closed-mesh.js");
 const { readMembership } = await import("../identity/stored-membership.js");
@@ -22,7 +23,10 @@ afterAll(async () => {
   vi.resetModules();
 });
 
-/** Fails each write to a file in this directory. Returns a function that frees the disk. */
+/**
+ * Makes every write to a file in this directory fail as if the disk were full. Returns a function that lets writes
+ * succeed again.
+ */
 function fillDisk(directory: string): () => void {
   const write = vi.mocked(openSync).getMockImplementation() as typeof openSync;
   vi.mocked(openSync).mockImplementation((path, ...rest) => {

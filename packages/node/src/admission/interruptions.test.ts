@@ -29,7 +29,7 @@ afterEach(async () => {
   await mesh.close();
 });
 
-/** The nodes that used the only invitation. */
+/** Returns the nodes that have used the issuer's invitation. The issuer must have exactly one invitation. */
 function usedBy(): string[] {
   const directory = join(issuerDir, "invitations");
   const [file, ...others] = readdirSync(directory);

@@ -1,7 +1,7 @@
 /**
- * Stores an issuer's invitations, one file each in `invitations/` of its data directory, named by the hash of the
- * ticket's secret. `mesh invite` and the console create them, and the running node counts their uses. Only the issuer's
- * clock decides when an invitation expires.
+ * Stores an issuer's invitations in `invitations/` of its data directory. Each invitation is one file, named by the
+ * hash of the ticket's secret. `mesh invite` and the console create invitations, and the running node counts their
+ * uses. Only the issuer's clock decides when an invitation expires.
  *
  * The issuer records a new node's id before it sends the pass. If the answer is lost, the same node can therefore ask
  * again, and no use is counted twice.
@@ -69,7 +69,10 @@ function checkLabel({ label, uses, role }: InvitationTerms): void {
  */
 export const UNKNOWN_TICKET = "the issuer does not know this ticket; it may have expired";
 
-/** Returns undefined if the secret belongs to no invitation to this mesh. Throws if its file is damaged. */
+/**
+ * Returns the invitation to this mesh that has this secret, or undefined if there is none. Throws if the invitation's
+ * file is damaged.
+ */
 export function findInvitation(dataDir: string, secret: Uint8Array, mesh: string): Invitation | undefined {
   const invitation = readPrivateJson(pathOf(dataDir, secret), readInvitation);
   return invitation?.mesh === mesh ? invitation : undefined;

@@ -1,9 +1,9 @@
 /**
- * Makes a node that has the authority's file an issuer, which requires signing a new charter. The file may be an old
- * copy that lacks recent issuers and revocations. The node therefore signs only after it has joined the mesh and
- * received the newest charter. If two charters conflict anyway, issuers sign a merged charter.
+ * Turns a node into an issuer if the node has the authority's file. This requires signing a new charter. The file may
+ * be an old copy that lacks recent issuers and revocations. The node therefore signs only after it has joined the mesh
+ * and received the newest charter. If two charters conflict anyway, issuers sign a merged charter.
  *
- * Owner: the node. It opens the files only for a moment.
+ * The node owns this object. The object opens the authority's files only briefly, and does not keep the key.
  */
 
 import { textOf } from "@meshwork/events/values";
@@ -30,7 +30,7 @@ export class LateIssuer {
 
   /**
    * Registers this node as an issuer of the mesh. Called when the node has found a neighbour there. If no member
-   * answers in time, it is called with `isAlone`, and again when a member answers.
+   * answers in time, this method is called with `isAlone`, and is called again once a member answers.
    */
   joined(mesh: string, isAlone = false): void {
     const { admissions } = this.#parts;
@@ -40,9 +40,9 @@ export class LateIssuer {
   }
 
   /**
-   * Called when a new charter takes effect. A charter that repeats the previous serial or lacks an earlier revocation
-   * was signed with an outdated copy of the authority's file. In that case, this node merges the two charters and signs
-   * the result.
+   * Called when a new charter takes effect. If the charter repeats the previous serial or lacks an earlier revocation,
+   * it was signed with an outdated copy of the authority's file. In that case, this node merges the two charters and
+   * signs the result.
    */
   charterApplied(mesh: string): void {
     const before = this.#newest.get(mesh);

@@ -61,7 +61,7 @@ test("a node calls the offered type by its name, its type and its id, and stays 
   expect([...ours, ...theirs].map((node) => node.directory.size)).toEqual([2, 2, 2, 2]);
   expect(await outcome(desk.request({ mesh: "m", type: "issuer" }, "who", "", call))).toBe("MESH_E_NOT_ADMITTED");
   expect(await outcome(desk.request(issuer.id, "who", "", call))).toBe("MESH_E_NOT_ADMITTED");
-  // The directory names only nodes that the guest may call.
+  // The directory lists only nodes that the guest may call.
   const named = await desk.directoryOf(formatSeed(parseSeed(issuer.seed)).slice(0, 64), call);
   expect(named.map(({ name }) => name)).toEqual([broker.name]);
 });
@@ -91,8 +91,8 @@ test("a node of an open mesh that was called may only answer, too", async () => 
   const caller = await mesh.join(ours[0].admission.invite(), { contacts: { shop: [contact.seed] } });
   let calls = 0;
   caller.handle("who", () => ++calls);
-  // Give the seller everything that it needs to call back: it has the caller as a contact, and the caller's request
-  // opens a connection. The call back must fail anyway.
+  // The seller has everything that it needs to call the caller: the caller is its contact, and the caller's request
+  // opens a connection. The seller's call must fail anyway.
   const seller = await mesh.nodes.start("seller", {
     mesh: "plaza",
     seeds: [contact.seed],
@@ -119,8 +119,8 @@ test("a node that starts admits no guest before it has what another member knows
   const { links } = admissionsAtStart();
   const guest = { mesh: "lima", type: "desk" };
   expect(links.typesFor(guest)).toEqual([]);
-  // A starting node admits guests only once a member confirms that the node's documents are current. Here one member
-  // reports a newer charter of lima and another reports an older one, so neither report is such a confirmation.
+  // A starting node admits guests only once a member reports the same document serials as the node has. Here the
+  // reported serial of lima's charter is first too high and then too low, so guests are still refused.
   const [serial = 0, ofLima = 0] = links.of("m")!.serials();
   for (const other of [ofLima + 1, ofLima - 1]) links.memberHas([serial, other]);
   expect(links.typesFor(guest)).toEqual([]);

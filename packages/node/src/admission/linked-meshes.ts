@@ -1,12 +1,12 @@
 /**
  * Holds the links of this node's meshes, and decides which rights they grant to guests. A guest may call this node if
- * the link offers the node's type or the handler. It may also look up members of the offered types. Everything else is
- * refused.
+ * the link offers the node's type or the handler. The guest may also look up members of the offered types. Everything
+ * else is refused.
  *
  * A guest may have been revoked while this node was off. The node therefore admits guests only once it has the same
- * documents as another member, or after no member has answered for a while (`open`).
+ * documents as another member. If no member answers within 10 s, the node admits guests anyway (`open`).
  *
- * Owner: MeshAdmissions. Bounds: one `MeshLinks` for each mesh with an authority.
+ * `MeshAdmissions` owns this object, which holds one `MeshLinks` for each mesh that has an authority.
  */
 import {
   type Admission,
@@ -31,7 +31,10 @@ import type { StoredMesh } from "../identity/stored-membership.js";
 export const CHARTER_OPERATION = "mesh.charter";
 /** The only built-in operations that every guest may call. */
 const GUEST_OPERATIONS: readonly string[] = ["mesh.directory", CHARTER_OPERATION, RULES_OPERATION];
-/** The operations with which guests use their own topics at nodes of the offered types. */
+/**
+ * The operations with which a guest writes and reads the topics that its own mesh stores here. Only nodes of the
+ * offered types serve them.
+ */
 const TOPICS_OF_GUESTS: readonly string[] = [
   TOPIC_OPERATIONS.give,
   TOPIC_OPERATIONS.read,
@@ -46,8 +49,8 @@ const READS: readonly string[] = [TOPIC_OPERATIONS.read, TOPIC_OPERATIONS.starts
 export const COURIER_TYPE = "mesh-revoke";
 
 /**
- * Whether the guest is the node of `mesh revoke`. It may deliver its mesh's revocations even if the link offers
- * nothing, but gains no other rights.
+ * Whether the guest is the short-lived node that `mesh revoke` starts. That node may deliver its mesh's revocations
+ * even if the link offers nothing, but gains no other rights.
  */
 export const bringsRevocations = (guest: LinkedPeer | undefined): boolean =>
   guest?.type === COURIER_TYPE && guest.via === undefined;
@@ -77,7 +80,7 @@ export class LinkedMeshes {
     this.#byMesh = new Map(known);
   }
 
-  /** How many meshes without a link this node knows through backbones. */
+  /** The number of meshes that this node knows only because a backbone vouches for them. */
   get vouchedMeshes(): number {
     return [...this.#byMesh.values()].reduce((sum, links) => sum + links.vouchedMeshes, 0);
   }
@@ -131,7 +134,7 @@ export class LinkedMeshes {
     return found && { mesh: found.name, type: found.type, ...(found.via !== undefined && { via: found.via }) };
   }
 
-  /** The types of this mesh's nodes that nodes of a linked mesh may call, at least with one operation. */
+  /** Returns the node types of this mesh on which the guest may call at least one operation. */
   typesFor(guest: LinkedPeer): readonly string[] {
     return offeredTypes(this.#offersTo(guest));
   }
@@ -152,8 +155,8 @@ export class LinkedMeshes {
   #offersTo({ mesh, via }: LinkedPeer): readonly string[] {
     const link = this.#isOpen ? this.of(this.#ownMesh)?.links.find(({ name }) => name === (via ?? mesh)) : undefined;
     // A link to a backbone grants its offers only to the meshes that the backbone vouches for. The backbone's own
-    // members (the speakers) get nothing. A speaker presents its pass for the backbone, which stays valid even if the
-    // speaker's own mesh revokes it.
+    // members (the speakers) are offered nothing. Otherwise a speaker that its own mesh has revoked could still call,
+    // because its pass for the backbone stays valid.
     const isSpeaker = link?.pass !== undefined && via === undefined;
     return isSpeaker ? [] : (link?.offers ?? []);
   }

@@ -1,6 +1,6 @@
 /**
- * Tests a second issuer that starts with a copy of the authority's file, reaches no member for a while, and therefore
- * signs a conflicting charter.
+ * Tests a second issuer that starts with a copy of the authority's file and reaches no member for a while. The issuer
+ * then signs a charter without knowing the newest one, so the two charters conflict.
  */
 import { cpSync } from "node:fs";
 import { join } from "node:path";

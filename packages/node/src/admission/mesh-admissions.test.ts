@@ -1,4 +1,4 @@
-/** Tests which peers a node that takes part in several meshes admits, and to which of these meshes. */
+/** Tests a node that takes part in several meshes: which peers it admits, and to which of the meshes. */
 import type { Hello } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
 import { ALPN_ADMISSION, ALPN_GOSSIP, ALPN_LEAF, ALPN_MESHWORK } from "@meshwork/transport";

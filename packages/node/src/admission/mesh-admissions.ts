@@ -2,10 +2,10 @@
  * Decides which peers may take part in this node's meshes. It holds one `Admission` per mesh, and this node's own
  * passes. The transport consults it for every peer, and the directories consult it for every record.
  *
- * A peer may connect if it is admitted to at least one mesh that it shares with this node, or if a link offers it
- * something. If no mesh of the node has an authority, every peer may connect.
+ * A peer may connect if it is admitted to at least one mesh that it shares with this node. A guest may connect if a
+ * link offers it something. If no mesh of the node has an authority, every peer may connect.
  *
- * Owner: the node. Bounds: those of `Admission`, one per mesh.
+ * The node owns this object. Each `Admission` limits its own size.
  */
 
 import {
@@ -72,7 +72,7 @@ export class MeshAdmissions implements Gatekeeper {
   readonly #followed = new Map<string, Followed>();
   #isKnown: (peerId: string) => boolean = () => false;
   #onDocument: (mesh: Swarm, content: Uint8Array) => void = () => {};
-  /** The parts of this node that enforce rules. Each removes its listener when it closes. */
+  /** The listeners of the components that enforce rules. Each component removes its listener when it closes. */
   readonly #rulesListeners = new Set<() => void>();
 
   constructor(options: MeshAdmissionsOptions) {
@@ -96,14 +96,17 @@ export class MeshAdmissions implements Gatekeeper {
    */
   #restore(mesh: string, document: Uint8Array): void {
     if (this.offerRules(mesh, document) === "applied" || isRevocationPage(document) || !this.of(mesh)) return;
-    // If the mesh has rules anyway, the rejected document is assumed to be a duplicate. A node with the authority's
-    // file loads the rules twice: from the authority's files and from its data directory.
+    // If the mesh's rules are already loaded, assume that the rejected document is a duplicate, and do not warn. A node
+    // with the authority's file loads the rules twice: from the authority's files and from its data directory.
     if (this.of(mesh)?.rules !== undefined) return;
     const why = `rules.json is damaged, so this node enforces no rules of ${mesh} until it meets a member that has them`;
     warn(new MeshError("MESH_E_DATA_DIR", why));
   }
 
-  /** `onDocument` is called when a charter or links from a peer's hello or from a program take effect. */
+  /**
+   * `onDocument` is called when a charter or a links document takes effect, if the document came from a peer's hello or
+   * from a program.
+   */
   attach(isKnown: (peerId: string) => boolean, onDocument: (mesh: Swarm, content: Uint8Array) => void): void {
     this.#isKnown = isKnown;
     this.#onDocument = onDocument;
@@ -265,8 +268,8 @@ export class MeshAdmissions implements Gatekeeper {
       const standing = standingOf(admission, peerId, hello);
       if (!standing.admitted) {
         deniedTopics.add(mesh.topic);
-        // The reason for a refusal normally comes from a mesh whose gossip topic the peer's hello lists. A revocation
-        // is reported in any case, because a leaf's hello lists no gossip topics.
+        // Report this mesh's reason for the refusal only if the peer's hello asks for this mesh (`hello.topics`). A
+        // revocation is always reported, because `hello.topics` is empty for a leaf.
         if (hello?.topics.includes(mesh.topic) === true || standing.why === "revoked") refused = standing.why;
       } else if (mesh.role === "member" && standing.pass !== undefined && standing.pass.types.length > 0) {
         provenType = typeOf(hello);

@@ -1,6 +1,6 @@
 /**
  * Enforces admission in a running node. It applies charters, answers guests, guards the node's handlers, and reports if
- * the mesh refuses the node. Owner: the node; ends with `stop`.
+ * the mesh refuses the node. The node owns this object and ends it with `stop`.
  */
 import {
   formatSeed,
@@ -118,7 +118,8 @@ export class NodeAdmission {
     if (this.#isOfMesh(peerId)) return undefined;
     const { transport, admissions, options } = this.#parts;
     const linked = transport.peer(peerId)?.linked;
-    // The peer's connection or link may have ended since it opened the stream.
+    // Refuse a peer that is no longer known as a guest. Its connection or its mesh's link may have ended since the peer
+    // opened the stream.
     if (linked === undefined) return "the caller does not belong to this mesh";
     return admissions.links.refusalOf(linked, options.type, operation);
   }

@@ -64,7 +64,8 @@ export async function askAdmittedWith(node: MeshNode, issuer: string, id: string
     const answer = (await node.request(issuer, ADMITTED_WITH_OPERATION, id, { timeoutMs: ANSWER_MS })).json();
     return (answer as AdmittedNode[]).filter((user) => isNodeId(user.id) && typeof user.name === "string");
   } catch {
-    // The issuer runs an earlier version, or cannot be reached.
+    // Report that there was no answer. The issuer cannot be reached, or runs an earlier version that lacks this
+    // operation.
     return undefined;
   }
 }

@@ -10,7 +10,10 @@ import {
 /** Sends a request of `mesh.rules`, and returns the body of the reply. */
 export type AskRules = (body: Uint8Array) => Promise<Uint8Array>;
 
-/** Sends the documents that the node lacks. Returns whether it has all of them afterwards. Rejects if it does not answer. */
+/**
+ * Sends the documents that the other node lacks. Returns whether that node has all documents afterwards. Rejects if the
+ * node does not answer.
+ */
 export async function pushRules(ask: AskRules, documents: readonly SignedBytes[]): Promise<boolean> {
   let has: readonly number[] = [];
   let lacked: readonly Uint8Array[] | undefined;

@@ -1,6 +1,6 @@
 /**
- * Answers peers that have no pass yet. Any node tells such a peer its public address. An issuer also redeems the peer's
- * ticket, and returns a pass signed with the issuer's own key.
+ * Answers peers that have no pass yet. Every node tells the peer from which public address the request came. An issuer
+ * also redeems the peer's ticket, and returns a pass signed with the issuer's own key.
  */
 
 import { textOf } from "@meshwork/events/values";
@@ -38,7 +38,7 @@ export function redeemServer(parts: AdmissionParts, seedsOf: (mesh: string) => r
 /** The node type of commands that join briefly with a ticket. Such nodes are not listed as sites. */
 const OPERATOR_TYPE = "operator";
 
-/** The answer to a revoked node. `mesh init` recognises it by these words. */
+/** The refusal that an issuer sends to a revoked node. `mesh init` recognises this refusal by its exact text. */
 export const REMOVED_NODE = "the authority removed this node; start with a new identity";
 
 const refusal = (why: string) => encodeRedeemAnswer({ kind: "refused", why });

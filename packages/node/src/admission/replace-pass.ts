@@ -1,6 +1,7 @@
 /**
- * Redeems a new ticket for a stopped node that already has a pass. Unlike a start with the ticket, it fails if the issuer refuses.
- * The node does not start, so its events are not touched.
+ * Redeems a new ticket for a stopped node that already has a pass. If the issuer refuses the ticket, this function
+ * fails, whereas a starting node would fall back to its old pass. The node does not start, so its events are not
+ * touched.
  */
 import type { Ticket } from "@meshwork/protocol";
 import { askAsGuest, bindIrohEndpoint, CloseCode, systemClock } from "@meshwork/transport";
@@ -10,7 +11,10 @@ import { loadIdentity } from "../identity/identity.js";
 import { readMembership, type StoredMesh, writeMembership } from "../identity/stored-membership.js";
 import { redeemTicket } from "./redeem-client.js";
 
-/** Throws MESH_E_TICKET, MESH_E_UNREACHABLE, or MESH_E_DUPLICATE_IDENTITY if the node runs. The old pass then stays. */
+/**
+ * Throws MESH_E_TICKET or MESH_E_UNREACHABLE if the ticket cannot be redeemed, and MESH_E_DUPLICATE_IDENTITY if the
+ * node is running. After an error, the node keeps its old pass.
+ */
 export async function replacePass(options: ResolvedOptions, ticket: Ticket): Promise<void> {
   const { mesh, type, dataDir } = options;
   const identity = loadIdentity(dataDir, options.secretKeyFile);

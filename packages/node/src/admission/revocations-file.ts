@@ -1,8 +1,8 @@
 /**
- * The operator's file with the revocations that do not fit into the charter: `mesh1.revoked`, beside `mesh1.authority`
- * and with the same permissions. The file is created only when the charter is full.
+ * Reads and writes the operator's file `mesh1.revoked`, which holds the revocations that do not fit into the charter.
+ * The file lies beside `mesh1.authority` and has the same permissions. It is created only when the charter is full.
  *
- * Owner: Authority. Bounds: those of `Revocations`.
+ * `Authority` owns this object. The class `Revocations` limits the number of entries.
  */
 import {
   MeshError,

@@ -20,8 +20,8 @@ export class RulesFile {
   readonly path: string;
   readonly #authority: Authority;
   /**
-   * Holds the current rules. It is the class that running nodes use, so this file and the nodes always agree on which
-   * of two versions of the rules wins.
+   * Holds the current rules. Running nodes use the class `Admission` too, so they and this class always pick the same
+   * winner among two versions of the rules.
    */
   readonly #admission: Admission;
 

@@ -1,10 +1,11 @@
 /**
  * Keeps a running node's rules and pages of revocations up to date, and saves them. New documents arrive as broadcasts.
- * A node that has missed a broadcast sees it in a peer's hello or sync, and pulls what it lacks with `mesh.rules`. A
- * linked mesh gets the revocations from `mesh revoke`, and from each member that connects to one of its nodes.
+ * If a node misses a broadcast, it later sees a different version in a peer's hello or directory sync. It then pulls
+ * the missing documents with `mesh.rules`. Revocations are also pushed to linked meshes, both by `mesh revoke` and by
+ * each member that connects to a linked mesh.
  *
- * Owner: CharterKeeper, which ends it with `stop`. Bounds: `MAX_PULLS` running pulls, one running push for each link,
- * and `MAX_ASKED` remembered pulls and pushes, of which the oldest is removed first.
+ * `CharterKeeper` owns this object and ends it with `stop`. At most `MAX_PULLS` pulls run at once, and at most one push
+ * for each link. The object remembers the last `MAX_ASKED` pulls and pushes.
  */
 import { textOf } from "@meshwork/events/values";
 import {
@@ -111,7 +112,10 @@ export class RulesKeeper {
     for (const document of this.take(swarm, documents)) this.#parts.broadcast(swarm, document);
   }
 
-  /** Answers `mesh.rules`. A guest can bring revocations of its own mesh, and learns only which of them this node has. */
+  /**
+   * Answers `mesh.rules`. A guest may deliver revocations of its own mesh. The reply to a guest lists only which
+   * revocation pages of the guest's mesh this node has.
+   */
   readonly answer: Handler = ({ from, body }) => {
     const { topics, admissions, transport } = this.#parts;
     const [own] = topics as [Swarm];
@@ -142,7 +146,7 @@ export class RulesKeeper {
     const version = `${pull} ${theirs.digest}`;
     if (this.#isPaused(version) || this.#pulls.has(pull) || this.#pulls.size >= MAX_PULLS) return;
     this.#pulls.add(pull);
-    // If the peer does not answer, the next sync leads to another pull.
+    // Ignore a failed pull, because the next directory sync triggers another pull.
     await this.#pull(swarm, { id: peerId, name: hello.name }).catch(() => {});
     this.#pulls.delete(pull);
     setNewest(this.#askedAtMs, version, performance.now(), MAX_ASKED);
@@ -173,8 +177,9 @@ export class RulesKeeper {
   async #pull(swarm: Swarm, peer: { readonly id: string; readonly name: string }): Promise<void> {
     const { admissions, calls, transport, broadcast } = this.#parts;
     const before = admissions.rulesVersionOf(swarm.mesh)?.digest;
-    // A node pulls only from peers whose version differs from its own. Peers that were as outdated as this node have
-    // therefore not pulled from it, so broadcast the new documents if such a peer is connected.
+    // A node pulls only from peers whose version differs from its own. A peer with the same outdated version as this
+    // node therefore does not know that it lacks documents. If one of the connected peers has that version, broadcast
+    // the new documents.
     const isBehindToo = ({ mesh, rules }: HelloCredential) => mesh === swarm.mesh && rules?.digest === before;
     for (let hasMore = true; hasMore && !this.#isStopped; ) {
       const held = admissions.rulesDocuments(swarm.mesh);

@@ -1,4 +1,4 @@
-/** Handlers of requests, as programs see them. */
+/** Defines the public types for request handlers. */
 import type { Content } from "@meshwork/events/types";
 
 export interface IncomingRequest extends Content {
@@ -19,7 +19,7 @@ export interface IncomingRequest extends Content {
     readonly guest?: { readonly mesh: string; readonly type: string | undefined; readonly via?: string };
   };
   /**
-   * The signal aborts when this node closes and `drainMs` is over. For a request, it also aborts when the caller
+   * The signal aborts when this node closes and `drainMs` has passed. For a request, it also aborts when the caller
    * cancels, disconnects or reaches its deadline.
    */
   readonly signal: AbortSignal;

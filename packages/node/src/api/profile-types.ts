@@ -34,7 +34,10 @@ export interface NodeProfile {
   readonly profile: CpuProfile;
 }
 
-/** `main` runs the JavaScript that a profile shows. `profiler` is V8's sampler thread, which exists only while it samples. */
+/**
+ * The role of a thread. `main` runs the JavaScript that a profile shows. `profiler` is V8's sampler thread, which
+ * exists only while it samples.
+ */
 export type ThreadRole = "main" | "profiler" | "other";
 
 export interface ThreadShare {

@@ -1,4 +1,4 @@
-/** A program chooses with these types where a node reports its telemetry and its log. */
+/** Defines the public types with which a program chooses where a node sends its telemetry and its log. */
 
 /** The console that receives the node's traces and metrics, or your own OpenTelemetry SDK for its spans. */
 export interface TelemetryOptions {

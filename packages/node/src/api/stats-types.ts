@@ -11,7 +11,7 @@ export interface NodeStats {
   readonly uptimeMs: number;
   /** The QUIC library: `native` is this project's own, `npm` is the package `@number0/iroh`. */
   readonly binding?: "native" | "npm";
-  /** The CPU use, averaged over at least the last second. Absent if several nodes share the process. */
+  /** The CPU use, averaged over a recent period of at least one second. Absent if several nodes share the process. */
   readonly cpuUsedCores?: number;
   /** The node's memory use. Absent if several nodes share the process. */
   readonly ramUsedBytes?: number;

@@ -42,7 +42,7 @@ export interface StreamStats {
   readonly direction: "inbound" | "outbound";
   readonly sentBytes: number;
   readonly receivedBytes: number;
-  /** The throughput of both directions together, averaged over the last few seconds. */
+  /** The throughput of both directions together, averaged over the last 5 to 10 s if it is read continuously. */
   readonly bytesPerSecond: number;
   readonly ageMs: number;
 }

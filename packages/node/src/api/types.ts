@@ -1,5 +1,6 @@
 /**
- * The public API of a node. `startNode` (start-node.ts) returns a `MeshNode`, which gives access to everything else.
+ * Defines the public API of a node. `startNode` (start-node.ts) returns a `MeshNode`, through which a program uses all
+ * features.
  */
 
 import type { Duplex } from "node:stream";
@@ -52,16 +53,25 @@ export type * from "./topic-types.js";
 export type Target =
   | string
   | {
-      /** Default: the node's own mesh. `MeshNode.meshes` lists the others that it can call. */
+      /**
+       * The mesh in which a node is picked. `MeshNode.meshes` lists the meshes that this node can call. Default: the
+       * node's own mesh.
+       */
       readonly mesh?: string;
       readonly type?: string;
-      /** Only nodes that have all these tags. */
+      /** Selects only nodes that have all these tags. */
       readonly tags?: Readonly<Record<string, string>>;
-      /** `random` is the default. `least-loaded` picks a node with the lowest load class. `others` is `random`, but never the calling node. */
+      /**
+       * How to choose among the matching nodes. `random` is the default. `least-loaded` picks a node with the lowest
+       * load class. `others` picks at random, but never picks the calling node.
+       */
       readonly pick?: "random" | "least-loaded" | "others";
       /** Whether the calling node may be picked too. Default false. */
       readonly includeSelf?: boolean;
-      /** Directory entries have an id, and are thereby targets themselves: the message goes to exactly that node. */
+      /**
+       * If `id` is set, the message goes to exactly that node. A directory entry has an `id`, so you can pass it as a
+       * target.
+       */
       readonly id?: string;
     };
 
@@ -84,11 +94,11 @@ export interface RequestOptions extends SendOptions {
 }
 
 export interface JoinedOptions {
-  /** The mesh whose members count. Default: this node's mesh. */
+  /** The call waits for members of this mesh. Default: this node's mesh. */
   readonly mesh?: string;
-  /** Only members of this type count. Default: all types. */
+  /** The call counts only members of this type. Default: all types. */
   readonly type?: string;
-  /** Only members that have all these tags count. Default: none. */
+  /** The call counts only members that have all these tags. Default: none. */
   readonly tags?: Readonly<Record<string, string>>;
   /** How many matching members the call waits for, besides this node. Default: 1. */
   readonly count?: number;
@@ -105,7 +115,7 @@ export interface CloseOptions {
   readonly drainMs?: number;
 }
 
-/** How a node reaches another one now. */
+/** The route over which a node currently reaches another node. */
 export interface NetworkPath {
   /** Whether packets travel directly or through a relay. */
   readonly kind: "direct" | "relay";

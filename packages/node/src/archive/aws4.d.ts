@@ -1,4 +1,7 @@
-/** The part of `aws4` that meshwork uses. The keys are required here, because `aws4` otherwise reads the environment. */
+/**
+ * Declares the part of `aws4` that meshwork uses. The declaration makes the credentials mandatory, because `aws4` would
+ * otherwise read them from environment variables.
+ */
 declare module "aws4" {
   interface Request {
     readonly service: "s3";

@@ -23,8 +23,8 @@ const UPLOAD_PREFIX = ".upload-";
 /** Temporary files older than this are deleted, because the keeper that wrote them must have died. */
 const ABANDONED_MS = 24 * 3_600_000;
 /**
- * The most parallel `stat` calls of a listing. Topic logs use the same thread pool, so a long listing must not fill its
- * queue.
+ * A listing runs at most this many `stat` calls in parallel. Topic logs use the same thread pool, so a long listing
+ * must not fill the pool's queue.
  */
 const STATS_AT_ONCE = 16;
 const MAX_SCANS = 20;
@@ -155,9 +155,9 @@ export class DirectoryBucket implements OpenedBucket {
 }
 
 /**
- * Lists a directory repeatedly until a scan finds no new name. One scan is not enough while files are being created,
- * because it can miss a file and still show a later one. That matters if two keepers upload objects with the same
- * number: the archive must see the earlier object in order to choose it.
+ * Lists a directory repeatedly until a scan finds no new name. While files are being created, a single scan can miss
+ * one file and still show a later file. That matters if two keepers upload objects with the same number. The earlier
+ * object wins, so the listing must not omit it.
  */
 async function stableNames(path: string, after: string): Promise<string[]> {
   let known = new Set<string>();

@@ -1,8 +1,9 @@
 /**
  * Distinguishes an empty archive from a directory whose disk is not mounted.
  *
- * The first upload puts a marker file into the archive's directory. A node that has seen the marker records the
- * directory's path in its data directory. From then on, the directory counts as gone whenever the marker is missing.
+ * The first upload puts a marker file into the archive's directory. Once a node has seen the marker, it saves the
+ * archive's path in its own data directory. If the marker is missing later, the node treats the archive as unavailable
+ * instead of empty.
  */
 import { access, readFile } from "node:fs/promises";
 import { join } from "node:path";

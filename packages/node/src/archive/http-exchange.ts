@@ -23,7 +23,10 @@ export interface Answer {
 }
 
 const MAX_CONNECTIONS = 16;
-/** Idle connections are closed after this time, because some servers close them after 5 s. */
+/**
+ * Idle connections are closed after this time. Some servers close them after 5 s, and a request that is sent at that
+ * moment would fail.
+ */
 const IDLE_MS = 4_000;
 const MAX_ERROR_BYTES = 64 << 10;
 export const SLICE_BYTES = 64 << 10;

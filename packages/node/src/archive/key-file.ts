@@ -1,4 +1,7 @@
-/** Reads a bucket's access key in the forms in which providers hand it out. No message shows the file's content. */
+/**
+ * Reads a bucket's access key from a file, in any of the formats that storage providers use, such as JSON or CSV. Error
+ * messages never quote the file's content.
+ */
 import { statSync } from "node:fs";
 import { MeshError } from "@meshwork/protocol";
 import { readTextFile } from "../values/text-file.js";

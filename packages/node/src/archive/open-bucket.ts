@@ -16,8 +16,8 @@ export interface BucketOptions {
 /**
  * Opens the bucket without sending a request or writing anything, so a keeper can start while its bucket is
  * unreachable. Throws MESH_E_BAD_OPTION if the address or the key file is not valid. If the archive is a directory, the
- * node records in `dataDir` that it has seen the archive there. It can then recognise an unmounted disk after a
- * restart.
+ * node records in `dataDir` that it has seen the archive in that directory. After a restart, this record lets the node
+ * tell an unmounted disk from an empty archive.
  */
 export function openBucket({ url, keyFile }: BucketOptions, dataDir?: string): OpenedBucket {
   const directory = directoryOf(url.trim());

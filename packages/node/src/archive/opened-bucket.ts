@@ -10,11 +10,14 @@ export interface OpenedBucket extends Bucket {
 }
 
 /**
- * The largest object that is downloaded. Real objects hold about 8 MiB of events, and a huge foreign object must not
- * fill the memory.
+ * The size limit for a download. An archive's objects hold about 8 MiB of events. The limit keeps a huge object that
+ * another program stored from filling the memory.
  */
 export const MAX_OBJECT_BYTES = 64 << 20;
-/** The most objects in one listing, which is held in memory. This many full objects hold 15 TiB of events. */
+/**
+ * The maximum number of objects in one listing, because a listing is held in memory. At 8 MiB per object, the limit
+ * corresponds to 15 TiB of events.
+ */
 export const MAX_LISTED_OBJECTS = 2_000_000;
 
 export function archiveError(detail: string, hint?: string, cause?: unknown): MeshError {

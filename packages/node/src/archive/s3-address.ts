@@ -12,7 +12,7 @@ export interface S3Address {
    * The bucket's part of the URL path, such as `/events`. It is empty if the bucket's name is part of the host name.
    */
   readonly bucketPath: string;
-  /** The folders between the bucket and the archive. */
+  /** The path of the archive inside the bucket, as a list of folder names. */
   readonly prefix: readonly string[];
   readonly region: string;
 }
@@ -49,8 +49,9 @@ export function parseS3Address(text: string): S3Address {
 }
 
 /**
- * Returns the address of the same bucket in the region that the store has named. The host changes only for Amazon, and
- * is built from a fixed pattern, so that a response cannot redirect signed requests to an arbitrary host or bucket.
+ * Returns the address of the same bucket in `region`, which comes from a response of the store. The host changes only
+ * for Amazon. The new host is built from a fixed pattern, so that a response cannot redirect signed requests to an
+ * arbitrary host or bucket.
  */
 export function inRegion(address: S3Address, region: string): S3Address {
   if (!REGION.test(region)) return address;

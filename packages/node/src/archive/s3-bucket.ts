@@ -64,7 +64,8 @@ export class S3Bucket implements OpenedBucket {
         { action: `listing ${folder}`, method: "GET", path, maxBytes: MAX_XML_BYTES, read: pageIn },
         signal,
       );
-      // Skip the empty object that providers' web consoles create under the folder's own name.
+      // Skip the object that has the folder's own name. The web consoles of some providers create this empty object to
+      // represent the folder.
       for (const object of page.objects.filter(({ name }) => name !== prefix)) {
         last = this.#nameAfter(last, prefix, object.name);
         if (!last.includes("/")) objects.push({ ...object, name: last });
@@ -94,7 +95,7 @@ export class S3Bucket implements OpenedBucket {
    * listings.
    */
   #nameAfter(last: string, prefix: string, key: string): string {
-    // Copy the name, because V8 would keep the response's whole XML in memory for a slice of it.
+    // Copy the name. In V8, a substring refers to its parent string, which would keep the whole XML response in memory.
     const name = Buffer.from(key.slice(prefix.length)).toString();
     if (key.startsWith(prefix) && compareNames(name, last) > 0) return name;
     throw archiveError(

@@ -31,7 +31,9 @@ export interface S3Request<T> {
   readonly maxBytes: number;
   /** Reads a successful answer. If it throws DecodeError, the request is repeated. */
   readonly read: (answer: Answer) => T;
-  /** Returns the result for NoSuchKey, which is otherwise a failure. */
+  /**
+   * Returns the request's result if the store answers NoSuchKey. Without this function, NoSuchKey fails the request.
+   */
   readonly ifMissing?: () => T;
 }
 
@@ -133,15 +135,15 @@ export class S3Client {
     try {
       this.#key = readKeyFile(this.#settings.keyFile);
     } catch {
-      // Keep the last valid key, because the file may be in the middle of being replaced. The caller reports the
-      // store's refusal.
+      // Keep the last valid key, because another process may be replacing the file right now. If the store refuses that
+      // key, the caller reports the refusal.
     }
   }
 }
 
 /**
- * Builds the headers of an upload, including the MD5 sum that Object Lock requires. Hashes in slices, so that appends
- * are not blocked.
+ * Builds the headers of an upload, including the MD5 sum that S3 Object Lock requires. The body is hashed in slices, so
+ * that the event loop can handle appends in between.
  */
 async function headersOf(body: Uint8Array): Promise<Record<string, string>> {
   const [sha256, md5] = [createHash("sha256"), createHash("md5")];

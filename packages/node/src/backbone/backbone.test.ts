@@ -142,8 +142,8 @@ test("a node that starts later knows whom the other meshes have removed", async 
   const [removed, other] = [guestOf("berlin"), guestOf("oslo")];
   const enter = (guest: Transport, node: MeshNode) => outcome(connect(guest, node).then(() => "admitted"));
   expect(await enter(removed, lima!.broker)).toBe("admitted");
-  // Publish berlin's revocation only in lima, to test that a node that joins lima later learns it from lima's members.
-  // If it were published in berlin, berlin's speakers could tell that node directly.
+  // Test that a new node of lima learns berlin's revocation from lima's members. The revocation is published only in
+  // lima, because berlin's speakers could otherwise send it to the new node directly.
   lima!.gateway.admission.publish(authorityOf("berlin").revoke(removed.id).bytes);
   await vi.waitFor(async () => expect(await enter(removed, lima!.broker)).toBe("MESH_E_NOT_ADMITTED"), WAIT);
   const ticket = lima!.gateway.admission.invite({ type: "broker" });

@@ -3,8 +3,8 @@
  * node's mesh, and this mesh's charter to all other meshes. One node of each mesh receives a charter and broadcasts it
  * there.
  *
- * Owner: Speaker, which calls `check` regularly. Bounds: `TOLD_AT_ONCE` requests for each charter, and `MAX_ATTEMPTS`
- * for each mesh.
+ * `Speaker` owns this object and calls `check` regularly. A charter is sent to at most `TOLD_AT_ONCE` meshes in
+ * parallel, with at most `MAX_ATTEMPTS` attempts per mesh.
  */
 import { forEachLimited, isRefusalCode, MeshError } from "@meshwork/protocol";
 import { CHARTER_OPERATION } from "../admission/linked-meshes.js";
@@ -13,8 +13,8 @@ import type { MeshNode } from "../api/types.js";
 const TOLD_AT_ONCE = 8;
 const ANSWER_MS = 5_000;
 /**
- * The most attempts to reach a mesh that does not answer. It may still get the charter from another speaker or from a
- * guest.
+ * The maximum number of attempts to send a charter to a mesh that does not answer. That mesh may still receive the
+ * charter from another speaker or from a guest.
  */
 const MAX_ATTEMPTS = 3;
 const PAUSE_MS = 10_000;
@@ -69,8 +69,8 @@ export class CharterNews {
   }
 
   /**
-   * Sends the charter to one mesh, and returns whether it arrived. A refused call counts as success, because the
-   * charter is also presented when the connection opens, and the other node reads it before refusing.
+   * Sends the charter to one mesh, and returns whether it arrived. A refused call counts as success. This node also
+   * presents the charter when it opens the connection, so the other node has read the charter before it refuses.
    */
   #isTold(mesh: string, charter: Uint8Array): Promise<boolean> {
     return this.#home.request({ mesh }, CHARTER_OPERATION, charter, { timeoutMs: ANSWER_MS }).then(

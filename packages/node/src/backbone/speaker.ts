@@ -3,8 +3,8 @@
  * ordinary node as a member of the backbone. The second node's type is the name of the home node's mesh, and its tags
  * contain the home node's seed.
  *
- * Owner: NodeRuntime, which closes the speaker when it closes. Bounds: one second node, one timer, and the bounds of
- * `CharterNews`.
+ * `NodeRuntime` owns the speaker, and closes it together with the home node. A speaker holds only the second node, one
+ * timer and one `CharterNews`.
  */
 import { join } from "node:path";
 import { textOf } from "@meshwork/events/values";
@@ -39,8 +39,8 @@ export class Speaker {
   #hasFailed = false;
   #news: CharterNews | undefined;
   /**
-   * The serial that the charter of the user's mesh had at startup. Only newer charters are sent to other meshes, so
-   * that a restart does not call all of them.
+   * The serial of the user's mesh's charter at startup. Only newer charters are sent to the other meshes, so that a
+   * mere restart does not cause a call to every mesh.
    */
   readonly #homeSerial: number;
 
@@ -58,8 +58,8 @@ export class Speaker {
   }
 
   /**
-   * Starts the speaker's node in the backbone in the background, so that the user's node can start while the backbone
-   * is unreachable.
+   * Starts the node that joins the backbone, without waiting for it. The user's node can therefore start while the
+   * backbone is unreachable.
    */
   #begin(): void {
     this.#starting = this.#start().then(

@@ -1,4 +1,7 @@
-/** Reads the option `contacts`: seeds of meshes that the node calls without joining them, by a name of the user's choice. */
+/**
+ * Reads the option `contacts`, which lists meshes that the node calls without joining them. The option maps a name of
+ * the user's choice to each mesh's seeds.
+ */
 
 import { describe } from "@meshwork/events/values";
 import { isMeshName, listItems, MeshError, parseSeedList, type Seed, toName } from "@meshwork/protocol";

@@ -9,7 +9,10 @@ import { isKeepName, isNodeType, MeshError, readQuantity } from "@meshwork/proto
 import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 
-/** The smallest allowed size limit of a topic. A log deletes only whole files, which have at least 1 MiB. */
+/**
+ * The smallest allowed size limit of a topic. Retention deletes only whole log files of at least 1 MiB each, so it
+ * cannot enforce a very small limit.
+ */
 const MIN_BYTES = 8 * 1024 * 1024;
 const LIMITS = [
   "bytes",

@@ -1,6 +1,6 @@
 /**
- * Checks the options of `startNode` before their values are read, and reports options that do not exist.
- * A misspelt name would otherwise be ignored in silence.
+ * Checks the options of `startNode` before their values are read, and reports options that do not exist. A misspelt
+ * name would otherwise be silently ignored.
  */
 import { fileURLToPath } from "node:url";
 import { describe } from "@meshwork/events/values";

@@ -1,6 +1,6 @@
 /**
- * `@meshwork/node/known-variables`: reports `MESH_*` variables that nothing reads, because a misspelt one would otherwise be ignored in silence.
- * It loads no other part of the node, so that the `mesh` command can use it.
+ * This module (`@meshwork/node/known-variables`) warns of unknown `MESH_*` variables, because a misspelt variable would
+ * otherwise be silently ignored. The `mesh` command uses it too, so it loads no other part of the node.
  */
 import { nearestName, warnOfUnknown } from "../values/unknown-names.js";
 import { inheritedVariables } from "./option-table.js";

@@ -1,8 +1,8 @@
 /**
  * Derives the gossip swarms of a node's meshes. A swarm is the set of nodes that gossip with each other. A node joins
- * the swarm of its own mesh as a member, and the swarms of observed meshes as an observer. A swarm's id (its gossip
- * topic) is the BLAKE3 hash of the mesh's name, as in Rust programs with iroh-gossip. Nodes of one mesh therefore need
- * only its name to meet.
+ * the swarm of its own mesh as a member, and the swarms of observed meshes as an observer. A swarm's id is the BLAKE3
+ * hash of the mesh's name, as in Rust programs that use iroh-gossip. All nodes that know the mesh's name therefore
+ * compute the same id.
  */
 import { createBLAKE3, type IHasher } from "hash-wasm";
 
@@ -14,7 +14,7 @@ export type Hash = (bytes: Uint8Array) => Uint8Array;
  */
 export interface Swarm {
   readonly mesh: string;
-  /** The swarm's id (its gossip topic), as 64 hex digits. */
+  /** The swarm's id as 64 hex digits. iroh-gossip calls this id a "topic". */
   readonly topic: string;
   readonly topicBytes: Uint8Array;
   readonly role: "member" | "observer";

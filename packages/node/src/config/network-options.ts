@@ -1,4 +1,7 @@
-/** Resolves the settings of relays and discovery. An argument wins over its variable. */
+/**
+ * Resolves the settings of relays and discovery. An option of `startNode` takes precedence over its environment
+ * variable.
+ */
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { textOf } from "@meshwork/events/values";
@@ -43,8 +46,8 @@ export function networkOptions(options: NodeOptions, env: Environment) {
      */
     relayUrl: publicUrl === undefined ? undefined : normalUrl("MESH_RELAY_PUBLIC_URL", publicUrl),
     /**
-     * The relays to use. If undefined, the node uses the relays that seeds and members name. An empty list disables
-     * relays.
+     * The relays to use. If undefined, the node uses the relays that are listed in its seeds and in members' records.
+     * An empty list disables relays.
      */
     relays: relays(options.relays ?? listItems(readVariable(env, "MESH_RELAY_URLS"))),
     /** Additional CA certificates (PEM) to trust for relays and pkarr servers. */
@@ -108,8 +111,8 @@ const isLocal = (address: string) => isLoopback(address) || address.startsWith("
 const isLocalRelay = (url: string) => isLocal(`${new URL(url).hostname}:`);
 
 /**
- * Whether the endpoint may need relays. An endpoint that listens only on loopback uses relays only if its settings name
- * some.
+ * Whether the endpoint may need relays. An endpoint that listens only on loopback uses relays only if a relay is
+ * configured explicitly.
  */
 export function usesRelays(bind: string | undefined, network: NetworkOptions): boolean {
   return network.relay !== undefined || (network.relays?.length ?? (isLocalNode(bind) ? 0 : 1)) > 0;

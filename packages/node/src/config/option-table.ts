@@ -21,7 +21,7 @@ export interface OptionEntry {
   readonly default?: number | string;
   readonly min?: number;
   readonly max?: number;
-  /** If set, a process that starts nodes passes its own value of the variable on to them. */
+  /** If true, a launcher such as `mesh up` passes its own value of the variable to the nodes that it starts. */
   readonly isInherited?: true;
   /** Explains the setting. The manual adds the range and the default. */
   readonly text?: string;

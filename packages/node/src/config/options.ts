@@ -1,6 +1,7 @@
 /**
- * Resolves and checks the options of a node. An argument wins over its `MESH_*` variable, and the variable wins over the default.
- * An error names the value that is wrong and where it came from. The result is complete, so no other code reads the environment.
+ * Resolves and checks the options of a node. An option of `startNode` takes precedence over its `MESH_*` variable, and
+ * the variable over the default. An error message shows the invalid value and where it came from. The result contains
+ * every setting, so no other code needs to read the environment.
  */
 import { join, resolve } from "node:path";
 import { describe } from "@meshwork/events/values";
@@ -95,7 +96,10 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     advertise: advertise(options.advertise ?? listItems(readVariable(env, "MESH_ADVERTISE"))),
     seeds,
     observe,
-    /** Seeds of meshes that this node only calls, by the name that it uses for the mesh. */
+    /**
+     * The seeds of the meshes that this node calls without joining them. The key is the name that this node uses for
+     * the mesh.
+     */
     contacts: contactsOf(options.contacts ?? readVariable(env, "MESH_CONTACTS") ?? "", mesh),
     /** A ticket for the backbone in which this node represents its mesh. */
     backbone: checkedBackbone(options.backbone ?? readVariable(env, "MESH_BACKBONE"), mesh),
@@ -133,7 +137,7 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     ...otel,
     sharedProcess: options.sharedProcess ?? false,
     /**
-     * Whether peers may profile this node. If undefined, that depends on whether the node listens only on loopback
+     * Whether peers may profile this node. If undefined, profiling is allowed only if the node listens only on loopback
      * (profile-operation.ts).
      */
     profiling: oneOf(

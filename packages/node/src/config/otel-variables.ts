@@ -1,8 +1,8 @@
 /**
- * Reads OpenTelemetry's own variables (`OTEL_*`), as its specification describes them.
+ * Reads the standard OpenTelemetry variables (`OTEL_*`), following the OpenTelemetry specification.
  *
- * They often apply to all programs of a machine, and were not written for a node. A wrong value therefore never stops a node: it causes a warning,
- * and the default applies.
+ * These variables are often set for all programs of a machine, and may not be meant for meshwork. An invalid value
+ * therefore never stops a node. It causes a warning, and the default applies.
  */
 import { MeshError, readQuantity } from "@meshwork/protocol";
 import { publicUrl, type TelemetrySink } from "@meshwork/telemetry";

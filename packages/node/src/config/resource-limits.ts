@@ -1,11 +1,11 @@
 /**
- * The CPU and memory that this process may use. In a container, that is less than the machine has.
+ * Determines how much CPU and memory this process may use. In a container, that can be less than the machine has.
  *
- * Linux sets these limits through control groups (cgroup v1 or v2). A group's limit also applies to all groups inside
- * it. The smallest limit therefore counts, from the process's own group up to the root of the mount. In a container,
- * that root usually is the container's own group.
+ * Linux sets these limits through control groups (cgroup v1 or v2). A cgroup's limit also applies to all cgroups inside
+ * it. The code therefore walks from the process's own cgroup up to the root of the mount, and uses the smallest limit.
+ * In a container, that root is usually the container's own cgroup.
  *
- * `root` is the directory that contains `proc` and `sys`, so that tests can use files of their own.
+ * The parameter `root` is the directory that contains `proc` and `sys`, so that tests can use files of their own.
  */
 import { readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
@@ -14,7 +14,7 @@ import { isReadable } from "../identity/is-readable.js";
 
 export type GroupController = "cpu" | "memory";
 
-/** The limits of the control groups. A field is undefined without a limit. */
+/** The limits of the control groups. A field is undefined if that resource is not limited. */
 export interface GroupLimits {
   readonly cpuCores: number | undefined;
   readonly memoryBytes: number | undefined;

@@ -1,5 +1,6 @@
 /**
- * Reads the environment variables of a node. Read them only through `readVariable`, whose type accepts no name that is missing in `option-table.ts`.
+ * Reads the environment variables of a node. Always use `readVariable` for this, because its type accepts only the
+ * names that `option-table.ts` lists.
  */
 import { toName } from "@meshwork/protocol";
 import { userPath } from "../values/user-paths.js";

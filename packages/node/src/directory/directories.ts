@@ -1,6 +1,7 @@
 /**
- * Combines the directories of all meshes that a node takes part in, to resolve names, select targets and follow changes.
- * Membership changes the directories and reports each change through `changed`. This class owns the listeners and the index of names.
+ * Combines the directories of all meshes that a node takes part in. The node uses this class to resolve names, select
+ * targets and watch for changes. The membership protocol updates the directories, and reports each change by calling
+ * `changed`. This class owns the listeners and the index of names.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { describe, textOf } from "@meshwork/events/values";
@@ -70,7 +71,10 @@ export class Directories implements NodeDirectory {
     for (const channel of this.#channels) channel.push(change);
   }
 
-  /** Updates the index of names, which spares each message a search through all members. */
+  /**
+   * Updates the index of names. Without the index, sending a message to a name would require a search through all
+   * members.
+   */
   #index(change: DirectoryChange): void {
     if (change.kind === "joined" || change.kind === "updated") this.#names.add(change.entry);
     else if (change.kind === "left" || change.kind === "dead" || change.kind === "expired")

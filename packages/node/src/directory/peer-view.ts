@@ -1,6 +1,7 @@
 /**
- * Decides what a peer may learn from this node, which can be in several meshes. An answer names only the meshes that
- * the asking peer may use, and only nodes of these meshes. All code that answers peers filters its answers here.
+ * Filters what a peer may learn from this node, because the node can be in meshes that the peer may not use. An answer
+ * mentions only the meshes that the asking peer may use, and only nodes of these meshes. All code that answers peers
+ * must use this filter.
  */
 
 import { parseTopicKey } from "@meshwork/protocol";

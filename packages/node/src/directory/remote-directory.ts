@@ -32,12 +32,15 @@ const MAX_TAGS = 64;
 const MAX_TEXT_CHARS = 512;
 const ID = /^[0-9a-f]{64}$/;
 
-/** The most nodes in the reply to a filter. Earlier versions ignore the filter and send their whole directory. */
+/**
+ * The maximum number of nodes in the reply to a request with a filter. Earlier versions ignore the filter and send
+ * their whole directory.
+ */
 export const MAX_FOUND = 8;
 
 export interface MemberFilter {
   readonly type?: string | undefined;
-  /** Members that have all these tags. */
+  /** Selects the members that have all these tags. */
   readonly tags?: Readonly<Record<string, string>> | undefined;
   /** A prefix of the member's id. */
   readonly id?: string | undefined;
@@ -104,7 +107,7 @@ export function encodeRemoteDirectory(
   return `[${lines.join(",")}]`;
 }
 
-/** Encodes the reply to a filter. `relayNodeOf` returns the member that runs an entry's relay. */
+/** Encodes the reply to a request with a filter. `relayNodeOf` returns the member that runs an entry's relay. */
 export function encodeFound(
   entries: readonly DirectoryEntry[],
   nowMs: number,

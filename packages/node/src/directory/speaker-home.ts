@@ -1,6 +1,6 @@
 /**
- * Encodes the tags in which a speaker tells the backbone how to reach its own mesh. They hold the seed of the node that
- * started the speaker. A tag has at most 64 bytes, so the seed is split across several tags.
+ * Encodes the tags that tell the members of a backbone how to reach a speaker's mesh. The tags hold the seed of the
+ * node that started the speaker. A tag has at most 64 bytes, so the seed is split across several tags.
  */
 import { isNodeId, isTagValue, parseSeed, type Seed } from "@meshwork/protocol";
 

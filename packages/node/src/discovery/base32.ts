@@ -1,6 +1,6 @@
 /**
- * Node ids in the two alphabets that iroh uses: base32 (RFC 4648) in mDNS, and z-base-32 in pkarr. Both are written in
- * lower case and without padding.
+ * Encodes node ids in the two alphabets that iroh uses: base32 (RFC 4648) for mDNS, and z-base-32 for pkarr. Both
+ * encodings use lower case and no padding.
  */
 import { bytesToHex, nodeIdToBytes } from "@meshwork/protocol";
 

@@ -1,8 +1,9 @@
 /**
- * Discovery by the mainline DHT of BitTorrent: signed packets are stored as mutable values (BEP 44), where iroh and pkarr programs look for
- * them, too. The node takes part in the DHT and stores values of others.
+ * Discovers nodes through BitTorrent's mainline DHT. A node stores a signed packet with its addresses as a mutable
+ * value (BEP 44), as iroh and pkarr programs do. The node is a full participant of the DHT, so it also stores values
+ * for other participants.
  *
- * Owner: NodeDiscovery. Bounds: those of the options below.
+ * `NodeDiscovery` owns this object. `LIMITS` bounds how much the DHT client stores.
  */
 import { createHash } from "node:crypto";
 import { nodeIdToBytes } from "@meshwork/protocol";

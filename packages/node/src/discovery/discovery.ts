@@ -33,7 +33,10 @@ export interface Discovery {
   close(): Promise<void>;
 }
 
-/** Reads the attributes `addr=<ip:port>` and `relay=<URL>`, in which iroh publishes how a node can be reached. Ignores all others. */
+/**
+ * Parses the attributes `addr=<ip:port>` and `relay=<URL>`, in which iroh publishes a node's addresses and relay.
+ * Ignores all other attributes.
+ */
 export function reachOf(attributes: readonly string[]): Reach | undefined {
   const valuesOf = (key: string) =>
     attributes.filter((text) => text.startsWith(`${key}=`)).map((text) => text.slice(key.length + 1));

@@ -1,9 +1,9 @@
 /**
- * Discovery by DNS: reads the TXT records that a pkarr server also serves as `_iroh.<id>.<domain>`. This class only
- * looks up, because nodes publish over HTTP. DNS answers are unsigned, but a forged answer only leads to a peer that
- * cannot prove the id.
+ * Discovers nodes through DNS. A pkarr server serves each node's addresses as the TXT records of `_iroh.<id>.<domain>`.
+ * This class only reads these records, because nodes publish their addresses over HTTP. DNS answers are unsigned. A
+ * forged answer causes only a failed connection, because the peer at the wrong address cannot prove the id.
  *
- * Owner: NodeDiscovery. `close` cancels all queries.
+ * `NodeDiscovery` owns this object. `close` cancels all queries.
  */
 import { Resolver } from "node:dns/promises";
 import { zBase32Id } from "./base32.js";

@@ -27,8 +27,8 @@ import { MdnsSocket, type MdnsSocketOptions } from "./mdns-socket.js";
 const FIRST_ASK_MS = 1_000;
 const MAX_ASK_MS = 60_000;
 /**
- * The minimum time between two announcements. RFC 6762 §6 allows one per second, and spreads the answers to a question
- * over 20 to 120 ms.
+ * The minimum time between two announcements, because RFC 6762 §6 allows only one per second. The RFC also requires a
+ * random delay of 20 to 120 ms before an answer (see `SPREAD_MS`).
  */
 const ANSWER_MS = 1_000;
 const SPREAD_MS = 100;

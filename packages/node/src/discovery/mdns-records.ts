@@ -71,7 +71,7 @@ export function asksForService({ questions = [] }: Packet): boolean {
   return questions.some(({ type, name }) => /^(?:PTR|ANY)$/.test(type) && name.toLowerCase() === SERVICE);
 }
 
-/** The nodes that a response announces. Leaves out those without an address. */
+/** Returns the nodes that an mDNS response announces. Nodes without an address are left out. */
 export function decodeAnnouncements({ answers = [], additionals = [] }: Packet): Announcement[] {
   const ids = new Set<string>();
   const hosts = new Map<string, { readonly id: string; readonly port: number }>();

@@ -6,7 +6,8 @@
  * each packet. Node.js sends packets asynchronously, so the class waits until a packet has left before it selects the
  * next interface.
  *
- * Owner: MdnsDiscovery. Bounds: one packet for each interface, and `MAX_WAITING` messages.
+ * `MdnsDiscovery` owns the socket. At most `MAX_WAITING` messages are queued, and each is sent as one packet per
+ * interface.
  */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
@@ -19,9 +20,9 @@ const GROUP = "224.0.0.251";
 const MDNS_PORT = 5353;
 const MAX_WAITING = 8;
 /**
- * On Linux, the socket binds to the multicast group, so that it takes no unicast packets away from the machine's own
- * mDNS service. Other systems cannot send from such a socket. The port must be 5353, because receivers ignore answers
- * from other ports (RFC 6762 §6).
+ * On Linux, the socket binds to the multicast address, so that it does not intercept unicast packets for the machine's
+ * own mDNS service. Other systems cannot send from a socket that is bound to a multicast address. The port must be
+ * 5353, because receivers ignore answers from other ports (RFC 6762 §6).
  */
 const BIND = process.platform === "linux" ? GROUP : "0.0.0.0";
 
@@ -31,7 +32,7 @@ export interface MdnsSocketOptions {
   readonly port?: number;
   /** The address to bind to. Default: the multicast group on Linux, and 0.0.0.0 on other systems. */
   readonly bind?: string;
-  /** Called when an interface starts to fail at sending, and the first time that an interface cannot receive. */
+  /** Called when sending on an interface begins to fail. It is also called once if an interface cannot receive. */
   readonly onFailed: (message: string) => void;
 }
 
@@ -131,7 +132,8 @@ export class MdnsSocket {
       const done = (error?: Error | null) => resolve(error ?? undefined);
       try {
         this.#socket.setMulticastInterface(address);
-        // Pass a copy, because `multicast-dns` modifies its argument, after which an answer would look like a question.
+        // Pass a copy, because `multicast-dns` modifies its argument. A modified answer would be mistaken for a
+        // question when it is sent on the next interface.
         if ("questions" in message) this.#mdns.query({ ...message }, done);
         else this.#mdns.respond({ ...message }, done);
       } catch (error) {

@@ -1,10 +1,12 @@
 /**
- * Starts the discovery methods that a node's settings name, publishes the node's addresses with each, and looks up the
- * addresses of peers. A method's code is loaded only if it is needed.
+ * Runs the discovery methods that are configured for a node. It publishes the node's addresses with each method, and
+ * looks up the addresses of peers. A method's code is loaded only if it is needed.
  *
- * Publishing beyond this machine requires a closed mesh, as relays do (own-relay.ts), and leaves out loopback
- * addresses. Owner: NodeNetwork. Bounds: `MAX_LOOK_UPS` at a time, `MAX_MISSES`, and one timer besides those of the
- * methods. Ends with `stop`.
+ * Only a closed mesh may publish addresses beyond this machine, and loopback addresses are then left out. Relays
+ * require a closed mesh too (own-relay.ts).
+ *
+ * `NodeNetwork` owns this object and ends it with `stop`. The object runs at most `MAX_LOOK_UPS` lookups at a time,
+ * remembers at most `MAX_MISSES` failed lookups, and has one timer of its own.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { textOf } from "@meshwork/events/values";
@@ -63,7 +65,10 @@ export class NodeDiscovery {
     this.#options = options;
   }
 
-  /** Starts in the background. A discovery that cannot start is logged, and the node works without it. */
+  /**
+   * Starts the discovery methods in the background. If a method cannot start, the error is logged, and the node works
+   * without that method.
+   */
   start(reach: () => Reach, onMember: (member: Member) => void): void {
     const { settings, node } = this.#options;
     if (settings.length === 0) return;

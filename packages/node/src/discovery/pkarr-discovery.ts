@@ -1,8 +1,8 @@
 /**
- * Discovery through a pkarr server. The node uploads a signed packet with its addresses over HTTP, and downloads the
- * packets of other nodes. iroh programs use the same servers.
+ * Discovers nodes through a pkarr server. The node uploads a signed packet with its addresses over HTTP, and downloads
+ * the packets of other nodes. iroh programs use the same servers.
  *
- * Owner: NodeDiscovery. Each request ends after `REQUEST_MS` or with `close`.
+ * `NodeDiscovery` owns this object. A request is aborted after `REQUEST_MS`, or when `close` is called.
  */
 import { requestWeb, type WebAnswer } from "../network/web-request.js";
 import { zBase32Id } from "./base32.js";

@@ -2,7 +2,8 @@
  * Publishes the node's addresses with one discovery method. It publishes them again when they change, before they
  * expire, and after a failure.
  *
- * Owner: NodeDiscovery. Bounds: one publication at a time, and one timer. Ends with `stop`.
+ * `NodeDiscovery` owns this object and ends it with `stop`. The object runs one publication at a time, and has one
+ * timer.
  */
 import type { Discovery, Reach } from "./discovery.js";
 

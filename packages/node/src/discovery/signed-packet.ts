@@ -7,7 +7,7 @@ import * as dns from "dns-packet";
 import { zBase32Id } from "./base32.js";
 import { attributesOf, type Reach, reachOf } from "./discovery.js";
 
-/** Limit of BEP 44 for the value, without the signature and the time. */
+/** The size limit that BEP 44 sets for a stored value. The signature and the timestamp do not count towards it. */
 export const MAX_MESSAGE_BYTES = 1_000;
 export const SIGNATURE_BYTES = 64;
 const TTL_S = 30;

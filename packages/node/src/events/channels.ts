@@ -83,7 +83,7 @@ function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined
     // Wait for `take`, which may still be working on the last chunk when the stream ends.
     stream.once("end", () => resolve(taken));
     stream.once("close", () => reject(stream.errored ?? lost()));
-    // The stream may have ended or closed already.
+    // If the stream has already ended or closed, the listeners above will not fire, so settle the promise here.
     if (stream.readableEnded) resolve();
     else if (stream.destroyed) reject(stream.errored ?? lost());
     else takeAll();

@@ -20,7 +20,7 @@ export function dataFolder(dataDir: string, directory: string, syncEveryMs: numb
 
 /**
  * A folder that syncs a table's event log to disk before it writes the table's own file. Otherwise a power cut could
- * leave a value in the table's file whose event is lost, and no other node would ever receive that value.
+ * lose an event while its value stays in the table's file. No other node would ever receive that value.
  */
 class TablesFolder extends NodeFolder {
   readonly #topicsPath: string;

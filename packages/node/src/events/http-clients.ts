@@ -1,9 +1,10 @@
 /**
  * Ends the reader in `pipeline(Readable.from(node.read(…)), response)` when the browser disconnects.
  *
- * Node's `pipeline` notices a closed response only with the next chunk. On a quiet topic, each browser would therefore
- * leak a reader, until the limit of readers is reached. This module remembers the HTTP response during which a stream
- * began to read. When that response closes early, the wait for the next event fails.
+ * Node's `pipeline` notices a closed response only when the next chunk arrives. On a quiet topic, each disconnected
+ * browser would therefore leak a reader, until the limit of readers is reached. This module remembers which HTTP
+ * response was being handled when a stream began to read. If that response closes early, the reader's pending wait for
+ * an event rejects.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe } from "node:diagnostics_channel";
@@ -14,11 +15,14 @@ import type { ServerResponse } from "node:http";
  * must not keep the response's buffers alive.
  */
 const responses = new AsyncLocalStorage<WeakRef<ServerResponse>>();
-/** The callbacks of each response, so that it needs only one `close` listener however many topics it streams. */
+/**
+ * The callbacks that wait for each response to close. They share one `close` listener, even if the response streams
+ * many topics.
+ */
 const waiting = new WeakMap<ServerResponse, Set<() => void>>();
 /**
- * meshwork's own HTTP servers. Their responses are not tracked, because their routes end their reads themselves, and
- * tracking slows each request.
+ * The HTTP servers that belong to meshwork itself. Their responses are not tracked, because tracking slows each
+ * request. The route handlers of these servers end a read themselves when the client disconnects.
  */
 export const ownServers = new WeakSet<object>();
 let isWatching = false;
@@ -34,8 +38,8 @@ export function watchHttpRequests(): void {
 }
 
 /**
- * Call this when a read begins. If a stream reads for an HTTP response, `callback` runs when the client disconnects
- * before the response is complete.
+ * Calls `callback` if the HTTP client disconnects before its response is complete. Call this function when a read
+ * begins. It does nothing unless `Readable.from` began the read while an HTTP request was being handled.
  */
 export function onBrowserGone(callback: () => void): void {
   const response = responses.getStore()?.deref();

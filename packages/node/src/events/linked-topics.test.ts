@@ -138,8 +138,8 @@ test("a name that the linked mesh already uses for events of its own keeps its m
   const other = await nodes.start("desk", { mesh: "partner", ticket: partner.admission.invite(), seeds: [] });
   await listEachOther([partner, other]);
   for (const node of [partner, other]) expect(await textsOf(node, "toys", inChain)).toEqual(["own"]);
-  // If the link does not offer a topic, its name refers to a topic that the reading mesh stores there as a tenant. That
-  // topic is empty.
+  // The link does not offer `orders`. The name therefore refers to the reading mesh's own topic `orders` at chain's
+  // keepers, which is empty.
   expect(await textsOf(other, "orders", inChain)).toEqual([]);
 });
 

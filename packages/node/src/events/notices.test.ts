@@ -23,7 +23,8 @@ test.each<[Notice, string]>([
 ])("the notice $kind becomes one warning that names the cause", (notice, text) => {
   const shown: string[] = [];
   vi.spyOn(process, "emitWarning").mockImplementation((warning) => void shown.push(String(warning)));
-  // Other tests in this process may have used up the few warnings that peers can cause within an hour.
+  // Bypass the hourly limit on warnings that peers cause, because other tests in this process may have reached that
+  // limit.
   vi.spyOn(peerWarnings, "warnOnce").mockImplementation((_kind, _key, { message }) => void shown.push(message));
   showNotice({ name: "shop.notices.aaaaaa", mesh: "shop", dataDir: "/data" } as Reporter, notice);
   expect(shown).toEqual([expect.stringContaining(text)]);

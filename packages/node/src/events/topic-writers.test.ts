@@ -1,6 +1,6 @@
 /**
- * Tests that keepers in a closed mesh confirm events to their writers, and report to the authority which node types
- * have written to a topic.
+ * Tests two things that keepers in a closed mesh do. They confirm events to the writers, and they report to the
+ * authority which node types have written to a topic.
  */
 import { NodeFolder } from "@meshwork/log";
 import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";

@@ -1,6 +1,6 @@
 /**
- * Tests the behaviour of topics that depends on a real node: its options, files, warnings and shutdown. packages/events
- * tests the rest.
+ * Tests the behaviour of topics that depends on a real node: its options, files, warnings and shutdown. All other
+ * behaviour of topics is tested in packages/events.
  */
 import { Readable } from "node:stream";
 import { NodeFolder } from "@meshwork/log";

@@ -1,5 +1,5 @@
 /**
- * Tests that the trace in which an event was appended continues at its reader, and does not include the calls that
+ * Tests that an event carries its trace from the writer to the reader. The trace must not include the calls that
  * replicate the event.
  */
 import { context, ROOT_CONTEXT, type Span, type SpanOptions, trace } from "@opentelemetry/api";

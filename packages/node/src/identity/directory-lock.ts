@@ -1,13 +1,13 @@
 /**
- * Allows only one process at a time to use a node's data directory. The file `lock` names that process by pid and start
- * time. A killed process's lock is therefore recognised as stale even if its pid is reused, e.g. after a reboot or in a
- * restarted container.
+ * Allows only one process at a time to use a node's data directory. The file `lock` identifies that process by pid and
+ * start time. A killed process's lock is therefore recognised as stale even if its pid is reused, e.g. after a reboot
+ * or in a restarted container.
  *
- * Taking the lock also works on a full disk. A released or stale lock stays as `lock.spare`, which the next process
- * renames and overwrites if it cannot create a file.
+ * Taking the lock also works on a full disk. A released or stale lock file is kept as `lock.spare`. If the next process
+ * cannot create a file, it reuses `lock.spare` as its lock.
  *
- * Processes in two containers do not see each other. If they share a directory, the mesh notices the duplicate, and the
- * later node stops.
+ * The lock does not work across containers, because they cannot see each other's processes. If two containers share a
+ * directory, the mesh notices the duplicate identity, and the node that started later stops.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -103,7 +103,7 @@ function retire(dataDir: string): void {
   try {
     if (readIfThere(path)) return void renameSync(path, join(dataDir, SPARE_FILE));
   } catch {
-    // The lock must be removed even if it cannot be renamed to `lock.spare`.
+    // Ignore the failed rename. The lock is deleted below instead.
   }
   rmSync(path, { force: true });
 }

@@ -1,6 +1,6 @@
 /**
- * Waits for the process that still uses a data directory. `pm2 reload`, file watchers and deployments start the new process first and then stop
- * the old one, which may still answer requests for some seconds.
+ * Waits until an old process has released a data directory. `pm2 reload`, file watchers and deployment tools start the
+ * new process before they stop the old one. The old process may then need several seconds to finish its requests.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { MeshError } from "@meshwork/protocol";
@@ -21,8 +21,9 @@ export interface HandoverOptions {
 }
 
 /**
- * Resolves when no other process uses the directory. Rejects with MESH_E_DUPLICATE_IDENTITY if one still does at the end of the time limit.
- * This process itself does not count: waiting would not help a program that starts two nodes in one directory.
+ * Resolves when no other process uses the directory. Rejects with MESH_E_DUPLICATE_IDENTITY if another process still
+ * uses it after `limitMs`. A lock of this process is ignored, because waiting would not help a program that starts two
+ * nodes in one directory.
  */
 export async function awaitHandover(
   dataDir: string,
@@ -46,7 +47,8 @@ function otherOwner(dataDir: string): ProcessMark | undefined {
     const owner = lockOwner(dataDir);
     return owner?.pid === process.pid ? undefined : owner;
   } catch {
-    // There is no lock, or it cannot be read. `takeLock` reports the latter.
+    // If the lock is missing or unreadable, there is no process to wait for. `takeLock` reports an unreadable lock
+    // later.
     return undefined;
   }
 }

@@ -26,7 +26,8 @@ vi.mock("node:fs", async (original) => {
     renameSync: vi.fn(fs.renameSync),
   };
 });
-// Test files share their modules. This file needs its own copy of identity.js, which uses the mocked file system above, and discards it at the end.
+// Test files share a module cache. Reset the cache, so that identity.js is loaded again with the mocked file system
+// above. The cache is reset again after the tests.
 vi.resetModules();
 const { loadIdentity } = await import("./identity.js");
 afterAll(() => vi.resetModules());

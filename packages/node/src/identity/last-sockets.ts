@@ -23,6 +23,7 @@ export function rememberSockets(dataDir: string, sockets: readonly string[]): vo
   try {
     writeFileSync(join(dataDir, SOCKETS_FILE), `${JSON.stringify({ version: 1, sockets })}\n`, { mode: 0o600 });
   } catch {
-    // The file is optional. Without it, peers find the restarted node through a seed, discovery or its new address.
+    // Ignore a failed write, because the file is optional. Without it, peers find the restarted node through a seed,
+    // discovery or its new address.
   }
 }

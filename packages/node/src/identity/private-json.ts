@@ -3,8 +3,8 @@ import { MeshError, type MeshErrorCode } from "@meshwork/protocol";
 import { readTextFile } from "../values/text-file.js";
 
 /**
- * Returns undefined if the file does not exist. Throws MESH_E_AUTHORITY if it cannot be read or is not valid, because a
- * node must not ignore it.
+ * Returns undefined if the file does not exist. Throws MESH_E_AUTHORITY by default if the file is unreadable or
+ * invalid, because a node must not treat a damaged file as missing.
  */
 export function readPrivateJson<T>(
   path: string,

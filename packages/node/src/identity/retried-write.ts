@@ -1,7 +1,7 @@
 /**
- * A write to disk that a running node can postpone. If it fails, for example because the
- * disk is full, it is retried after 5 s, 15 s and then every minute until it succeeds.
- * Owner: the identity. There is at most one timer, which ends with a successful write or with `end`.
+ * Runs a disk write that a running node can postpone. If the write fails, for example on a full disk, it is retried
+ * after 5 s, after 15 s, and then every minute. The object has at most one timer. The retries stop when a write
+ * succeeds or the owner calls `end`.
  */
 const RETRY_MS = [5_000, 15_000, 60_000] as const;
 
@@ -39,7 +39,7 @@ export class RetriedWrite {
     }
   }
 
-  /** Tries a write that is still pending one last time. */
+  /** Stops the retries. If a write is still pending, it is attempted one last time. */
   end(): void {
     if (this.#timer !== undefined) this.run();
     clearTimeout(this.#timer);

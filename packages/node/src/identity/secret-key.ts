@@ -1,6 +1,7 @@
 /**
- * Ed25519 secret keys: creating them, reading them from a file, and deriving the id that others see.
- * A key file contains the key's 32 bytes as hex or base64, in one line. Space around it is ignored, because editors and templates add it.
+ * Creates Ed25519 secret keys, reads them from files, and derives a node's public id from its key. A key file contains
+ * the key's 32 bytes as hex or base64, in one line. Surrounding whitespace is ignored, because editors and templates
+ * often add it.
  */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { closeSync, openSync, writeFileSync } from "node:fs";

@@ -55,8 +55,9 @@ test("both sign alike, and accept the same signatures", () => {
 
 test("both refuse keys for which anybody can sign, and values that are no key", () => {
   const zeros = "00".repeat(31);
-  // These public keys are weak or invalid: points of small order, non-canonical encodings of such points (with the
-  // other sign, or above the field's prime), and values that are not on the curve.
+  // These public keys are weak or invalid. They include points of small order, and values that are not on the curve.
+  // The points also appear in non-canonical encodings: with the sign bit flipped, or with a coordinate above the
+  // field's prime.
   const keys = [
     `00${zeros}`,
     `01${zeros}`,

@@ -1,4 +1,7 @@
-/** Signs and verifies with the native library, or with Node's own functions where it is missing. Both accept the same signatures. */
+/**
+ * Signs and verifies with the native library. If the library is missing, Node's crypto module is used instead. Both
+ * implementations accept the same signatures.
+ */
 import { createPublicKey, sign, verify } from "node:crypto";
 import { findNativeKeys } from "@meshwork/transport/keys";
 import { privateKeyOf } from "./secret-key.js";

@@ -39,8 +39,8 @@ export function storedIdentity(dataDir: string, keyFile: string | undefined): St
 }
 
 /**
- * The id of the node that used this data directory last. Needs no lock, so the node may be running. Returns undefined
- * if there was none. Throws MESH_E_DATA_DIR or MESH_E_IDENTITY_CORRUPT.
+ * Returns the id of the node that last used this data directory, or undefined if no node has used it. The function
+ * takes no lock, so it also works while the node runs. Throws MESH_E_DATA_DIR or MESH_E_IDENTITY_CORRUPT.
  */
 export function storedNodeId(dataDir: string): string | undefined {
   const writtenAtMs = (name: string) => statSync(join(dataDir, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;

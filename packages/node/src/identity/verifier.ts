@@ -1,6 +1,7 @@
 /**
- * Verifies signatures. Importing a key takes a tenth as long as a verification, so imported keys are cached, at half a
- * kilobyte each. `forget` removes the key of a departed node. Above the limit, the least recently used key is removed.
+ * Verifies signatures. Imported public keys are cached, because importing the key would add a tenth to the time of each
+ * verification. A cached key takes half a kilobyte. `forget` removes the key of a departed node. Above `MAX_KEYS`, the
+ * least recently used key is removed.
  */
 import { setNewest, type Verify } from "@meshwork/protocol";
 import { type VerifyingKey, verifyingKeyOf } from "./signatures.js";

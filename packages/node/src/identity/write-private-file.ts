@@ -21,7 +21,7 @@ import {
 } from "node:fs";
 
 /**
- * The errors that mean that a file cannot be replaced, because its directory is not writable or the file is a mount
+ * These error codes mean that a file cannot be replaced, because its directory is not writable or the file is a mount
  * point.
  */
 const IRREPLACEABLE: readonly (string | undefined)[] = ["EBUSY", "EXDEV", "EROFS", "EACCES", "EPERM"];
@@ -42,7 +42,7 @@ function targetOf(path: string): string {
   try {
     return realpathSync(path);
   } catch {
-    // There is no file yet.
+    // The file does not exist yet, so there is no symbolic link to follow.
     return path;
   }
 }
@@ -79,12 +79,15 @@ function write(path: string, flags: number, bytes: Uint8Array, prepare: (handle:
 }
 
 /**
- * The errors that mean that fsync is unavailable. Node's permission model always forbids it, and some network file
+ * These error codes mean that fsync is unavailable. Node's permission model always forbids fsync, and some network file
  * systems lack it.
  */
 const IMPOSSIBLE: readonly (string | undefined)[] = ["ERR_ACCESS_DENIED", "EINVAL", "ENOSYS", "ENOTSUP"];
 
-/** Waits until the file is on the disk. Where that is impossible, a power failure can cost the last write. */
+/**
+ * Flushes the file to disk. If fsync is unavailable, the function does nothing, and a power failure can lose the last
+ * write.
+ */
 export function syncFile(handle: number): void {
   try {
     fsyncSync(handle);
@@ -94,8 +97,9 @@ export function syncFile(handle: number): void {
 }
 
 /**
- * Calls `chown` with the given owner if this process runs as root, because a command under `sudo` writes files for a
- * node that runs as another user. If a container or Node's permission model forbids `chown`, root remains the owner.
+ * Calls `chown` with the given owner if this process runs as root. A command under `sudo` needs this, because it writes
+ * files for a node that runs as another user. If a container or Node's permission model forbids `chown`, root remains
+ * the owner.
  */
 export function giveTo(
   { uid, gid }: { readonly uid: number; readonly gid: number },

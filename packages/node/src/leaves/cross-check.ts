@@ -4,8 +4,8 @@
  */
 export const CROSS_CHECK_MS = 24 * 3_600_000;
 /**
- * The delay before a leaf tries again to fetch the charter from a member other than its home, if no member answered. A
- * new leaf also waits this long before its first try.
+ * A leaf regularly fetches the charter from a member other than its home. If no member answers, the leaf retries after
+ * this delay. A new leaf also waits this long before its first attempt.
  */
 export const CROSS_CHECK_RETRY_MS = 3_600_000;
 

@@ -1,8 +1,10 @@
 /**
- * Answers visits, which are the requests with which leaves ask for keepers and a home. Every member replies with a list
- * of keepers, and a keeper also becomes the leaf's home. A visit lasts as long as its connection.
+ * Answers visits. A visit is the request with which a leaf asks for a list of keepers and for a home. Every member
+ * replies with the list, and a keeper also becomes the leaf's home. The leaf stays registered there until its
+ * connection ends.
  *
- * Owner: MemberLeaves, which ends it with `stop`. Bounds: `maxLeafConnections`, and the pool `overhead`.
+ * `MemberLeaves` owns this object and ends it with `stop`. The number of leaves is limited by `maxLeafConnections`, and
+ * their memory by the pool `overhead`.
  */
 import { createHash } from "node:crypto";
 import {

@@ -2,8 +2,8 @@
  * Tracks the leaves that a member knows. A home knows its own leaves, and a keeper of the roster also knows the leaves
  * that other homes report. If two homes list a leaf, the more recent entry is used.
  *
- * Owner: MemberLeaves. An entry is removed when the leaf disconnects from its home, or when that home's stream of
- * reports ends.
+ * `MemberLeaves` owns this object. An entry is removed when the leaf disconnects from its home, or when that home's
+ * stream of reports ends.
  */
 import { type DirectoryChange, type DirectoryEntry, type LeafReport, NameIndex } from "@meshwork/protocol";
 

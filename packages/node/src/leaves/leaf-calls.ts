@@ -3,7 +3,8 @@
  * and that home tells the leaf to dial the member. Requests and streams then use this direct connection, so no home can
  * read them or forge their sender.
  *
- * Owner: MemberLeaves. Bounds: `MAX_CALLED` remembered names, and one search for each name that is being called.
+ * `MemberLeaves` owns this object. The object remembers at most `MAX_CALLED` names of leaves, and runs at most one
+ * search per name at a time.
  */
 import { randomBytes } from "node:crypto";
 import {
@@ -132,8 +133,8 @@ export class LeafCalls {
   }
 
   /**
-   * Asks every home that lists the leaf to make it dial this node. A leaf that has moved stays listed at its former
-   * home for a while.
+   * Asks each of `homes` to tell the leaf to dial this node. There can be several homes, because a leaf that has moved
+   * stays listed at its former home for a while.
    */
   async #letDial({ id, name }: Callee, homes: readonly string[]): Promise<void> {
     const { directories, identity } = this.#parts;

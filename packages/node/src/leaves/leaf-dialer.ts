@@ -1,8 +1,8 @@
 /**
- * Connects a leaf to a member. The member's relay is used only if UDP fails. Once iroh knows a relay for a connection,
- * it stays connected to that relay as long as the connection lasts, which costs 100 MB a month.
+ * Connects a leaf to a member. The member's relay is used only if UDP fails, because a relay adds 100 MB of traffic a
+ * month. Once iroh knows a relay for a connection, it stays connected to that relay as long as the connection lasts.
  *
- * Owner: Leaf. Bounds: those of `SeedAddresses`, and one entry for each running dial.
+ * `Leaf` owns this object, which holds one `SeedAddresses` and one entry for each running dial.
  */
 import { isRelayUrl, MeshError, type Seed, setNewest } from "@meshwork/protocol";
 import { CloseCode } from "@meshwork/transport";
@@ -14,8 +14,8 @@ import type { LeafParts } from "./leaf-parts.js";
 const RELAY_ANSWERS_MS = 5_000;
 /**
  * If a dial through a relay has failed, the leaf waits at least this long before it dials the same member again. iroh
- * remembers the relay for a minute after the attempt, and would otherwise stay connected to it even if the next
- * connection is direct.
+ * remembers the relay for a minute after the attempt. If the leaf dialled during that minute, iroh would stay connected
+ * to the relay even if the new connection were direct.
  */
 const RELAY_REMEMBERED_MS = 130_000;
 const MAX_SEEDS = 64;
@@ -97,8 +97,8 @@ export class LeafDialer {
 }
 
 /**
- * Wraps `ask`, which redeems a ticket at an issuer, so that it tries direct addresses before relays. The issuer often
- * becomes the leaf's home, and a relay would add traffic to that connection.
+ * Wraps `ask` so that a ticket's issuer is dialled at its direct addresses first, and through a relay only if that
+ * fails. The issuer often becomes the leaf's home, and a relay would add traffic to that connection.
  */
 export const directFirst =
   (ask: AskIssuer): AskIssuer =>

@@ -1,8 +1,8 @@
 /**
  * Finds the member that a leaf calls, and connects to it. A new connection costs about 16 kB of traffic, so the leaf
- * prefers members that are already connected. It looks up other members at its home.
+ * prefers members that are already connected. To find other members, the leaf queries its home.
  *
- * Owner: NodeRuntime. Bound: the home's last `MAX_ANSWERS` answers.
+ * `NodeRuntime` owns this object, which caches the home's last `MAX_ANSWERS` answers.
  */
 import { describe } from "@meshwork/events/values";
 import {

@@ -1,4 +1,4 @@
-/** The operations that a leaf answers for its home. */
+/** Defines a leaf's handlers for the requests that its home sends. */
 import { isSocketAddress, LEAF_DIAL, LEAF_OPERATIONS, LEAF_STATUS, LEAF_STATUS_REPLY } from "@meshwork/protocol";
 import { CloseCode } from "@meshwork/transport";
 import type { Handler, IncomingRequest } from "../api/types.js";
@@ -18,8 +18,9 @@ export function leafHandlers(
     [LEAF_OPERATIONS.news]: () => leaf.visitAgain(),
     [LEAF_OPERATIONS.dial]: async ({ body }) => {
       const { id, addresses, relayUrl } = LEAF_DIAL.decode(body);
-      // The member asks to be dialled because it has no connection to this leaf. If the leaf still has one, it may lead
-      // to the member's previous process, so probe it and close it if it is dead.
+      // The member asks to be dialled because it has no connection to this leaf. If the leaf still has a connection to
+      // the member, that connection may lead to the member's previous process. Probe the connection, and close it if it
+      // is dead.
       if (transport.isConnected(id) && !(await liveness.isAlive(id))) transport.disconnect(id, CloseCode.probeTimeout);
       await leaf.dialer.connect({ id, addresses: addresses.filter(isSocketAddress), relayUrl });
     },

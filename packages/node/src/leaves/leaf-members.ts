@@ -1,7 +1,9 @@
 /**
- * The members that the events package sees on a leaf: the leaf itself, and the keepers that it may use now.
+ * Provides the member list that the events package uses on a leaf. The list holds the leaf itself and the keepers that
+ * the leaf may currently use.
  *
- * Owner: Leaf. Bound: `LEAF_LIMITS.keepers`. Each listener is removed by whoever has added it.
+ * `Leaf` owns this object, which lists at most `LEAF_LIMITS.keepers` keepers. Code that adds a listener must also
+ * remove it.
  */
 import type { EventsHost } from "@meshwork/events";
 import { type DirectoryChange, type DirectoryEntry, MeshError, type NodeRecord, toName } from "@meshwork/protocol";

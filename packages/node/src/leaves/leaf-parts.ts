@@ -1,4 +1,4 @@
-/** The parts of a node that leaves and their homes need. */
+/** Defines the dependencies that a node passes to the code for leaves and homes. */
 import type { Transport } from "@meshwork/transport";
 import type { MeshAdmissions } from "../admission/mesh-admissions.js";
 import type { RequestOptions } from "../api/types.js";

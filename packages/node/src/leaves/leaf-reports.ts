@@ -1,7 +1,8 @@
 /**
  * Implements the stream on which a home reports its leaves to each keeper of the roster. The stream first lists all
- * connected leaves, and then each arrival and departure. When it ends, all its leaves count as gone. With these
- * reports, the roster can list a leaf even if the leaf's home may not write the roster.
+ * connected leaves, and then each arrival and departure. When the stream ends, the keeper treats all leaves of that
+ * home as gone. With these reports, the roster can list a leaf even if the leaf's home is not allowed to write to the
+ * roster.
  */
 import type { Duplex } from "node:stream";
 import {
@@ -39,8 +40,8 @@ export const isWitness = ({ record }: DirectoryEntry): boolean =>
   record.takesLeaves === true && keepsTopic(record.keeps, SITES_TOPIC);
 
 /**
- * Streams a home's reports about its leaves to the keepers of the roster. Owner: MemberLeaves, which ends it with
- * `stop`. Bound: `MAX_WITNESSES` streams.
+ * Streams a home's reports about its leaves to the keepers of the roster, on at most `MAX_WITNESSES` streams.
+ * `MemberLeaves` owns this object and ends it with `stop`.
  */
 export class LeafReporter {
   readonly #parts: LeafParts;

@@ -1,9 +1,10 @@
 /**
- * Keeps a leaf connected to a home. A visit is the request with which a leaf asks a member to be its home, and the
- * answer contains the keepers, the charter and the rules. `HomeChoice` decides which member to visit, and this class
- * sends the visits, one at a time. When the answer would change, the home tells the leaf to repeat its visit.
+ * Keeps a leaf connected to a home. A visit is the request with which a leaf asks a member to be its home. The answer
+ * contains the list of keepers, the charter and the rules. `HomeChoice` decides which member to visit, and this class
+ * sends the visits, one at a time. When the keepers, the charter or the rules change, the home tells the leaf to repeat
+ * its visit.
  *
- * Owner: NodeRuntime, which ends it with `stop`. Bounds: those of `HomeChoice`.
+ * `NodeRuntime` owns this object and ends it with `stop`. `HomeChoice` limits the number of known keepers.
  */
 import { textOf } from "@meshwork/events/values";
 import {

@@ -1,8 +1,8 @@
 /**
- * Serves leaves on a full member. The member sends leaves the list of keepers, acts as their home, reports them to the
- * roster, and calls them.
+ * Serves leaves on a full member. The member sends the list of keepers to leaves, acts as their home, reports them to
+ * the roster, and calls them.
  *
- * Owner: NodeRuntime, which ends it with `stop`.
+ * `NodeRuntime` owns this object and ends it with `stop`.
  */
 import type { EventsHost } from "@meshwork/events";
 import { type DirectoryChange, LEAF_OPERATIONS } from "@meshwork/protocol";
@@ -30,7 +30,10 @@ export class MemberLeaves {
     this.calls = new LeafCalls(parts, this.#known, this.home);
   }
 
-  /** Answers leaves and other homes from now on. A mesh without an authority has no leaves. */
+  /**
+   * Registers the handlers that answer leaves and other homes. Does nothing if the mesh has no authority, because it
+   * then cannot have leaves.
+   */
   open(handlers: Handlers<Handler>, streams: ByteStreams): void {
     const { admissions, options, directories } = this.#parts;
     if (admissions.of(options.mesh) === undefined) return;

@@ -1,7 +1,7 @@
 /**
  * Watches the connections of a leaf, and counts their bytes.
  *
- * Owner: Leaf, which ends it with `stop`. Bound: one entry for each connected peer.
+ * `Leaf` owns this object and ends it with `stop`. The object holds one entry for each connected peer.
  */
 import { UPLINK_CHECK_MS, type UplinkVerdict, UplinkWatch } from "@meshwork/protocol";
 import type { LeafStats } from "../api/stats-types.js";

@@ -1,7 +1,9 @@
 /**
- * An async iterator over pushed values, with a limit on the queue. A reader that falls behind loses the oldest values. If `lagged` is given, the
- * reader then gets a value that says how many it missed.
- * Owner: the caller that creates it, for `changes()` or a stats subscription. It ends with `end()` or when the reader leaves its loop.
+ * An async iterator over pushed values, with a limit on the queue. A reader that falls behind loses the oldest values.
+ * If `lagged` is given, the reader then receives a value that says how many values it missed.
+ *
+ * Each call of `changes()` and each stats subscription owns one channel. The channel ends when `end()` is called or the
+ * reader leaves its loop.
  */
 export class BoundedChannel<T> implements AsyncIterableIterator<T> {
   readonly #max: number;

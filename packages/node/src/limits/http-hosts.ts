@@ -3,8 +3,8 @@
 const LOOPBACK_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d{1,5})?$/;
 
 /**
- * Whether the host is a loopback name, which no web site can rebind. Any port is accepted, because `ssh -L`, `docker
- * -p` and `kubectl port-forward` choose their own.
+ * Whether the host is a loopback name, which a web site cannot use for DNS rebinding. Any port is accepted, because
+ * `ssh -L`, `docker -p` and `kubectl port-forward` can expose the server on a different port.
  */
 export const isLoopbackHost = (host: string): boolean => LOOPBACK_HOST.test(host);
 

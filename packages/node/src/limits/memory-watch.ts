@@ -1,11 +1,10 @@
 /**
  * Shrinks a node's memory pools while its process is close to the system's memory limit. The pools' own limits are not
- * enough: together they exceed a small machine's memory, and they do not count garbage, the program's own data or
- * QUIC's buffers.
+ * enough, because their sum exceeds a small machine's memory. These limits also ignore garbage, the program's own data
+ * and QUIC's buffers.
  *
- * The watch has no timer. Memory grows while the node does work, so the node calls `check` after doing work.
- *
- * Owner: the node's shares.
+ * The watch has no timer. Memory grows while the node does work, so the node calls `check` after doing work. The node's
+ * `Shares` object owns the watch.
  */
 
 const MIB = 2 ** 20;
@@ -19,8 +18,8 @@ const MAX_CHECK_MS = 500;
 /** The minimum time between two trims, because returning memory to the system takes a few milliseconds. */
 const TRIM_MS = 250;
 /**
- * The safety margin as a share of the memory limit, capped at `MAX_MARGIN_BYTES`. When only the margin is free, the
- * pools have an eighth of their size.
+ * The safety margin as a fraction of the memory limit, capped at `MAX_MARGIN_BYTES`. When the free memory has fallen to
+ * this margin, the pools have shrunk to an eighth of their full size.
  */
 const MARGIN = 1 / 4;
 const MAX_MARGIN_BYTES = 512 * MIB;
@@ -59,8 +58,8 @@ export interface MemoryWatchOptions {
   /** Gives freed memory back to the system. */
   readonly trim: () => void;
   /**
-   * Forces a full garbage collection. V8 would wait until its own heap limit, which leaves no room for the rest of the
-   * process.
+   * Forces a full garbage collection. By itself, V8 would wait until the heap reaches V8's limit, which leaves no room
+   * for memory outside the heap.
    */
   readonly collect: () => void;
   readonly nowMs: () => number;
@@ -92,7 +91,10 @@ export class MemoryWatch {
     onScale(scale);
   }
 
-  /** Frees what can be freed if memory is short. Returns the size of the process afterwards. */
+  /**
+   * If memory is short, collects garbage and returns unused memory to the system. Returns the size of the process
+   * afterwards.
+   */
   #relieved(bytes: number, nowMs: number): number {
     const { limitBytes, usedBytes, trim, collect } = this.#options;
     const marginBytes = marginOf(limitBytes);

@@ -1,6 +1,6 @@
 /**
- * Creates the node's `Shares`, which divides its resources among peers and clients, and connects it to the event loop
- * and to the process's memory use.
+ * Creates the node's `Shares` object, which divides the node's resources among peers and clients. This file supplies
+ * that object with the event loop's scheduling and with the process's memory use.
  */
 import { performance } from "node:perf_hooks";
 import { memoryUsage, nextTick } from "node:process";

@@ -1,9 +1,10 @@
 /**
- * Limits the open connections of a server that strangers can reach. At the limit, a new connection evicts an
- * unauthenticated one: the address with the most such connections loses its oldest. Strangers can therefore lock out
- * only each other, and a burst of honest clients loses no connection while there is room.
+ * Limits the open connections of a server that untrusted clients can reach. At the limit, a new connection evicts an
+ * unauthenticated connection. The server finds the address with the most unauthenticated connections, and closes the
+ * oldest connection from that address. Unauthenticated clients can therefore displace only each other. Below the limit
+ * nothing is evicted, even if many clients connect at once.
  *
- * Owner: the server. A connection is removed when its socket closes.
+ * The server owns this object. A connection is removed when its socket closes.
  */
 import type { Socket } from "node:net";
 
@@ -67,8 +68,8 @@ export class OpenConnections {
 }
 
 /**
- * Returns the key under which limits count an IP address as one client. An IPv4 address is one client, even if it is
- * mapped into IPv6. For an IPv6 address, only the first four groups count, because one host can choose the rest freely.
+ * Returns the key that identifies a client for per-client limits. For IPv4, the key is the whole address, even if it is
+ * mapped into IPv6. For IPv6, the key is the /64 prefix, because one host can choose the last 64 bits freely.
  */
 export function clientOfAddress(address: string | undefined): string {
   if (address === undefined) return "";

@@ -1,12 +1,13 @@
 /**
  * Triggers garbage collections while a table loads its topic, so that the network's receive buffers are freed early.
  *
- * These buffers are queued long enough to reach V8's old generation, so only a full collection frees them. A table
- * stores its values in large buffers (slabs) outside the heap, so V8 would start a full collection only after 64 MiB of
- * buffers. By then, slabs and receive buffers are interleaved in memory, and the allocator cannot return the freed
- * space to the system. For 100,000 values of 200 bytes, that adds 18 MB to the process.
+ * These buffers are queued long enough to reach V8's old generation, so only a full collection frees them. The heap
+ * hardly grows, because a table stores its values in large buffers (slabs) outside the heap. V8 would therefore start a
+ * full collection only after 64 MiB of buffers have been allocated. By then, slabs and receive buffers are interleaved
+ * in memory, and the allocator cannot return the freed space to the system. For 100,000 values of 200 bytes, that adds
+ * 18 MB to the process.
  *
- * Owner: a node. A table reports its bytes here only while it catches up.
+ * Each node owns one instance. A table reports its bytes here only while it catches up.
  */
 import { getHeapStatistics } from "node:v8";
 
@@ -34,7 +35,8 @@ export class ReadGarbage {
       // touched, and takes only address space.
       Buffer.allocUnsafeSlow(PRESSURE_BYTES);
     } catch {
-      // The process has a limit on its address space. V8 then collects at its own pace.
+      // The allocation fails if the process's address space is limited. That is harmless, because V8 still collects the
+      // garbage later.
     }
   };
 }

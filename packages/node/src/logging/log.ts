@@ -19,7 +19,7 @@ export interface LogEntry {
 
 const entries = channel(LOG_CHANNEL);
 
-/** Passes the entries of one node to a program's own logger. Returns a function that ends it. */
+/** Forwards the log entries of one node to a program's own logger. Returns a function that stops the forwarding. */
 export function logTo(logger: Logger, node: string): () => void {
   const pass = (entry: unknown) => {
     const { level, node: source, message } = entry as LogEntry;

@@ -1,10 +1,10 @@
 /**
- * Rate-limits warnings that other nodes can cause, by mistake or on purpose. They must neither flood the operator's log
- * nor crowd out other warnings.
+ * Rate-limits warnings that other nodes can cause, by mistake or on purpose. These warnings must neither flood the
+ * operator's log nor crowd out other warnings.
  *
- * Per kind and hour, the first three warnings are shown, and then the 10th, the 100th and so on, with the count. Text
- * from other nodes cannot inject line breaks into the log. Bounds: the kinds are constants in the code, and the last
- * 1,000 keys are remembered.
+ * In each hour, the first three warnings of a kind are shown. After that, only the 10th, the 100th and so on are shown,
+ * together with the count. Text from other nodes cannot inject line breaks into the log. Memory is bounded, because the
+ * kinds are constants in the code, and `warnOnce` remembers only the last 1,000 keys.
  */
 import { dropOldest, type MeshError } from "@meshwork/protocol";
 import { warn } from "./warn.js";
@@ -32,7 +32,7 @@ export class PeerWarnings {
     warn(error, thrown, `${error.message.replaceAll(/\p{Cc}+/gu, " ")}${more}`);
   }
 
-  /** Reports each `key` once, as long as it is remembered. */
+  /** Warns only once for each `key`. A key can warn again after `MAX_KEYS` newer keys have displaced it. */
   warnOnce(kind: string, key: string, error: MeshError): void {
     const id = `${kind} ${key}`;
     if (this.#keys.has(id)) return;

@@ -8,8 +8,9 @@ const MAX_MISTAKES = 100;
 const reported = new Map<string, Set<string>>();
 
 /**
- * Reports an error to the operator if no caller could receive it. `thrown` is what user code threw; its stack is shown below the message. Use
- * `peerWarnings` for what other nodes can cause.
+ * Emits an error as a process warning. Use this for errors that cannot be thrown to a caller. `thrown` is what user
+ * code threw, and its stack is shown below the message. For errors that other nodes can cause, use `peerWarnings`
+ * instead.
  */
 export function warn(error: MeshError, thrown?: unknown, message = error.message): void {
   process.emitWarning(message, { code: error.code, ...stackOf(thrown) });

@@ -60,7 +60,7 @@ export class GossipDriver {
   readonly #bootNonces = new Map<string, string>();
   /**
    * Connections to neighbours are pinned with `transport.hold`, so that they are not closed as idle. This map has the
-   * functions that unpin them, by gossip topic and peer.
+   * functions that unpin them, keyed by swarm id and peer id.
    */
   readonly #holds = new Map<string, () => void>();
   #stopped = false;

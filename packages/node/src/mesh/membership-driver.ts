@@ -1,8 +1,8 @@
 /**
  * Runs the membership protocol, with one `MeshPeer` for each of the node's meshes. It feeds transport events to the
- * `MeshPeer`s, and forwards their reports to the rest of the node.
+ * `MeshPeer`s, and forwards their reports to the node's other components.
  *
- * Owner: MeshMember. Ends with `leave` and `stop`.
+ * `MeshMember` owns the driver, and ends it by calling `leave` and `stop`.
  */
 import {
   type Directory,
@@ -36,7 +36,10 @@ export interface MembershipDriverOptions {
   readonly transport: Transport;
   readonly addresses: SeedAddresses;
   readonly admissions: MeshAdmissions;
-  /** These three are getters because their objects depend on this driver. They exist by the time the driver starts. */
+  /**
+   * `reports`, `gossip` and `charters` are functions, because their objects depend on this driver and are created after
+   * it. The objects exist by the time the driver starts.
+   */
   readonly reports: () => NodeReports;
   readonly gossip: () => GossipDriver;
   readonly charters: () => CharterKeeper;
@@ -151,8 +154,8 @@ export class MembershipDriver {
   }
 
   /**
-   * Reports a new neighbour. Other implementations of iroh-gossip are marked as foreign, because they answer no probes,
-   * and only QUIC can notice that they are gone.
+   * Reports a new neighbour to the membership protocol. A neighbour that runs another implementation of iroh-gossip is
+   * marked as foreign. Foreign neighbours answer no probes, so only QUIC can notice that they are gone.
    */
   neighborUp({ mesh }: Swarm, peer: string): void {
     const foreign = this.#options.transport.peer(peer)?.alpn === ALPN_GOSSIP;
@@ -177,8 +180,8 @@ export class MembershipDriver {
   }
 
   /**
-   * Updates the load class from the shares of CPU and memory that this node uses. Do not call this if several nodes
-   * share the process.
+   * Updates the load class from the fractions of its CPU and memory budgets that this node uses. Do not call this if
+   * several nodes share the process.
    */
   loadSampled(cpuShare: number, ramShare: number): void {
     const next = nextLoadClass(cpuShare, ramShare, this.#loadClass);
@@ -198,8 +201,9 @@ export class MembershipDriver {
 
   /**
    * Passes a peer's ping to the membership protocols that it concerns. A ping means that the peer considers this node a
-   * neighbour, but does not say in which mesh. It is passed to the meshes in which the peer is a neighbour. If there
-   * are none, it is passed to all shared meshes, because this node may have missed that the peer became its neighbour.
+   * neighbour, but does not say in which mesh. The ping is normally passed to each mesh in which the peer is a
+   * neighbour. If the peer is a neighbour in no mesh, this node may have missed that the peer became one. The ping is
+   * then passed to all meshes that the two nodes share.
    */
   #probed(peer: string): void {
     const { gossip, transport } = this.#options;
@@ -235,9 +239,9 @@ export class MembershipDriver {
   }
 
   /**
-   * Whether a dialled peer that is not in this mesh is a seed of another of this node's meshes, in which case no
-   * warning is needed. A seed's mesh is unknown until the seed answers, so all of this node's meshes keep dialling a
-   * silent seed. Returns false for a former member of this mesh.
+   * Decides whether to suppress the warning that a dialled peer is not in this mesh. Returns true if the peer is in
+   * another of this node's meshes, unless it is a former member of this mesh. Dialling that peer is normal: a seed's
+   * mesh is unknown until the seed answers, so each of this node's meshes dials the seed.
    */
   #isSeedOfAnother({ mesh }: Swarm, peer: string): boolean {
     const { topics, transport } = this.#options;

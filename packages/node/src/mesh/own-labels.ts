@@ -1,4 +1,4 @@
-/** The tags and topics in this node's record. Owner: NodeRuntime. */
+/** Holds the tags and topics that this node publishes in its record. `NodeRuntime` owns this object. */
 import { excessOf, type Labels, MeshError } from "@meshwork/protocol";
 
 export class OwnLabels {

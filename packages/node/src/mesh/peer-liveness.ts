@@ -20,8 +20,8 @@ import { type DirectoryChange, MeshError } from "@meshwork/protocol";
 import { CloseCode, type Transport } from "@meshwork/transport";
 
 /**
- * A peer counts as silent after this time without a sign of life. It may still be alive, and the mesh needs a few more
- * seconds to decide.
+ * A peer counts as silent if no packet has arrived from it for this long. A silent peer may still be alive. The mesh
+ * declares a member dead only after four seconds.
  */
 export const SILENT_MS = 1_500;
 /**
@@ -66,7 +66,7 @@ export class PeerLiveness {
    * from the moment at which it began to wait, or at which this process resumed after a stall.
    */
   isSilent(id: string, sinceMs: number = Number.NEGATIVE_INFINITY): boolean {
-    // A node can call itself, without a connection.
+    // This node is never silent to itself. It can call its own handlers, which needs no connection.
     if (id === this.#transport.id) return false;
     return performance.now() - Math.max(sinceMs, this.#heardMs(id)) >= SILENT_MS;
   }

@@ -1,9 +1,10 @@
 /**
- * Carries the lanes of a node's `MeshPeer`s. A lane is one exchange of the membership protocol, and has its own stream.
- * Syncs use tag 0x03, and questions and notices use tag 0x02.
+ * Provides the network streams for a node's `MeshPeer`s. Each exchange of the membership protocol is called a lane, and
+ * has its own stream. Directory syncs use the stream tag 0x03, and the failure detector's questions and notices use
+ * 0x02.
  *
- * Owner: MembershipDriver. The `MeshPeer`s limit the number of lanes. A lane is removed when both directions have
- * ended, on `end`, or with its connection.
+ * `MembershipDriver` owns this object, and the `MeshPeer`s limit the number of lanes. A lane is removed when both
+ * directions have ended, when `end` is called, or when its connection closes.
  */
 import {
   decodeProbeFrame,

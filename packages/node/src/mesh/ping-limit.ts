@@ -1,7 +1,7 @@
 /**
  * Pings connected peers, and suppresses duplicate pings. The node's meshes share connections, so a peer that was just
- * pinged for one mesh is not pinged again for another. Owner: MembershipDriver. An entry is removed with the peer's
- * last connection.
+ * pinged for one mesh is not pinged again for another. `MembershipDriver` owns this object. A peer's entry is removed
+ * when its last connection closes.
  */
 import type { Transport } from "@meshwork/transport";
 

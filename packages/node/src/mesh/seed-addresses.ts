@@ -1,10 +1,11 @@
 /**
- * The host names under which seeds were configured. They are looked up again before each dial, so a seed may change its address.
+ * Remembers the host names under which seeds were configured. The names are looked up again before each dial, so a seed
+ * may change its address.
  *
- * A name can lead to several nodes, as a headless service of Kubernetes does. The node then checks which address belongs to the seed,
- * and dials only that one (answers-at.ts of `transport` explains why).
+ * A name can resolve to several nodes, for example with a headless service of Kubernetes. The node then checks which
+ * address belongs to the seed, and dials only that address (answers-at.ts of `transport` explains why).
  *
- * Owner: the node. There are at most MAX_SEEDS entries, and they stay until the node closes.
+ * The node owns this object. There are at most `MAX_SEEDS` entries, and they stay until the node closes.
  */
 
 import { textOf } from "@meshwork/events/values";
@@ -24,9 +25,9 @@ export class SeedAddresses {
   readonly #transport: Transport;
   readonly #answersAt: (id: string, address: string) => Promise<boolean>;
   readonly #lookUp: LookUp;
-  /** `name:port` by seed id. */
+  /** Maps each seed's id to its host names, each as `name:port`. */
   readonly #names = new Map<string, Set<string>>();
-  /** URL of the relay by seed id. */
+  /** Maps each seed's id to the URL of its relay. */
   readonly #relays = new Map<string, string>();
   /**
    * The configured `ip:port` addresses of each seed, by its id. They are stored here because the transport forgets the
@@ -64,7 +65,7 @@ export class SeedAddresses {
     this.#names.set(id, names.add(address));
   }
 
-  /** Checks no further addresses. A check in progress ends within 3 s. */
+  /** Stops checking addresses. A check that is already running ends within 3 s. */
   stop(): void {
     this.#stopped = true;
   }

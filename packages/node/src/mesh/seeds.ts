@@ -1,7 +1,10 @@
 /**
  * Dials the seeds at boot, with up to ten attempts each. A dial succeeds if the seed's hello lists one of this node's
- * meshes. After the last attempt, only the membership protocol still dials the seed now and then, to heal a split mesh.
- * Owner: the node. Dialling a seed ends with success, with the last attempt or with `stop`.
+ * meshes. After the last attempt, the seed is handed to the membership protocol, which dials it occasionally to heal a
+ * split mesh.
+ *
+ * The node owns the dialer. The dialer stops dialling a seed after a success, after the last attempt, or when `stop` is
+ * called.
  */
 import { formatSeed, MeshError, type Seed } from "@meshwork/protocol";
 import type { PeerInfo } from "@meshwork/transport";
@@ -16,7 +19,10 @@ export const SEED_MAX_ATTEMPTS = 10;
 const MAX_DELAY_MS = 30_000;
 const MAX_DIALLING = 64;
 
-/** Delays of 1, 2, 4, 8, 16 and then 30 s. The jitter of ±20 % prevents all nodes of a restarted mesh from dialling at the same moment. */
+/**
+ * Returns the delay before the next attempt: 1, 2, 4, 8, 16 and then 30 s. The jitter of ±20 % prevents all nodes of a
+ * restarted mesh from dialling at the same moment.
+ */
 export function seedDelayMs(attempt: number, random: number): number {
   return Math.min(1_000 * 2 ** (attempt - 1), MAX_DELAY_MS) * (0.8 + 0.4 * random);
 }
@@ -50,7 +56,7 @@ export class SeedDialer {
     return this.#dialling.size;
   }
 
-  /** Dials the seeds. If a seed is already being dialled, its new address is only added. */
+  /** Dials the seeds. If a seed is already being dialled, its new address is recorded, but no second dial starts. */
   start(seeds: readonly Seed[]): void {
     const others = seeds.filter(({ id }) => id !== this.#options.self);
     for (const seed of others) this.#options.addresses.add(seed);
@@ -107,8 +113,8 @@ export class SeedDialer {
     const { reports, membership, gossip } = this.#options;
     reports.seedFound(peer);
     for (const topic of shared) {
-      // Remember the seed for later reconnects only if it is a member of the mesh. An observer serves only for this
-      // join.
+      // Remember the seed for later reconnects only if it is a member of the mesh. If the seed only observes the mesh,
+      // it is used just for this join.
       if (peer.hello === undefined || peer.hello.mesh === topic.mesh) membership.remember(topic, seed);
       gossip.handle(topic, { kind: "join", peers: [peer.id] });
     }

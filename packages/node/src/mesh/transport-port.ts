@@ -1,6 +1,6 @@
 /**
  * Implements a `MeshPeer`'s network interface on top of the transport. Each of the node's meshes has one
- * `TransportPort`. Owner: MembershipDriver; ends with `stop`.
+ * `TransportPort`. `MembershipDriver` owns the ports and ends them with `stop`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { GossipInput, LaneFrame, MeshPeer, PeerPort, PeerTimer } from "@meshwork/protocol";
@@ -22,10 +22,11 @@ export interface TransportPortOptions {
   readonly addresses: SeedAddresses;
   readonly gossip: (topic: Swarm, input: GossipInput) => void;
   /**
-   * The `TransportPort` of the node's first mesh. Further meshes align their periodic checks with it, to save wake-ups.
+   * The `TransportPort` of the node's first mesh. The other meshes run their periodic checks at the same moments as
+   * that port, so that the process wakes up less often.
    */
   readonly first: TransportPort | undefined;
-  /** Called when a peer that is known to be gone could not be reached. */
+  /** Called when a dial to a peer has failed. */
   readonly onUnreachable: (peerId: string) => void;
 }
 
@@ -160,8 +161,9 @@ const TOGETHER_MS = 5;
 
 /**
  * The single timer of one mesh's membership protocol. Each mesh checks its neighbours once a second, and every wake-up
- * costs CPU time. A node's further meshes therefore delay each check by up to 100 ms, until their checks coincide with
- * those of the first mesh. Owner: TransportPort; ends with `stop`.
+ * costs CPU time. If a node is in several meshes, their checks should therefore share one wake-up. Each additional mesh
+ * delays its checks by up to 100 ms each, until they coincide with the first mesh's checks. `TransportPort` owns the
+ * timer and ends it with `stop`.
  */
 export class WakeTimer {
   readonly #wake: () => void;
@@ -187,7 +189,8 @@ export class WakeTimer {
   }
 
   /**
-   * Arms the timer for `atMs`. If it is already armed for an earlier time, it stays, and is armed again after it fires.
+   * Arms the timer for `atMs`. If the timer is already armed for an earlier time, nothing changes, because the protocol
+   * sets the timer again after each wake-up.
    */
   set(atMs: number): void {
     if (this.#isStopped || atMs >= this.#armedForMs || atMs === this.#askedForMs) return;

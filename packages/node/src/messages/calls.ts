@@ -1,6 +1,7 @@
 /**
- * Calls nodes whose ids are known: checks the arguments, opens the client's span, passes the trace context on and turns outcomes into typed errors.
- * The client's and the server's span belong to one trace, also across processes and meshes.
+ * Calls nodes whose ids are known. This class checks the arguments, opens the client's span, sends the trace context,
+ * and turns failed outcomes into typed errors. The client's and the server's span belong to one trace, even across
+ * processes and meshes.
  */
 
 import { readersOf } from "@meshwork/events/values";
@@ -22,7 +23,7 @@ export interface Callee {
   readonly name: string;
 }
 
-/** A call whose arguments are checked. */
+/** A call whose arguments have already been validated. */
 export interface Call extends CallLimits {
   readonly operation: string;
   readonly body: Uint8Array;

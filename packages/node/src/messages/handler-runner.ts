@@ -1,6 +1,6 @@
 /**
- * Runs the handler of a request or one-way message inside a span that continues the caller's trace, and turns whatever the handler does
- * into an outcome.
+ * Runs the handler of a request or one-way message inside a span that continues the caller's trace. The handler's
+ * return value or error is converted into the outcome of the reply.
  */
 
 import { codeOf, describe, readersOf, textOf } from "@meshwork/events/values";
@@ -116,7 +116,8 @@ export class HandlerRunner {
   }
 
   /**
-   * Returns the outcome of a synchronous handler directly, because promises take much of the time of a short request.
+   * Calls the handler. The outcome of a synchronous handler is returned without a promise, because promises would
+   * noticeably slow down a short request.
    */
   #handle(call: HandlerCall, from: IncomingRequest["from"]): ReplyOutcome | Promise<ReplyOutcome> {
     const { peerId, message, run, deadlineAtMs } = call;
@@ -203,8 +204,8 @@ class IncomingCall implements IncomingRequest {
 }
 
 /**
- * Describes a caller from a linked mesh. The result has no `type`, because handlers use that field for access checks,
- * and the linked mesh's authority can give its nodes any type.
+ * Describes a caller from a linked mesh. The result has no `type`, because handlers use that field for access checks. A
+ * guest's type cannot be trusted for that, because the linked mesh's authority can give its nodes any type.
  */
 function guestCaller(id: string, guest: LinkedPeer, hello: Hello | undefined): IncomingRequest["from"] {
   const { mesh } = guest;

@@ -1,4 +1,4 @@
-/** The handlers of a node by operation: one set for requests and messages, and one for streams. */
+/** Maps operation names to handlers. A node has one instance for requests and messages, and another for streams. */
 import { isReservedOperation, MeshError } from "@meshwork/protocol";
 import { checkFunction, checkOperation } from "../values/arguments.js";
 
@@ -34,7 +34,8 @@ export class Handlers<H> {
       throw new MeshError("MESH_E_OVERLOADED", `the node already has ${MAX_HANDLERS} ${this.#name}`);
     this.#handlers.set(operation, handler);
     return () => {
-      // Another handler may have been registered for the operation since.
+      // Remove the entry only if it is still this handler. Another handler may have been registered for the operation
+      // in the meantime.
       if (this.#handlers.get(operation) === handler) this.#handlers.delete(operation);
     };
   }

@@ -1,6 +1,7 @@
 /**
- * Sends one-way messages. All messages to a peer share one long-lived stream, so they arrive in order.
- * Owner: the node. A stream is forgotten when its peer is lost, or when a message finds it ended.
+ * Sends one-way messages. All messages to a peer share one long-lived stream, so they arrive in order. The node owns
+ * this object. A stream is removed when its peer is lost, and an ended stream is replaced when the next message is
+ * sent.
  */
 import { isThenable } from "@meshwork/protocol";
 import { type FramedWriter, StreamTag, type Transport } from "@meshwork/transport";

@@ -1,8 +1,9 @@
 /**
- * Runs the handlers of incoming one-way messages. Nobody waits for them, so they have no deadline: their signal aborts when the node closes.
+ * Runs the handlers of incoming one-way messages. The sender does not wait for a reply, so these handlers have no
+ * deadline. A handler's signal aborts when the node closes.
  *
- * Owner: the node. If a peer has too many handlers running, its next message waits. QUIC's flow control then slows the peer down, and
- * nothing is lost.
+ * The node owns this server. If a peer has too many handlers running, its next message waits. QUIC's flow control then
+ * slows the peer down, and nothing is lost.
  */
 import { decodeOneWay } from "@meshwork/protocol";
 import type { InboundStream } from "@meshwork/transport";
@@ -54,7 +55,8 @@ export class MessageServer {
         this.#runner.run({ peerId, message, run, deadlineAtMs, expectsReply: false, ...queued });
       }
     } catch {
-      // The stream is lost or malformed. The transport counts the violation.
+      // Stop reading, because the stream was lost or carried a malformed frame. The transport counts protocol
+      // violations, so nothing is reported here.
     }
     slot.release();
     recv.stop(0);

@@ -1,11 +1,12 @@
 /**
  * Sends requests and matches the replies to their callers by request id.
- * - Small requests to a peer share one long-lived stream. A round trip then takes 0.2 ms, and 0.3 to 0.4 ms with a new stream for each request.
- * - A request with a larger body gets its own stream, so that it does not delay the others.
- * - A caller that gives up sends a cancel frame to the peer, and its slot is free at once.
+ * - Small requests to a peer share one long-lived stream. A round trip then takes 0.2 ms, compared with 0.3 to 0.4 ms
+ *   on a new stream.
+ * - A request with a large body gets its own stream, so that it does not delay the small requests.
+ * - If a caller gives up, a cancel frame is sent to the peer, and the request no longer counts as pending.
  *
- * Owner: the node. A pending request ends with its reply, its deadline, a cancellation or
- * the loss of its stream. A stream ends with the connection to its peer.
+ * The node owns this client. A request stays pending until its reply arrives, its deadline passes, it is cancelled, or
+ * its stream is lost. A stream ends when the connection to its peer closes.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { textOf } from "@meshwork/events/values";
@@ -78,7 +79,7 @@ class RequestStream {
     try {
       await this.channel.recv.each((frame) => {
         const reply = decodeReply(frame);
-        // There is no pending entry if the caller has given up.
+        // If the caller has already given up, there is no pending entry, and the reply is dropped.
         this.pending.take(reply.requestId)?.resolve(reply);
         return undefined;
       });
@@ -89,7 +90,7 @@ class RequestStream {
     this.end(why);
   }
 
-  /** Finishes the stream after its pending requests. Called when its connection is being replaced. */
+  /** Closes the stream once its pending requests have ended. Called when the stream's connection is being replaced. */
   retire(): void {
     this.#isRetired = true;
     this.settled();
@@ -249,10 +250,10 @@ interface Peer {
 }
 
 /**
- * Queues large requests while many bytes are already in flight to the same peer. The peer would otherwise refuse
+ * Queues large requests, so that at most `MAX_UPLOAD_BYTES` are in flight to one peer. The peer would otherwise refuse
  * requests that exceed its memory limit (running-handlers.ts).
  *
- * Owner: RequestClient. An entry is removed when its request ends, whether or not it was sent.
+ * `RequestClient` owns this queue. An entry is removed when its request ends, whether or not the request was sent.
  */
 class Uploads {
   readonly #peers = new Map<string, Peer>();

@@ -1,9 +1,10 @@
 /**
- * Answers incoming requests. They run in parallel and are answered in the order in which their handlers finish.
- * A request's signal aborts if the caller cancels, the deadline passes, the stream is lost or the node closes. Nobody waits for an answer
- * after that, so none is sent.
+ * Answers incoming requests. They run in parallel and are answered in the order in which their handlers finish. A
+ * request's signal aborts if the caller cancels, the deadline passes, the stream is lost or the node closes. No reply
+ * is sent for an aborted request.
  *
- * Owner: the node. A request above a limit of `RunningHandlers` is answered with `overloaded` at once.
+ * The node owns this server. If a request exceeds a limit of `RunningHandlers`, it is answered with `overloaded` at
+ * once.
  */
 
 import { decodeRequestOrCancel, encodeReply, MeshError, type RequestFrame } from "@meshwork/protocol";
@@ -24,7 +25,7 @@ const STARTED_AT_ONCE = 256;
 interface Served {
   readonly peer: InboundStream;
   readonly send: FramedWriter;
-  /** The handlers that run, by the number of their request. */
+  /** The running handlers, keyed by request id. */
   readonly runs: ShortLived<HandlerRun>;
   /** True once the peer has finished sending requests on this stream. */
   ended: boolean;
@@ -84,7 +85,8 @@ export class RequestServer {
       served.ended = true;
       finishIfDone(served);
     } catch {
-      // The stream is lost or malformed, so its callers are gone. The transport closes it and counts the violation.
+      // The stream was lost or carried a malformed frame. Abort its running handlers, because their replies can no
+      // longer be delivered. The transport counts protocol violations.
       recv.stop(0);
       const lost = new MeshError("MESH_E_UNREACHABLE", "the stream was lost");
       for (const run of served.runs.all()) run.abort(lost);

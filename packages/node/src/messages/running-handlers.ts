@@ -2,13 +2,14 @@
  * Tracks running handlers, with their limits and signals. Requests and one-way messages each have their own instance,
  * so that a burst of messages does not block requests.
  *
- * A running handler occupies one of its peer's slots. The slot is freed when the handler settles, or a minute after its
- * caller stopped waiting. Handlers that never settle therefore cannot shut out their peer for good.
+ * Each peer has a limited number of slots, and each handler that runs for the peer occupies one. The slot is freed when
+ * the handler settles, or a minute after its caller stopped waiting. Handlers that never settle therefore cannot block
+ * the peer permanently.
  *
  * A long body counts towards the peer's memory share while its handler has a slot. The bodies of a thousand handlers
  * would otherwise fill the memory.
  *
- * Owner: the node, which ends all runs with `drain`.
+ * The node owns both instances, and ends all runs with `drain`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isThenable, MeshError, POOLS, type Share } from "@meshwork/protocol";

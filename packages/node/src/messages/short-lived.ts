@@ -1,10 +1,11 @@
 /**
- * A map from ascending numbers to entries that live for milliseconds. Each entry takes a slot of an array, which later
- * keys reuse. If an older entry still occupies the slot, the new entry goes into a `Map`.
+ * A map for entries that live only for milliseconds and have ascending numbers as keys. Each entry occupies a slot of
+ * an array, and later entries reuse that slot. If an older entry still occupies the slot, the new entry is stored in a
+ * `Map` instead.
  *
- * A `Map` alone makes requests take 40 % more CPU time. V8 keeps replacing a `Map`'s hash table as entries come and go.
- * Once a table has reached the old generation, it keeps its successors and their entries alive until the next major
- * collection. A plain object is also slow when properties come and go.
+ * With only a `Map`, requests take 40 % more CPU time. V8 keeps replacing a `Map`'s hash table as entries come and go,
+ * and each discarded table points to its successor. If a discarded table is in the old generation, all later tables and
+ * their entries stay alive until the next major collection. A plain object is also slow when properties come and go.
  */
 const PLACES = 256;
 

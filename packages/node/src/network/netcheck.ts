@@ -1,8 +1,11 @@
 /**
- * Finds out what this machine's network allows, for `mesh netcheck`: whether UDP gets out, at which public address others see the machine,
- * whether its router uses one public port for all destinations, and how fast each relay answers.
+ * Implements the checks of `mesh netcheck`. It finds out:
+ * - whether UDP packets can leave this network;
+ * - at which public address other nodes see this machine;
+ * - whether the router uses one public port for all destinations;
+ * - how fast each relay answers.
  *
- * It connects as a guest with a key of its own. It therefore needs no pass, and a running node is not disturbed.
+ * The check connects as a guest with a temporary key. It therefore needs no pass, and does not disturb a running node.
  */
 import { randomBytes } from "node:crypto";
 import { textOf } from "@meshwork/events/values";

@@ -3,11 +3,11 @@
  * peers to which it has a direct path.
  *
  * 1. An address is accepted once a seed or two other peers have reported it. A single lying peer could otherwise make
- * the node publish a foreign address.
+ * the node publish somebody else's address.
  * 2. When the node's own addresses change, it forgets all reports and asks again.
  *
- * Owner: NodeNetwork. Bounds: `MAX_PEERS` reports and `MAX_OBSERVED` addresses; each peer is asked at most every
- * `ASK_AGAIN_MS`.
+ * `NodeNetwork` owns this object, which holds at most `MAX_PEERS` reports and `MAX_OBSERVED` addresses. Each peer is
+ * asked at most once every `ASK_AGAIN_MS`.
  */
 import { isSocketAddress } from "@meshwork/protocol";
 
@@ -21,9 +21,12 @@ export interface ObservedAddressesOptions {
    * if the peer cannot be asked yet.
    */
   readonly ask: (peerId: string) => Promise<string>;
-  /** Peers with a direct connection, and whether this node joined through them. */
+  /**
+   * Returns the peers to which this node has a direct connection. `isSeed` says whether the peer is one of this node's
+   * seeds.
+   */
   readonly peers: () => readonly { readonly id: string; readonly isSeed: boolean }[];
-  /** The addresses that the node knows by itself. */
+  /** Returns the addresses that the node knows without asking a peer. */
   readonly own: () => readonly string[];
   readonly onChanged: () => void;
 }
@@ -55,7 +58,7 @@ export class ObservedAddresses {
     return this.#confirmed;
   }
 
-  /** Asks peers that have not reported lately. */
+  /** Asks peers for this node's address, unless they have reported it within `ASK_AGAIN_MS`. */
   look(): void {
     const connected = this.#options.peers();
     const ids = new Set(connected.map(({ id }) => id));

@@ -1,10 +1,10 @@
 /**
- * Protects an open mesh behind a home router from the internet.
+ * Keeps strangers on the internet out of an open mesh that runs behind a home router.
  *
  * The npm package `@number0/iroh` asks the router by UPnP to forward a public port to the node, and has no option to
- * turn that off. (The native library does not ask.) A stranger who finds this port could join an open mesh. A node
- * whose IPv4 addresses are all private therefore accepts strangers from private addresses only, unless its settings say
- * that it is meant to be public.
+ * turn that off. The native library does not use UPnP. A stranger who finds the forwarded port could join an open mesh.
+ * If all IPv4 addresses of a node are private, the node therefore refuses strangers that connect from a public address.
+ * The option `advertise` or MESH_ALLOW_OPEN turns this protection off.
  */
 import { BlockList, isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";

@@ -1,6 +1,6 @@
 /**
- * Starts this node's relay if its settings ask for one. Decides whom the relay serves, its public URL, and how the node
- * itself reaches it.
+ * Starts this node's relay if the option `relay` is set. This file decides which clients the relay serves, which URL is
+ * published, and which local URL the node itself uses.
  */
 import { isHostName, MeshError, relayUrl } from "@meshwork/protocol";
 import { splitAddress } from "../addresses/host-lookup.js";
@@ -13,10 +13,11 @@ import type { RelayStanding } from "../relay/relay-clients.js";
 export type OwnRelay = NonNullable<Awaited<ReturnType<typeof startOwnRelay>>>;
 
 /**
- * Resolves with undefined without the option `relay`. Rejects with MESH_E_PORT_TAKEN or MESH_E_BIND.
+ * Starts the relay. Resolves with undefined if the option `relay` is not set. Rejects with MESH_E_PORT_TAKEN or
+ * MESH_E_BIND.
  *
- * `isKnown` tells whether an id is a live member, a connected observer, or a guest that has connected to this node
- * before. The first of `addresses` is the address in this node's seed.
+ * `isKnown` returns whether an id belongs to a live member, a connected observer, or a guest that has connected to this
+ * node before. The first of `addresses` is the address in this node's seed.
  */
 export async function startOwnRelay(
   { mesh, network }: ResolvedOptions,

@@ -2,7 +2,7 @@
  * Notices when the connection to a neighbour switches between a direct path and a relay. iroh has no event for this, so
  * the paths are polled on each call of `look`. Polling one path takes 12 µs, so only gossip neighbours are polled.
  *
- * Owner: NodeNetwork. An entry is removed when its peer is no longer a neighbour.
+ * `NodeNetwork` owns this object. An entry is removed when its peer is no longer a neighbour.
  */
 import type { Transport } from "@meshwork/transport";
 import type { NetworkPath } from "../api/types.js";

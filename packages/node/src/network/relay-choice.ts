@@ -1,8 +1,9 @@
 /**
- * Chooses a node's relays from its settings, or else from its seeds and the members' records. iroh measures these
- * relays and picks a home relay, through which other nodes reach this node. The node publishes the home relay's URL.
+ * Chooses up to `MAX_RELAYS` relays for a node. They come from the node's settings, or else from its seeds and the
+ * members' records. iroh measures the latency to these relays and picks a home relay, through which other nodes reach
+ * this node. The node publishes the home relay's URL.
  *
- * Owner: NodeNetwork, which calls `look` regularly. Bound: `MAX_RELAYS`.
+ * `NodeNetwork` owns this object and calls `look` regularly.
  */
 
 import { textOf } from "@meshwork/events/values";
@@ -103,8 +104,8 @@ export class RelayChoice {
   }
 
   /**
-   * Returns the relays to use. A relay that is in use is kept as long as it answers and a seed or member names it, so
-   * that the choice stays stable while members come and go.
+   * Returns the relays to use. The node keeps a current relay as long as the relay answers and appears in a seed or a
+   * member's record. The choice therefore stays stable while members come and go.
    */
   #choose(): string[] {
     const { configured, own, ofSeeds, ofMembers } = this.#options;

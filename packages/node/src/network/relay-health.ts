@@ -5,7 +5,7 @@
  * If no relay answers, the fault is probably in this node's own network. `isSilent` is then false for all relays, so
  * that the node does not drop them all.
  *
- * Owner: RelayChoice. Bounds: one round of pings at a time, to at most `MAX_ASKED` relays.
+ * `RelayChoice` owns this object. Only one round of pings runs at a time, and it covers at most `MAX_ASKED` relays.
  */
 const MAX_ASKED = 16;
 

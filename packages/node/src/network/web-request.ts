@@ -1,6 +1,6 @@
 /**
- * HTTP requests to relays and pkarr servers. Their certificates may come from a private CA, which `fetch` cannot be
- * told to trust.
+ * Sends HTTP requests to relays and pkarr servers. This file does not use `fetch`, because these servers may have
+ * certificates from a private CA, and `fetch` has no option to trust one.
  *
  * Each request opens and closes its own connection.
  */
@@ -18,7 +18,7 @@ export interface WebRequest {
 
 export interface WebAnswer {
   readonly status: number;
-  /** Whether the status is one of success. */
+  /** Whether the HTTP status indicates success. */
   readonly ok: boolean;
   readonly body: Buffer;
   /** IP address that answered. */
@@ -75,7 +75,7 @@ async function read(response: IncomingMessage, maxBytes: number): Promise<Buffer
   let length = 0;
   for await (const chunk of response) {
     length += chunk.length;
-    // Leaving the loop ends the connection.
+    // Throwing exits the `for await` loop, which destroys the response and closes its connection.
     if (length > maxBytes) throw new Error(`the answer has more than ${maxBytes} bytes`);
     chunks.push(chunk);
   }

@@ -36,7 +36,10 @@ export interface FunctionShare {
 export interface ProfileSummary {
   readonly durationMs: number;
   readonly samples: number;
-  /** Time in all functions except the profiler's: the program's, its libraries', Node.js's, and native functions that they call. */
+  /**
+   * The time in functions of the program, its libraries and Node.js, including the native functions that they call. The
+   * profiler's own functions are not counted.
+   */
   readonly jsMs: number;
   readonly gcMs: number;
   /** The time spent starting and stopping this profile, and reading the counters. */
@@ -79,8 +82,8 @@ export function profileFault(value: unknown): string | undefined {
 }
 
 /**
- * Stacks in the format of flame-graph tools: one line `outer;inner <µs>` for
- * each, most time first. Idle time and the profiler's own work are left out.
+ * Returns the stacks in the format of flame-graph tools. Each stack is one line, `outer;inner <µs>`, and the stack with
+ * the most time comes first. Idle time and the profiler's own work are left out.
  */
 export function foldStacks(profile: CpuProfile): string {
   const sites = walk(profile);
@@ -136,10 +139,10 @@ export function summarise(profile: CpuProfile, maxFunctions = 20): ProfileSummar
 }
 
 /**
- * Returns the share of a process's CPU time that a profile does not show: native code and system calls of the main
- * thread, and all other threads. The total CPU time is taken from `quiet`, a period before the profile, because
- * sampling itself uses more CPU than an idle node does. This assumes that the load was the same in both periods.
- * Returns null if the process used no CPU.
+ * Returns the fraction of a process's CPU time that a profile does not show. That time is spent in the main thread's
+ * native code and system calls, and in all other threads. The total CPU time is taken from `quiet`, a period before the
+ * profile, because sampling itself uses more CPU than an idle node does. This assumes that the load was the same in
+ * both periods. Returns null if the process used no CPU.
  */
 export function unseenCpuShare(
   quiet: { readonly cpuMs: number; readonly durationMs: number },
@@ -148,8 +151,8 @@ export function unseenCpuShare(
   if (quiet.cpuMs <= 0 || quiet.durationMs <= 0 || durationMs <= 0) return null;
   const cpuCores = quiet.cpuMs / quiet.durationMs;
   const seenCores = (jsMs + gcMs) / durationMs;
-  // Clamp the result to the range from 0 to 1. Samples measure wall time, so a main thread that had to wait for a core
-  // can seem to have used more CPU than the whole process.
+  // Clamp the result to the range from 0 to 1. Samples measure wall time, which includes the time that the main thread
+  // waited for a core. `seenCores` can therefore exceed the CPU use of the whole process.
   return Math.min(1, Math.max(0, 1 - seenCores / cpuCores));
 }
 
@@ -227,7 +230,7 @@ function stackOf(site: Site): string {
 }
 
 function labelOf(frame: CallFrame): string {
-  // In the folded format, a semicolon separates frames and a line break separates stacks.
+  // Replace semicolons and line breaks, because the folded format uses them to separate frames and stacks.
   return `${nameOf(frame)} ${locationOf(frame)}`.trimEnd().replace(/[;\r\n]/g, ":");
 }
 
@@ -237,14 +240,20 @@ function labelOf(frame: CallFrame): string {
  */
 const NATIVE_CLASSES = ["Native", "SigningKey", "VerifyingKey"];
 
-/** A function with neither a name nor a script is native, for example one of the network binding. */
+/**
+ * Returns the name under which a function is shown. A function with neither a name nor a script is native code, such as
+ * the QUIC library.
+ */
 function nameOf({ functionName, url }: CallFrame): string {
   if (url === "" && NATIVE_CLASSES.includes(functionName)) return "(native)";
   if (functionName !== "") return functionName;
   return url === "" ? "(native)" : "(anonymous)";
 }
 
-/** The path from the last `node_modules/` on, or else its last two parts, so that a profile reveals no home directory. */
+/**
+ * Returns `file:line` with a shortened path, so that a profile reveals no home directory. The path starts at the last
+ * `node_modules/` if there is one, and otherwise has only its last two segments.
+ */
 function locationOf({ url, lineNumber }: CallFrame): string {
   if (url === "") return "";
   const inModules = url.lastIndexOf("node_modules/");

@@ -1,4 +1,7 @@
-/** `mesh.profile`: takes a CPU profile of another node's process. "Profiles" in docs/security.md says which nodes may ask, and why. */
+/**
+ * Implements the operation `mesh.profile`, which takes a CPU profile of another node's process. The section "Profiles"
+ * in docs/security.md explains which nodes may request a profile.
+ */
 import { MeshError } from "@meshwork/protocol";
 import type { Transport } from "@meshwork/transport";
 import { isLoopback } from "../addresses/advertised-addresses.js";
@@ -25,8 +28,8 @@ export interface ProfileOptions {
 }
 
 /**
- * `topic` is the gossip topic of the node's own mesh. `profiling` defaults to `mesh` for a node that listens only on
- * loopback, and to `off` otherwise.
+ * `topic` is the id of the gossip swarm of the node's own mesh. `profiling` defaults to `mesh` for a node that listens
+ * only on loopback, and to `off` otherwise.
  */
 export function profileHandler(
   node: MeshNode,

@@ -53,7 +53,7 @@ test("the profiled node rejects a profile that has too many call sites or is too
   const many = { ...profile, nodes: new Array(20_001).fill(first) };
   const refusal = { code: "MESH_E_BODY_TOO_LARGE", message: expect.stringContaining("take a shorter one") };
   await expect(encodeProfile({ ...result, profile: many })).rejects.toMatchObject(refusal);
-  // Random names, which cannot be compressed.
+  // Use random function names, so that gzip cannot shrink the profile enough to fit into a reply.
   const random = new Random(1);
   const noise = Array.from({ length: 20_000 }, (_, id) => ({
     ...first,

@@ -27,7 +27,7 @@ export function decodeProfileRequest(body: Uint8Array): number {
   return checkDuration(body.byteLength > MAX_REQUEST_BYTES ? undefined : durationIn(body));
 }
 
-/** Throws MESH_E_REFUSED. */
+/** Throws MESH_E_REFUSED unless the duration is a whole number within `PROFILE_DURATION_MS`. */
 export function checkDuration(durationMs: unknown): number {
   const { min, max } = PROFILE_DURATION_MS;
   if (typeof durationMs !== "number" || !Number.isInteger(durationMs) || durationMs < min || durationMs > max)
@@ -60,7 +60,7 @@ export async function encodeProfile(result: NodeProfile): Promise<Uint8Array> {
   return body;
 }
 
-/** Throws MESH_E_PROTOCOL. */
+/** Throws MESH_E_PROTOCOL if the reply is not a valid profile. */
 export async function decodeProfile(body: Uint8Array): Promise<NodeProfile> {
   try {
     const text = (await unpack(body, { maxOutputLength: MAX_UNPACKED_BYTES })).toString();

@@ -66,10 +66,11 @@ async function untilNextMs(): Promise<number> {
 }
 
 test("profiles are taken one at a time with a pause, and show the busiest function and the traffic in the meantime", async () => {
-  // Wait until the pause after the last profile is over, because another test file may have just profiled this process.
-  // If there is no pause, the first call's own aborted profile starts one, and the second call returns its length.
+  // The profiler requires a pause between two profiles, and another test file may have just profiled this process. Find
+  // out how long to wait. If no pause is running, the first call starts a pause by taking an aborted profile. The
+  // second call then returns the length of that pause.
   const waitMs = (await untilNextMs()) || (await untilNextMs());
-  // A timer can fire a little early.
+  // Sleep in a loop, because a timer can fire a little early.
   for (const atMs = performance.now() + waitMs; performance.now() < atMs; ) await sleep(atMs - performance.now());
   const burning = setInterval(() => burnInHere(30), 15);
   const controller = new AbortController();

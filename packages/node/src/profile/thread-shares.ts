@@ -38,7 +38,10 @@ export function readThreads(directory = "/proc/self/task"): ReadonlyMap<number, 
   }
 }
 
-/** What each thread used between two readings, most CPU first. A thread that ended in between is missing, because Linux drops its figures. */
+/**
+ * Returns each thread's CPU time and wake-ups between two readings, sorted by descending CPU time. A thread that ended
+ * in between is missing, because Linux drops its figures.
+ */
 export function threadShares(
   before: ReadonlyMap<number, ThreadReading>,
   after: ReadonlyMap<number, ThreadReading>,
@@ -73,8 +76,9 @@ function readCpuMs(directory: string): number {
   try {
     return Number(readFileSync(`${directory}/schedstat`, "utf8").split(" ")[0]) / 1e6;
   } catch {
-    // The thread's name comes first and may contain spaces and brackets, so the fields are
-    // counted after its closing bracket. 11 and 12 are user and system time.
+    // Fall back to `stat` if the kernel has no `schedstat`. The thread's name in `stat` may contain spaces and
+    // brackets, so the fields are counted from the name's closing bracket. Fields 11 and 12 are the user and system
+    // time.
     const stat = readFileSync(`${directory}/stat`, "utf8");
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     return (Number(fields[11]) + Number(fields[12])) * TICK_MS;

@@ -1,6 +1,6 @@
 /**
- * Tests that no message is lost while new subscribers become gossip neighbours, which takes a round trip after they
- * have seen each other.
+ * Two subscribers become gossip neighbours only one round trip after they have seen each other in the directory. This
+ * file tests that no message is lost during that time.
  */
 import { MemoryNetwork } from "@meshwork/transport";
 import { expect, test } from "vitest";

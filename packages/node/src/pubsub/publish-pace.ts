@@ -1,6 +1,6 @@
 /**
  * Limits the rate at which a node publishes. Gossip has no flow control, so a publisher that is faster than its
- * neighbours' connections would lose messages. Owner: Topics.
+ * neighbours' connections would lose messages. `Topics` owns this object.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { MeshError } from "@meshwork/protocol";

@@ -1,8 +1,8 @@
 /**
  * Runs one gossip swarm for each topic that this node subscribes to. A swarm consists of the topic's subscribers, which
- * this class finds in the directory. Its id is the BLAKE3 hash of `<mesh>/<topic>`.
+ * this class finds in the directory. The swarm's id is the BLAKE3 hash of `<mesh>/<topic>`.
  *
- * Owner: Topics. Bound: one swarm for each subscribed topic (`LABEL_LIMITS`).
+ * `Topics` owns this object. `LABEL_LIMITS` limits the number of subscribed topics, and thereby the number of swarms.
  */
 
 import { describe } from "@meshwork/events/values";

@@ -1,8 +1,8 @@
 /**
- * A program's subscription to a topic. It queues messages and passes them to the listener one at a time. If the
- * listener is too slow, the oldest messages are dropped, and the next message reports their number in `missed`.
+ * A program's subscription to a topic. It queues up to 1,024 messages and passes them to the listener one at a time. If
+ * the listener is too slow, the oldest messages are dropped, and the next message reports their number in `missed`.
  *
- * Owner: Topics. It ends with `close`. Bound: 1,024 waiting messages.
+ * `Topics` holds the subscription until `close` is called.
  */
 import { isThenable } from "@meshwork/protocol";
 import { type Context, context } from "@opentelemetry/api";

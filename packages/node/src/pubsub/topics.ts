@@ -46,15 +46,21 @@ import { TopicSubscription } from "./topic-subscription.js";
 
 export const PUBLISH_OPERATION = "mesh.publish";
 /**
- * A publisher without gossip neighbours sends its message directly to a subscriber. These are the timeout for one
- * subscriber, and the most subscribers that are tried.
+ * A publisher without gossip neighbours sends its message directly to a subscriber. It waits `HANDOVER_MS` for each
+ * subscriber, and tries at most `MAX_HANDOVERS` subscribers.
  */
 const HANDOVER_MS = 1_500;
 const MAX_HANDOVERS = 4;
-/** The most messages that may be in flight directly to subscribers that are not gossip neighbours yet. */
+/**
+ * A subscriber that is about to become a gossip neighbour receives messages as direct requests. At most this many of
+ * these requests may be in flight.
+ */
 const MAX_PASSING = 256;
 const MAX_RECENT = 4_096;
-/** The most topics whose counters are kept. Above it, the counters of a topic without a subscription are dropped. */
+/**
+ * The node keeps message counters for at most this many topics. At the limit, it drops the counters of a topic to which
+ * it does not subscribe.
+ */
 const MAX_COUNTED = 256;
 
 export interface TopicsOptions extends TopicGossipOptions {
@@ -105,7 +111,7 @@ export class Topics {
     return { topicSubscriptions, topicCounts, recentMessages: this.#recent.size, passingMessages: this.#passing };
   }
 
-  /** Messages that slow listeners have lost. */
+  /** The number of messages that were dropped because a listener was too slow. */
   get missed(): number {
     const open = [...this.#subscriptions.values()].flatMap((subscriptions) => [...subscriptions]);
     return [...this.#counts.values(), ...open].reduce((sum, { missed }) => sum + missed, 0);

@@ -133,7 +133,10 @@ export class RelayClients {
     if (client.sentTo.size < MAX_SENT_TO) client.sentTo.add(target);
   }
 
-  /** Returns false if the client reads too slowly. */
+  /**
+   * Sends a frame to the client. If too many bytes are already queued for the client, drops the frame and returns
+   * false.
+   */
   #send(client: RelayClient, message: Buffer): boolean {
     if (client.socket.bufferedAmount > this.#limits.maxBufferedBytes) return false;
     this.#cork(client);

@@ -1,13 +1,13 @@
 export const DEFAULT_RELAY_LIMITS = {
   maxMembers: 4_096,
   /**
-   * The most connections with the same id. A client that changes networks leaves its old connection open until it times
-   * out.
+   * The maximum number of connections with the same id. More than one is allowed, because a client that changes
+   * networks leaves its old connection open until that connection times out.
    */
   maxPerId: 4,
   /**
-   * The most connections that have not proven an id yet. Above the limit, the address with the most such connections
-   * loses its oldest.
+   * The maximum number of connections that have not proven an id yet. At the limit, the relay finds the address with
+   * the most unproven connections, and closes the oldest of these connections.
    */
   maxUnproven: 256,
   /** The most clients that are not members, such as nodes that redeem a ticket. */

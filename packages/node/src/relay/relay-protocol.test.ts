@@ -36,7 +36,7 @@ async function clientOfIroh() {
   return socket;
 }
 
-/** Whether the client still answers after all that it has received. */
+/** Whether the client still answers a ping, which shows that no earlier frame has made it disconnect. */
 async function isConnected(socket) {
   const payload = Buffer.from("are you?");
   const pong = new Promise((resolve) => {

@@ -1,9 +1,9 @@
 /**
- * A relay: passes datagrams between nodes that cannot reach each other directly, over connections that the nodes open to it. It speaks
- * iroh's relay protocol (relay-protocol.ts), so iroh programs can use it as well. It sees ids, sizes and times. The datagrams are encrypted
- * from end to end.
+ * Implements a relay, which forwards datagrams between nodes that cannot reach each other directly. Each of the nodes
+ * opens a connection to the relay. The relay speaks iroh's relay protocol (relay-protocol.ts), so iroh programs can use
+ * it as well. The datagrams are encrypted from end to end, so the relay sees only node ids, sizes and timing.
  *
- * Owner: the node that serves it. Ends with `close`.
+ * The node that runs the relay owns it, and ends it with `close`.
  */
 import { randomBytes } from "node:crypto";
 import { createServer, type Server, type ServerResponse } from "node:http";
@@ -46,7 +46,7 @@ export async function startRelay(options: RelayOptions) {
     handleProtocols: (offered) => RELAY_SUBPROTOCOLS.find((protocol) => offered.has(protocol)) ?? false,
   });
   sockets.on("connection", (socket, request) => serve(socket, request.socket));
-  // The WebSocket server only repeats the errors of the HTTP server, which `listen` reports.
+  // Ignore the WebSocket server's errors. They only repeat the HTTP server's errors, which `listen` reports.
   sockets.on("error", () => {});
   const connections = new OpenConnections({
     total: limits.maxMembers + limits.maxStrangers + limits.maxUnproven,
@@ -103,7 +103,8 @@ export async function startRelay(options: RelayOptions) {
 }
 
 /**
- * Answers iroh's probes. It measures a relay's latency with `/ping`, and detects captive portals with `/generate_204`.
+ * Answers the HTTP probes of iroh's client. The client measures a relay's latency with `/ping`, and detects captive
+ * portals with `/generate_204`.
  */
 function answerProbe(
   url: string | undefined,

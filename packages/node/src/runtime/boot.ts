@@ -1,6 +1,7 @@
 /**
- * Boots a node in five steps, each timed by a span below the root span `mesh.node.ready`.
- * A step that is still running after 5 s ends as `stalled` and is exported together with the root, so that the trace shows how far the node got.
+ * Boots a node in five steps. Each step is timed by a span below the root span `mesh.node.ready`. If a step is still
+ * running after 5 s, its span is ended as `stalled` and exported together with the root span. The trace thus shows how
+ * far a hanging boot has come.
  */
 
 import { randomBytes } from "node:crypto";
@@ -57,7 +58,10 @@ export type BootStepName =
   | "gossip_started"
   | "accept_loop_started";
 
-/** Hooks into the boot, with which tests pause a step and a supervisor shows progress. */
+/**
+ * Callbacks and overrides for a node's boot. Tests use them to pause a step, and the launcher uses them to show
+ * progress.
+ */
 export interface BootHooks {
   readonly env?: Environment;
   /** Whether to warn about unknown `MESH_*` variables. Only one of a launcher's processes needs to warn. */
@@ -68,7 +72,10 @@ export interface BootHooks {
   readonly onNewIdentity?: () => Promise<void>;
   /** Replaces the iroh endpoint, for a node on an in-process network. The endpoint must not accept any protocol yet. */
   readonly bindEndpoint?: (id: string) => LinkEndpoint;
-  /** The authorities of the node's meshes and its passes, by mesh. Replaces tickets and stored files, for commands that join for a moment. */
+  /**
+   * Returns the authority and this node's pass for each mesh. If this hook is set, tickets and stored passes are not
+   * used. Commands that join a mesh only briefly set it.
+   */
   readonly follow?: (id: string) => ReadonlyMap<string, StoredMesh>;
 }
 

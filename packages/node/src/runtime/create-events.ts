@@ -100,8 +100,9 @@ function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
 }
 
 /**
- * Builds the network of the events package. Each stream and request starts its own trace. Topics, tables and groups
- * keep calling other nodes, and each call can cause the next, so a shared trace would grow for ever.
+ * Builds the network interface that the events package uses. Each stream and request starts its own trace. Topics,
+ * tables and groups make endless chains of calls, in which each call causes the next. If a call inherited its cause's
+ * trace, that trace would grow for ever.
  */
 function networkOf(
   { options, transport }: NodeParts,

@@ -11,7 +11,8 @@ vi.mock("node:fs", async (original) => {
   const fs = await original<typeof import("node:fs")>();
   return { ...fs, openSync: vi.fn(fs.openSync) };
 });
-// Test files share their modules. This file needs its own copy of the node, which uses the mocked file system above, and discards it at the end.
+// Test files share a module cache. Reset the cache, so that the node's modules are loaded again with the mocked file
+// system above. The cache is reset again after the tests.
 vi.resetModules();
 const [{ bootNode }, { loadIdentity }] = await Promise.all([import("./boot.js"), import("../identity/identity.js")]);
 afterAll(() => vi.resetModules());

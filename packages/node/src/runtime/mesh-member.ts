@@ -1,9 +1,8 @@
 /**
- * Makes the node a member of its own mesh, and an observer of other meshes. This class creates the components for
- * gossip, membership, seeds, admission and networking, connects them, and starts and stops them in the right order.
- * `NodeRuntime` implements the API that programs use.
+ * Makes the node a member of its own mesh, and an observer of other meshes. This class creates and connects the
+ * components for gossip, membership, seeds, admission and networking. It also starts and stops them in the right order.
  *
- * Owner: NodeRuntime.
+ * `NodeRuntime` owns this object, and implements the API that programs use.
  */
 import { CALLER_LEAD, type DirectoryChange, parseSeedList, type Seed } from "@meshwork/protocol";
 import type { TransportEvent } from "@meshwork/transport";
@@ -33,7 +32,7 @@ import type { NodeParts } from "./node-parts.js";
 const TOPIC_CONFIG = { ihaveDispatchDelayMs: 50 } as const;
 /** The most discovered members that are dialled at the same time. */
 const MAX_DISCOVERED = 4;
-/** How long after startup discovery may need to find the existing members. */
+/** The time that a starting node gives discovery to find the existing members. */
 const DISCOVERED_MS = 5_000;
 
 /**
@@ -52,7 +51,10 @@ export class MeshMember {
   readonly directories: Directories;
   readonly admission: NodeAdmission;
   readonly network: NodeNetwork;
-  /** The nodes through which this one joins: those of its settings, of its tickets, and of its last run. */
+  /**
+   * The seeds through which this node joins. They come from its settings, its tickets, and the membership file of its
+   * last run.
+   */
   readonly joinSeeds: readonly Seed[];
   /** The node's CPU and memory use. Undefined before the first sample, and if several nodes share the process. */
   load: ProcessLoad | undefined;
@@ -143,7 +145,7 @@ export class MeshMember {
     return this.#createGossip([], { received }, TOPIC_CONFIG);
   }
 
-  /** Joins the meshes' gossip topics. All stream handlers must be registered first. */
+  /** Joins the gossip swarms of the node's meshes. All stream handlers must be registered first. */
   open(handlers: Handlers<Handler>): void {
     this.admission.open(handlers);
     this.#membership.open();
@@ -197,7 +199,9 @@ export class MeshMember {
     this.#membership.loadSampled(load.cpuUsedCores / cpuBudgetCores, load.rssBytes / ramBudgetBytes);
   }
 
-  /** Passes an event to each part. Membership must learn of a lost peer before gossip does. */
+  /**
+   * Passes a transport event to each component. The membership protocol must learn of a lost peer before gossip does.
+   */
   onTransportEvent(event: TransportEvent): void {
     this.#reports.onTransportEvent(event);
     this.admission.onTransportEvent(event);
@@ -213,8 +217,8 @@ export class MeshMember {
   }
 
   /**
-   * Whether this node has learned who belongs to a mesh. That is so once a member has sent it the member list, or if
-   * there is no seed to ask and discovery has had time to search.
+   * Whether this node has learned who belongs to a mesh. Normally that is true once a member has sent the member list.
+   * A node without seeds assumes that it knows the mesh once discovery, if enabled, has had time to search.
    */
   knows(mesh: string): boolean {
     const { transport, discovery } = this.#parts;
@@ -241,8 +245,8 @@ export class MeshMember {
   }
 
   /**
-   * Dials a discovered member that is not listed yet. A few dials at a time are enough, because each member introduces
-   * the others.
+   * Dials a discovered member that is not listed yet. `MAX_DISCOVERED` dials at a time are enough, because any member
+   * that answers sends the whole member list.
    */
   #discovered({ id, reach }: Member): void {
     if (this.#stopped || this.directories.byId(id) !== undefined) return;
@@ -263,7 +267,10 @@ export class MeshMember {
     this.#membership.neighborUp(topic, peerId);
   }
 
-  /** Drops the addresses and the key of a departed node. Replaced nodes would otherwise leave them behind forever. */
+  /**
+   * Passes a change of the directory to the node's components. If a node has departed, its addresses and cached key are
+   * dropped, because they would otherwise pile up as nodes come and go.
+   */
   #changed(change: DirectoryChange): void {
     if (change.kind === "left" || change.kind === "expired" || change.kind === "dead") {
       this.#parts.transport.forgetAddresses(change.entry.id);

@@ -1,8 +1,8 @@
 /**
  * Manages how a node is reached across networks: its addresses, its own relay, the relays that it uses, and discovery.
- * A node that listens only on loopback uses relays and discovery only if its settings ask for them.
+ * A node that listens only on loopback uses relays and discovery only if they are configured explicitly.
  *
- * Owner: MeshMember. Ends with `stop`.
+ * `MeshMember` owns this object and ends it with `stop`.
  */
 import { formatSeed, isRelayUrl, MeshError, type Seed } from "@meshwork/protocol";
 import { CloseCode } from "@meshwork/transport";
@@ -158,8 +158,8 @@ export class NodeNetwork {
     const { network } = transport;
     // A leaf has no home relay, because the connection to it would cost 100 MB a month.
     if (network === undefined || options.isLeaf) return;
-    // Use only relays that closed meshes name. Any member of an observed open mesh could otherwise choose this node's
-    // relays.
+    // Use a relay from a member's record only if the member's mesh is closed. Otherwise anybody could join an open mesh
+    // that this node observes, and thereby choose this node's relays.
     const mayUseRelaysOf = (name: string) => settings.allowOpen || admissions.modeOf(name) === "closed";
     this.#relays = new RelayChoice({
       node: name,
@@ -215,8 +215,8 @@ export class NodeNetwork {
   }
 
   /**
-   * Closes the connections that depend on a dead relay. QUIC would keep them for half a minute, and until then nobody would look for another way to
-   * the peer.
+   * Closes the connections that depend on a dead relay. QUIC would keep them open for half a minute, and this node
+   * would not try another path to the peer during that time.
    */
   #leaveRelays(urls: ReadonlySet<string>): void {
     const { transport, liveness } = this.#parts;

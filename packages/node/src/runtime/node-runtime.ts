@@ -95,7 +95,7 @@ export interface AttachedPart {
   drain?(drainMs: number): Promise<void>;
   close(): Promise<void>;
   sizes?(): Readonly<Record<string, number>>;
-  /** Returns how many messages found a queue full, by the queue's name. */
+  /** Returns, for each queue by name, how many messages were refused or dropped because the queue was full. */
   overflows?(): Readonly<Record<string, number>>;
 }
 
@@ -160,7 +160,7 @@ export class NodeRuntime implements MeshNode {
     });
     this.#stopLog = options.logger === undefined ? () => {} : logTo(options.logger, name);
 
-    // Create the membership, and the client for calls to nodes whose ids are known.
+    // Create the membership components, and the client that calls other nodes by id.
     const metrics = callMetrics(telemetry);
     this.#calls = new Calls(transport, telemetry, metrics.request);
     this.#labels = new OwnLabels(options.tags);
@@ -207,7 +207,7 @@ export class NodeRuntime implements MeshNode {
       if (leaf === undefined && directories.byId(peerId) === undefined) liveness.watchStranger(peerId);
     });
 
-    // Create publish/subscribe and kept topics.
+    // Create the components for publish/subscribe and for stored events.
     const onFailed = (topic: string, error: unknown) => this.#onListenerFailed(topic, error);
     this.#topics = new Topics(
       { ...parts, directories, labels: this.#labels, calls: this.#calls, onFailed },
@@ -489,8 +489,9 @@ export class NodeRuntime implements MeshNode {
   async #close(reason: string, drainMs: number): Promise<void> {
     const { telemetry, transport, identity, spool } = this.#parts;
     const startedAtMs = performance.now();
-    // First let the groups and the attached components, such as the HTTP server, finish their work in progress. These
-    // components close only afterwards, because external clients need them to finish their jobs.
+    // First let the groups and the attached components, such as the HTTP server, finish their work in progress. The
+    // components close only afterwards, because an external worker still needs its server in order to confirm a running
+    // job.
     if (this.#attached.length > 0)
       await allSettled([
         this.events.groups.close(drainMs),
@@ -559,8 +560,8 @@ export class NodeRuntime implements MeshNode {
   }
 
   /**
-   * Updates the node's load class. In a shared process, the load of one node is unknown, so the class keeps its
-   * default.
+   * Updates the node's load class. If several nodes share the process, the load of one node is unknown, so the load
+   * class keeps its default value.
    */
   #sampleLoad(): void {
     if (!this.#parts.options.sharedProcess) this.#member.loadSampled(this.#stats.load());

@@ -1,6 +1,6 @@
 /**
- * Gives the packages that serve external clients access to the internals of a node that `startNode` returned. This file
- * does not load the node's implementation.
+ * Exposes a node's internals to the packages that serve HTTP and MQTT clients. The node must come from `startNode`.
+ * This file does not load the node's implementation.
  */
 import type { Events } from "@meshwork/events";
 import type { MeshNode } from "../api/types.js";
@@ -11,7 +11,7 @@ export const eventsOf = (node: MeshNode): Events => (node as NodeRuntime).events
 /** Attaches a part to a node. The part begins to close when the node does, and `node.close()` waits for it. */
 export const attachTo = (node: MeshNode, part: AttachedPart): void => (node as NodeRuntime).attach(part);
 
-/** Adds a package's startup time to `bootMs`, because the node is ready only once that package is. */
+/** Adds a package's startup time to `bootMs`, because the node is not ready until that package has started. */
 export const addBootTime = (node: MeshNode, ms: number): void => {
   (node as NodeRuntime).bootMs += ms;
 };

@@ -25,7 +25,10 @@ export async function startNode(options: NodeOptions = {}, hooks: BootHooks = {}
   }
 }
 
-/** The nodes that signals close. One handler serves them all, because the process may end only when the last one has closed. */
+/**
+ * The nodes to close when the process receives a stop signal. They share one signal handler, because the process may
+ * exit only when the last node has closed.
+ */
 const stoppable = new Set<MeshNode>();
 let removeHandler: (() => void) | undefined;
 /** The number of `stopOnSignals` calls that have not been undone. */

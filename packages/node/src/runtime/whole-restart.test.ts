@@ -48,7 +48,7 @@ test("a reader finds a restarted mesh again and goes on, although its only seed 
   await office.append("sales", "before");
   await expect.poll(() => texts).toEqual(["before"]);
   await Promise.all([lost.close(), office.close()]);
-  // Wait for the port, because the QUIC library closes its socket shortly after the node has closed.
+  // Wait until the port is free, because the QUIC library closes its socket shortly after the node has closed.
   await untilFree(Number(office.seed.split(":").at(-1)));
   const again = await start("office", "office");
   expect(again.seed).toBe(office.seed);

@@ -1,7 +1,7 @@
 /**
- * Supports nodes in worker threads. When a thread exits by itself, this module releases its nodes' locks, which would
- * otherwise stay valid as long as the process lives. If another thread terminates it, no cleanup can run, and the npm
- * package `@number0/iroh` aborts the process.
+ * Supports nodes in worker threads. When a thread exits by itself, this module releases the directory locks of the
+ * thread's nodes. The locks would otherwise stay valid as long as the process lives. No cleanup can run if the thread
+ * is terminated from outside. In that case, the npm package `@number0/iroh` even aborts the process.
  */
 import { isMainThread } from "node:worker_threads";
 import { MESH_ERRORS, MeshError } from "@meshwork/protocol";

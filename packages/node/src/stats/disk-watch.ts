@@ -1,9 +1,9 @@
 /**
- * Measures how full the disk of the node's data directory is. `read` returns the cached figures, because a network disk
- * may answer slowly. It refreshes them in the background once they are 30 s old.
+ * Measures the free space on the disk that holds the node's data directory. `read` returns cached figures, because a
+ * network disk may answer slowly. It refreshes them in the background once they are 30 s old.
  *
- * A quota or a broken disk can refuse all writes although there is space. After a failed write, the free space counts
- * as 0 until a test write succeeds. Owner: NodeStatsSource.
+ * Writes can fail despite free space, for example because of a quota or a broken disk. After a failed write, the free
+ * space is therefore reported as 0 until a test write succeeds. `NodeStatsSource` owns this object.
  */
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -56,7 +56,7 @@ export class DiskWatch {
       await writeFile(path, Buffer.alloc(TRIAL_BYTES), { mode: 0o600 });
       this.#hasFailed = false;
     } catch {
-      // The test write has failed. A later call of `read` repeats it.
+      // The test write has failed, so the free space is still reported as 0. A later call of `read` repeats the test.
     }
     await rm(path, { force: true }).catch(() => {});
   }

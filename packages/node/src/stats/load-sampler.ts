@@ -1,7 +1,7 @@
 /**
- * CPU and memory of this process, from Node.js's own counters. One sample takes 11 µs.
- * The node samples every 10 s for its load class, and a stats subscriber samples at its own interval.
- * If several nodes share a process, the figures are those of the process and say nothing about a single node.
+ * Samples this process's CPU and memory use from Node.js's own counters. One sample takes 11 µs. The node samples every
+ * 10 s to compute its load class, and also for each update to a stats subscriber. If several nodes share a process, the
+ * figures cover the whole process and say nothing about a single node.
  */
 import { orLastKnown } from "../values/last-known.js";
 

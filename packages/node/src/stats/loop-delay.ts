@@ -1,7 +1,8 @@
 /**
- * Measures how late the event loop runs, and why. This wakes the process ten times a second, which takes 0.0004 CPU cores.
+ * Measures the event loop's delay, and determines its cause. Measuring wakes the process ten times a second, which
+ * takes 0.0004 CPU cores.
  *
- * Linux counts how long the thread computed, and how long it was ready to compute but got no processor. Elsewhere the reason is unknown.
+ * The cause is known only on Linux, which counts how long the thread ran and how long it waited for a processor.
  */
 import { readFileSync } from "node:fs";
 import { monitorEventLoopDelay } from "node:perf_hooks";
@@ -11,8 +12,8 @@ const RESOLUTION_MS = 100;
 /** The cause of a delay is reported only if the delay is at least this long. */
 const LATE_MS = 100;
 /**
- * A delay of at least this length stays in the stats for `REPEATED_MS`, so that subscribers that disconnected during
- * the stall still see it when they return.
+ * A delay of at least this length stays in the stats for `REPEATED_MS`. Subscribers that lost their connection during
+ * the stall thus still see the delay when they reconnect.
  */
 const LONG_MS = 1_000;
 const REPEATED_MS = 4_000;
@@ -84,7 +85,8 @@ function threadTimes(): ThreadTimes | undefined {
     const [ran, waited] = readFileSync("/proc/thread-self/schedstat", "utf8").split(" ").map(Number);
     return { ranMs: ran! / 1e6, waitedMs: waited! / 1e6 };
   } catch {
-    // The kernel keeps no scheduler statistics, or the process may not read them.
+    // The kernel keeps no scheduler statistics, or the process may not read them. The delay is then reported without a
+    // cause.
     return undefined;
   }
 }

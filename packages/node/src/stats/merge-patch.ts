@@ -1,7 +1,8 @@
 /**
- * JSON merge patches (RFC 7396), which describe how one object differs from another.
- * Absent keys stay as they are, null removes a key, and arrays are replaced whole.
- * Neither function changes its arguments. A patch cannot set a value to null; node figures contain no nulls.
+ * Creates and applies JSON merge patches (RFC 7396), which describe how one object differs from another. In a patch, an
+ * absent key means no change, null removes the key, and an array replaces the whole old array. The functions do not
+ * modify their arguments. A patch cannot set a value to null, which is acceptable because a node's statistics contain
+ * no nulls.
  */
 export type JsonObject = { readonly [key: string]: unknown };
 

@@ -1,11 +1,14 @@
-/** Subscribes to another node's figures. The stream ends when the reader leaves its loop, the signal aborts or the peer disconnects. */
+/**
+ * Subscribes to another node's statistics. The stream ends when the reader leaves its loop, the signal aborts or the
+ * peer disconnects.
+ */
 import { StreamTag, type Transport } from "@meshwork/transport";
 import type { NodeStats } from "../api/types.js";
 import { BoundedChannel } from "../limits/bounded-channel.js";
 import { encodeSubscription, StatsDecoder } from "./stats-frames.js";
 
 const DEFAULT_INTERVAL_MS = 1_000;
-/** The most readings that are queued for a slow reader, which then loses the oldest. */
+/** At most this many readings are queued for a slow reader. Beyond that, the oldest reading is dropped. */
 const MAX_WAITING = 4;
 
 export interface WatchStatsOptions {
@@ -41,7 +44,8 @@ export function watchStats(
       stream.send.finish().catch(() => {});
       stream.recv.stop(0);
     };
-    // The reader may have left its loop, or another connection replaced this one, while the stream was being opened.
+    // While the stream was being opened, the reader may have left its loop, or the connection may have been replaced.
+    // Close the stream in both cases. After a replacement, the caller subscribes again.
     if (ended || stream.retired) {
       stop();
       return !ended && transport.isConnected(id);

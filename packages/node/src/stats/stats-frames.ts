@@ -1,9 +1,9 @@
 /**
  * Encodes the JSON frames of a stats stream (tag 0x04). The subscriber says how often it wants the node's statistics,
  * and whether it accepts patches. The node's first frame holds all statistics. If the subscriber accepts patches, later
- * frames hold only the changes, which takes a seventh of the bytes. That matters, because statistics are most of what
- * an observer of many nodes receives. A full frame contains the node's `id`. A patch never does, because the id does
- * not change.
+ * frames hold only the changes, and are about a seventh of the size. That matters, because statistics make up most of
+ * the traffic of a node that observes many nodes. The decoder recognises a full frame by the node's `id`. A patch never
+ * contains the id, because the id does not change.
  */
 
 import type { NodeStats } from "../api/types.js";
@@ -32,7 +32,7 @@ export function encodeSubscription(subscription: Subscription): Uint8Array {
   return encoder.encode(JSON.stringify(subscription));
 }
 
-/** Throws if the frame is not a subscription. An interval outside the limits is moved to the nearest one. */
+/** Throws if the frame is not a subscription. The interval is clamped to the allowed range. */
 export function decodeSubscription(frame: Uint8Array | null): Subscription {
   if (frame === null || frame.byteLength > MAX_SUBSCRIPTION_BYTES) throw new Error("the frame is not a subscription");
   const { intervalMs, patches } = JSON.parse(decoder.decode(frame)) as { intervalMs?: unknown; patches?: unknown };
@@ -40,7 +40,7 @@ export function decodeSubscription(frame: Uint8Array | null): Subscription {
   return { intervalMs: Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, intervalMs)), patches: patches === true };
 }
 
-/** Encodes the figures for one subscriber that accepts patches. */
+/** Encodes a node's statistics for one subscriber that accepts patches. */
 export class StatsEncoder {
   #last: JsonObject | undefined;
   #patchedBytes = 0;
@@ -61,12 +61,15 @@ export class StatsEncoder {
   }
 }
 
-/** Decodes the figures of one stream. */
+/** Decodes the frames of one stats stream, and applies each patch to the previous statistics. */
 export class StatsDecoder {
   #last: JsonObject | undefined;
   #patchedBytes = 0;
 
-  /** Throws if a frame is not an object, if a patch arrives before any whole figures, or if the patches exceed their limit. */
+  /**
+   * Throws if a frame is not an object, if a patch arrives before the first full frame, or if the patches exceed
+   * `MAX_PATCHED_BYTES`.
+   */
   decode(frame: Uint8Array): NodeStats {
     const figures: unknown = JSON.parse(decoder.decode(frame));
     if (!isObject(figures)) throw new Error("the frame is not an object");

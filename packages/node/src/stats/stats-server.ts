@@ -1,6 +1,7 @@
 /**
- * Sends this node's figures to subscribers (stats-frames.ts) at the interval that they ask for, until either side ends the stream.
- * Nothing is measured or sent without subscribers. A slow subscriber skips figures and then gets the newest.
+ * Sends this node's statistics to subscribers, in the format of stats-frames.ts. Each subscriber receives updates at
+ * its chosen interval until either side ends the stream. Nothing is measured or sent without subscribers. A slow
+ * subscriber misses updates, and receives the newest statistics once it has caught up.
  */
 
 import type { FramedWriter, InboundStream } from "@meshwork/transport";
@@ -19,7 +20,7 @@ export class StatsServer {
   readonly #onWatched: (watched: boolean) => void;
   readonly #subscribers = new Set<NodeJS.Timeout>();
 
-  /** `stats` returns what this peer may read. */
+  /** `stats` returns the statistics that the given peer is allowed to see. */
   constructor(stats: (peerId: string) => NodeStats, onWatched: (watched: boolean) => void) {
     this.#stats = stats;
     this.#onWatched = onWatched;

@@ -1,4 +1,4 @@
-/** Tests that the patches that a stats subscriber receives include changes of the node's neighbours. */
+/** Tests that a stats subscriber sees changes of the node's neighbours, although it receives only patches. */
 import { afterAll, expect, test } from "vitest";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 

@@ -1,15 +1,17 @@
 /**
- * One end of a byte stream: an ordinary Node.js Duplex on the frames of a QUIC stream.
+ * Implements one end of a byte stream, as an ordinary Node.js Duplex on top of a framed QUIC stream.
  *
- * A frame holds bytes. An empty frame announces a control frame, whose first byte is its kind:
+ * A normal frame holds the program's data. An empty frame announces that the next frame is a control frame, whose first
+ * byte is its kind:
  *
  * | kind | meaning |
  * | --- | --- |
- * | end | The sender has written everything. Without this frame, the stream is incomplete, whatever QUIC says. |
- * | received | The sender has read its peer's `end`. `finish` waits for this, so a program may then close its node. |
+ * | end | The sender has written everything. Without this frame, the data is incomplete even if QUIC ends normally. |
+ * | received | The sender has read its peer's `end`. The peer then emits `finish`, and may safely close its node. |
  * | failed | The sender gave up. The rest of the frame says why (`encodeReason`). |
  *
- * Owner: the program. The stream ends when both directions have ended, on `destroy`, or with the connection.
+ * The program owns the stream. The stream ends when both directions have ended, when `destroy` is called, or when the
+ * connection closes.
  */
 import { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -31,8 +33,9 @@ export const BUFFER_BYTES = 512 * 1024;
  */
 const SHORT_BYTES = 4 * 1024;
 /**
- * Chunks below this size are joined if they arrive together. Each Buffer object takes more memory than such a chunk's
- * data, so many tiny chunks would use far more memory than the buffer's limit, which counts only data.
+ * Chunks below this size are joined if they arrive together. The read buffer's limit counts only data, but a tiny
+ * chunk's Buffer object takes more memory than its data. Many separate tiny chunks would therefore use far more memory
+ * than the limit.
  */
 const TINY_BYTES = 256;
 /**
@@ -41,8 +44,7 @@ const TINY_BYTES = 256;
  */
 const REASON_MS = 1_000;
 /**
- * If the side that opened the stream has read the whole answer and then writes nothing for this long, its side of the
- * stream is closed automatically.
+ * Once the opener of a stream has read the whole answer, its side closes automatically after this time without a write.
  */
 const QUIET_MS = 1_000;
 
@@ -78,7 +80,7 @@ export class ByteStream extends Duplex {
   /** Tiny chunks that arrived in this turn of the event loop. They are joined before they enter the read buffer. */
   readonly #tiny: Buffer[] = [];
   #tinyBytes = 0;
-  /** Resolves a read loop that waits until the program wants more. */
+  /** Resumes the read loop, which pauses while the read buffer is full. */
   #wanted: (() => void) | undefined;
   #onWritten = () => {};
   #isEnding = false;
@@ -127,9 +129,9 @@ export class ByteStream extends Duplex {
   }
 
   /**
-   * Ignores further errors once the program is done with the stream: it has ended its side, and has either read the
-   * whole answer or never started reading. By then, `pipeline` and `for await` have removed their error listeners, so a
-   * late failure of the peer would crash the process.
+   * Ignores further errors once the program is done with the stream. The program is done if it has ended its side, and
+   * has either read the whole answer or never started reading. By then, `pipeline` and `for await` have removed their
+   * error listeners, so a late failure of the peer would crash the process.
    */
   #ignoreLaterErrors(): void {
     const isUnread = this.readableFlowing === null && this.listenerCount("readable") === 0;
@@ -175,8 +177,8 @@ export class ByteStream extends Duplex {
       return undefined;
     }
     if (this.push(this.#tinyBytes === 0 ? chunk : this.#joined(chunk))) return undefined;
-    // The read buffer is full. If `finish` is waiting for the peer's `received` frame, emit it now, because that frame
-    // may be stuck behind data that the program never reads.
+    // The read buffer is full, so reading pauses. If the `finish` event is waiting for the peer's `received` frame,
+    // emit the event now. That frame may be stuck behind data that the program never reads.
     this.#finished();
     return new Promise<void>((resolve) => (this.#wanted = resolve));
   }
@@ -191,7 +193,8 @@ export class ByteStream extends Duplex {
     try {
       if (this.#tinyBytes > 0) this.push(this.#joined());
     } catch (error) {
-      // A listener of the program has thrown.
+      // One of the program's listeners has thrown. Destroy the stream, because an error in this microtask would
+      // otherwise crash the process.
       this.lose(textOf(error), error);
     }
   };
@@ -329,7 +332,7 @@ export class ByteStream extends Duplex {
   override _destroy(error: Error | null, callback: (error?: Error | null) => void): void {
     const { send, recv } = this.#options;
     this.#onFinished = undefined;
-    // Drop the callback, whose closure may hold a partly received message.
+    // Drop the callback to free memory, because its closure may hold a partly received message.
     this.takeShort = () => false;
     this.#sources.changed();
     if (error !== null) this.interruption.abort(error);

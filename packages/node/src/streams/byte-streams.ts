@@ -2,7 +2,7 @@
  * Opens byte streams to other nodes, and serves the streams that they open. A stream begins with a request frame, which
  * the other node answers with a reply frame (docs/protocol/messages.proto). `ByteStream` handles all later frames.
  *
- * Owner: the node, which ends all streams with `drain`.
+ * The node owns this object, and ends all streams with `drain`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { asError, readersOf } from "@meshwork/events/values";
@@ -132,8 +132,8 @@ export class ByteStreams {
     leave?: () => void,
   ): void {
     const release = this.#options.transport.hold(peer, "stream");
-    // Handlers need not listen for the loss of their peer, so add a listener that keeps the error from ending the
-    // process.
+    // An `error` event without a listener would end the process. Add an empty listener, so that a handler need not
+    // handle the loss of its peer.
     if (direction === "inbound") stream.on("error", () => {});
     this.#open.add(stream, { operation, peer, direction }, () => {
       release();
@@ -152,7 +152,7 @@ export class ByteStreams {
     const share = this.#options.transport.shares.open(stream.share.user);
     this.#accept(stream, share).catch(() => {
       share.close();
-      // The stream is lost or malformed.
+      // Close both directions, because the stream was lost or its opening request was malformed.
       stream.recv.stop(0);
       stream.send?.reset(0);
     });
@@ -250,7 +250,8 @@ export class ByteStreams {
         }),
     );
     const fail = (error: unknown) => {
-      // A handler that gives up because its node closes has not failed.
+      // If the handler threw only because its signal aborted, for example while the node closes, do not report a
+      // failure of the handler.
       const { signal } = stream.interruption;
       if (signal.aborted && isAbort(error, signal)) stream.destroy(signal.reason);
       // Report the handler's error only if the stream is still intact. Otherwise the error is probably just a
@@ -284,13 +285,16 @@ export class ByteStreams {
     this.#open.peerLost(peerId, reason);
   }
 
-  /** Refuses new streams, and aborts the signals of open streams, many of which would otherwise never end. */
+  /**
+   * Refuses new streams, and aborts the signals of open streams. Many handlers end their stream only when the signal
+   * aborts.
+   */
   refuse(): void {
     this.#closing = true;
     this.#inOwnContext(() => this.#open.interrupt());
   }
 
-  /** Accepts no further streams, and gives the open ones this long to end. */
+  /** Accepts no further streams, and waits up to `timeoutMs` for the open streams to end. */
   async drain(timeoutMs: number): Promise<void> {
     this.#closing = true;
     await this.#open.end(timeoutMs);

@@ -1,6 +1,6 @@
 /**
- * Tracks the open byte streams, for the node's stats and for its shutdown. Owner: ByteStreams. An entry is removed when
- * its stream closes.
+ * Tracks the open byte streams, for the node's stats and for its shutdown. `ByteStreams` owns this object. An entry is
+ * removed when its stream closes.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { StreamStats } from "../api/stream-types.js";
@@ -33,8 +33,8 @@ export class OpenStreams {
   }
 
   /**
-   * Tracks a stream, and calls `onClosed` when it closes. One `close` listener does both, because programs add
-   * listeners of their own and Node warns if there are more than ten.
+   * Tracks a stream, and calls `onClosed` when it closes. The callback shares this class's `close` listener, because
+   * Node warns if a stream has more than ten listeners, and programs add their own.
    */
   add(stream: ByteStream, about: About, onClosed: () => void): void {
     const sinceMs = performance.now();
@@ -80,8 +80,8 @@ export class OpenStreams {
   }
 
   /**
-   * Waits up to `timeoutMs` for streams to end, and destroys the rest. It does not wait for outbound streams that the
-   * program has not ended.
+   * Waits up to `timeoutMs` for streams to end, and then destroys the streams that are still open. It does not wait for
+   * outbound streams that the program has not ended.
    */
   async end(timeoutMs: number): Promise<void> {
     const isBusy = ({ direction, stream }: Open) => direction === "inbound" || stream.writableEnded;

@@ -3,7 +3,7 @@
  * that piped it, so the byte stream must stay open until the source ends. This class also detects a failed source,
  * after which Node's `pipe` would leave the byte stream open for ever.
  *
- * Owner: ByteStream. A source is removed when it ends, fails or is unpiped.
+ * `ByteStream` owns this object. A source is removed when it ends, fails or is unpiped.
  */
 import type { Duplex, Readable } from "node:stream";
 
@@ -19,7 +19,7 @@ export class Sources {
   readonly #events: SourceEvents;
   /** The open sources, each with the function that removes its listeners. */
   readonly #open = new Map<Readable, () => void>();
-  /** Ends the wait of `done`. */
+  /** Wakes a waiting call of `done`, which then checks the sources again. */
   #onChange = () => {};
 
   constructor(stream: Duplex, events: SourceEvents) {
@@ -30,8 +30,9 @@ export class Sources {
   }
 
   get isFeeding(): boolean {
-    // `pipeline` with a generator keeps a drain listener named `resume` until the generator ends. Other drain listeners
-    // do not count, because programs often never remove them.
+    // If the source is a generator, `pipeline` emits no `pipe` event. It can be recognised by its `drain` listener
+    // named `resume`, which stays until the generator ends. Other `drain` listeners do not count, because programs
+    // often never remove them.
     return this.#open.size > 0 || this.#stream.listeners("drain").some(({ name }) => name === "resume");
   }
 

@@ -1,4 +1,7 @@
-/** Answers `mesh.directory`, with which other nodes ask for this node's directories or for some members. */
+/**
+ * Answers `mesh.directory`, with which another node asks for this node's whole directory, or for the members that match
+ * a filter.
+ */
 import { type DirectoryEntry, keepsTopic, NotOffered, parseKeptName } from "@meshwork/protocol";
 import type { LinkedPeer } from "@meshwork/transport";
 import type { LinkedMeshes } from "../admission/linked-meshes.js";
@@ -48,7 +51,10 @@ export class DirectoryAnswers {
     return encodeRemoteDirectory(live, performance.now(), departed);
   }
 
-  /** Returns a few matching members of this node's own mesh, for a peer that calls the mesh without joining it. */
+  /**
+   * Returns up to `MAX_FOUND` matching members of this node's own mesh, for a peer that calls the mesh without joining
+   * it.
+   */
   #find(peerId: string, filter: MemberFilter): string {
     const { views, mesh } = this.#options;
     return views.of(peerId).hasMesh(mesh) ? this.#sample(filter) : "[]";

@@ -27,7 +27,10 @@ beforeAll(async () => {
 afterAll(() => nodes.close());
 
 let count = 0;
-/** Sends ten requests, and more until each worker with a handler was asked. `answers` holds each worker's handler. */
+/**
+ * Sends at least ten requests, and continues until each worker with a handler has received one. `answers` holds each
+ * worker's handler.
+ */
 async function ask(answers: readonly (() => unknown)[], options?: RequestOptions) {
   const operation = `work-${count++}`;
   const calls = workers.map(() => 0);

@@ -25,7 +25,9 @@ export interface FailoverOptions<T, N extends { readonly id: string }> {
   readonly signal: AbortSignal | undefined;
 }
 
-/** The errors that depend on the chosen node rather than on the request, so that another node may succeed. */
+/**
+ * These errors are caused by the chosen node rather than by the request, so the request may succeed at another node.
+ */
 const TRANSIENT: readonly string[] = [
   "MESH_E_UNREACHABLE",
   "MESH_E_OVERLOADED",

@@ -56,7 +56,7 @@ const linkTo = (name: string, offers: readonly string[], ...contacts: number[]):
   offers,
 });
 
-/** A node of type archive, with a clock and links that the test changes. */
+/** Creates the `Greetings` of a fake node of the type `archive`. The test controls the node's clock and links. */
 function archive(...links: Link[]) {
   vi.useFakeTimers();
   const state = { serial: 1, links, withoutAddress: ["lima"], connected: false };

@@ -32,7 +32,10 @@ const EVERY_MS = 60_000;
  * about once a minute to announce its address.
  */
 const GONE_MS = 4 * EVERY_MS;
-/** The minimum time between two broadcasts about a linked mesh whose nodes call from different hosts. */
+/**
+ * When a linked mesh calls from a new host, this node broadcasts the new address. If the calls come from several nodes,
+ * these broadcasts are at least this far apart.
+ */
 const NEXT_HOST_MS = 10_000;
 
 export class Greetings {
@@ -89,7 +92,7 @@ export class Greetings {
     if (isNews) this.#tell(linked.mesh);
   }
 
-  /** Handles another member's broadcast about a caller from a linked mesh. */
+  /** Handles a broadcast in which another member reports the address of a linked mesh's node. */
   told(content: Uint8Array): void {
     const caller: Caller | undefined = readable(content, decodeCaller);
     if (caller !== undefined) this.#remote.called(caller.mesh, caller.seed);

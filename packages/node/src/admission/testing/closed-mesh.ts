@@ -73,7 +73,7 @@ export class ClosedMesh {
     return this.authority.issuePass(id, role, types);
   }
 
-  /** A pass for a mesh of another name, signed with the same key. */
+  /** Returns a pass that is signed with this authority's key, but is for the mesh named `mesh`. */
   passFor(mesh: string, id: string): Uint8Array {
     const { secretKey } = JSON.parse(readFileSync(this.#path, "utf8")) as { secretKey: string };
     const key = privateKeyOf(Buffer.from(secretKey, "hex"));

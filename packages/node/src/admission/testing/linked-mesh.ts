@@ -29,7 +29,10 @@ export class LinkedMesh {
     through.admission.publish(file.change(offers === undefined ? [] : [link]).bytes);
   }
 
-  /** Creates a peer of this mesh that acts as a guest, so its hello lists no gossip topics. */
+  /**
+   * Creates a peer of `lima` that calls `m` as a guest. Guests do not gossip, so the peer's hello lists no gossip
+   * swarms.
+   */
   guest({ id = randomId(), type = "desk", ...options }: PeerOptions = {}): Transport {
     const { mesh, charter } = this.authority;
     const pass = this.authority.issuePass(id, "member", [type]);
