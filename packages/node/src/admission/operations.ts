@@ -3,7 +3,7 @@
  *
  * - `mesh.links`: a member applies the links that the operator's command sends, and answers with its current links. The
  *   answer confirms delivery, and shows any newer links that were signed with another copy of the authority's file.
- * - `mesh.documents`: the mesh's links, and the charters of other meshes (`DocumentExchange`).
+ * - `mesh.documents`: a member returns the mesh's links, and the charters of other meshes (`DocumentExchange`).
  * - `mesh.charter`: a guest sends the newest charter of its mesh. It is signed, so it does not matter who brings it.
  * - `mesh.admitted-with`: an issuer lists the nodes that used the same ticket as a given node. The operator who removes
  *   that node needs this list, because the same person may have started the other nodes. Only nodes with a pass that

@@ -9,7 +9,8 @@
  * 3. It remembers what others announce for as long as their records are valid.
  *
  * The packets travel only over IPv4, but they name IPv4 and IPv6 addresses.
- * Owner: NodeDiscovery. Bounds: `MAX_NODES` remembered nodes, `MAX_LOOK_UPS`, and two timers.
+ * `NodeDiscovery` owns this object, which has two timers. It remembers at most `MAX_NODES` nodes, and runs at most
+ * `MAX_LOOK_UPS` lookups at a time.
  */
 import { setNewest } from "@meshwork/protocol";
 import type { Packet } from "dns-packet";

@@ -4,7 +4,7 @@
  *
  * - It is keyed with the public key of the mesh's authority, which only members and invited nodes know. Others learn
  *   neither the name of the mesh nor which nodes belong together, because the token also depends on the node's id.
- * - A mesh without an authority has no such key. Its name is enough to recognise its members.
+ * - If a mesh has no authority, anybody who knows the name of the mesh can compute the token and recognise its members.
  */
 import { createHmac } from "node:crypto";
 

@@ -2,21 +2,21 @@
  * The identity of a node: its Ed25519 key, and the generation, which counts its starts. Peers use the generation to
  * order restarts without comparing clocks.
  *
- * - Both are in `identity.json` (mode 0600, in a directory with 0700), or the key is in a file of its own
- *   (stored-identity.ts). The file is written under a temporary name, synced and renamed, so that a crash leaves either
- *   the old file or the new one.
+ * - The key and the generation are stored in `identity.json` (mode 0600, in a directory with 0700). The key can also
+ *   come from a separate file (stored-identity.ts). `identity.json` is written under a temporary name, synced and
+ *   renamed, so that a crash leaves either the old file or the new one.
  * - A node does not start if the file cannot be written, unless the cause is a full disk and the file already holds the
  *   key. The node then overwrites the generation in place, which needs no free space. If even that fails, the node
  *   starts anyway and retries the write.
  * - A running node that needs a new generation keeps it in memory and retries the write.
  * - If that write never succeeds, the next start uses a generation that the mesh considers old. The mesh then tells the
  *   node its latest known generation, and the node switches to a higher one (own-record.ts in `protocol`).
- * - A damaged file is an error and is never overwritten, because the node would lose its name with the key. A file that
+ * - A damaged file is an error and is never overwritten, because a new key would change the node's name. A file that
  *   holds another node's key is not overwritten either.
  * - If its files disappear while the node runs, it writes them again as soon as the directory is there. It does not
  *   create the directory again.
- * - `lock` names the running owner (directory-lock.ts). With two processes under one identity, peers would reach either
- *   of them.
+ * - The file `lock` keeps a second process from using the identity (directory-lock.ts). Otherwise a peer could not know
+ *   which of the two processes it reaches.
  */
 import { access } from "node:fs/promises";
 import { isNoSpace, makeDirectory } from "@meshwork/log";

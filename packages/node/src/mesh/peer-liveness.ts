@@ -1,6 +1,7 @@
 /**
- * Tells code that waits for a peer whether that peer is still alive. Only `Membership` can declare a member dead. QUIC
- * needs 30 s to notice that a process was killed or a path was lost. A healthy peer gives a sign of life every second.
+ * Tells callers quickly whether a peer is still alive. QUIC itself needs 30 s to notice that a process was killed or a
+ * path was lost. A healthy peer sends a packet every second, so this class can detect silence much sooner. It never
+ * declares a member dead, which only `Membership` can do.
  *
  * This class also closes dead connections that still look open, so that the next request dials again. It checks a
  * connection in three cases:
@@ -9,11 +10,11 @@
  *    connections. If the old process still answers, two processes share one identity. The connection then stays,
  *    because the membership protocol decides which of them has to stop.
  * 2. This node's own addresses changed. Any of its connections may then have lost its path, in one direction or both.
- * 3. A peer that no mesh's failure detector watches falls silent. Such a peer has left and still finishes requests, or
- *    it belongs to a linked mesh and this node has a byte stream to it.
+ * 3. A peer falls silent, and no mesh's failure detector watches it. This applies to a peer that has left its mesh but
+ *    is still finishing requests, and to a linked mesh's node to which this node has a byte stream.
  *
- * Owner: the node, which ends it with `stop`. Bounds: one probe per connected peer, and one entry per connected peer
- * that no mesh watches.
+ * The node owns this object and ends it with `stop`. The object runs at most one probe per connected peer, and holds
+ * one entry for each connected peer that no mesh watches.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type DirectoryChange, MeshError } from "@meshwork/protocol";

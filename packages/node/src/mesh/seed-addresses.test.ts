@@ -131,7 +131,7 @@ test("a seed that only its relay reaches is reached again after it was forgotten
   const { addresses, known } = setUp({ "home.example": ["192.0.2.7"] }, () => relay);
   addresses.add({ id: ID, address: "home.example:4711", relay });
   addresses.add({ id: ID, address: "192.168.1.5:4711", relay });
-  known.clear(); // The node left, or counted as dead.
+  known.clear(); // The transport forgets the addresses of a node that has left or died.
   expect((await addresses.connect(ID)).id).toBe(ID);
 });
 

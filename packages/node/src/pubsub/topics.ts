@@ -1,7 +1,7 @@
 /**
- * Publish and subscribe. The subscribers of a topic form a gossip swarm of their own, so nodes without a subscription
- * neither receive nor forward its messages. Each subscriber names its topics in its record, and everybody finds the
- * others in the directory.
+ * Implements `publish` and `subscribe`. The subscribers of a topic form a gossip swarm of their own, so nodes without a
+ * subscription neither receive nor forward its messages. Each subscriber lists its topics in its record, so every node
+ * can find the subscribers in its directory.
  *
  * - Each subscriber becomes a neighbour of its successor, the subscriber with the next higher id, and repeats this
  *   whenever the successor changes. The subscribers thus form one ring, even after a network split. Until the two are
@@ -9,8 +9,8 @@
  * - A publisher that does not subscribe hands its message to a subscriber, and tries another subscriber if the first
  *   does not answer.
  *
- * Owner: NodeRuntime. Bound: the topics that fit into a record (`LABEL_LIMITS`), and the last 4,096 messages to
- * recognise duplicates.
+ * `NodeRuntime` owns this object. A node can subscribe to as many topics as fit into its record (`LABEL_LIMITS`). It
+ * remembers the ids of the last 4,096 messages to recognise duplicates.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { randomBytes } from "node:crypto";

@@ -6,12 +6,12 @@
  * 2. If an id connects again, the older connection stays open and is notified. It gets the datagrams again if the newer
  *    one ends first. If the relay closed the older connection, its client would dial again at once, and two connections
  *    would replace each other for ever.
- * 3. An id has a few connections at most. A further connection replaces the connection that has been silent longest.
+ * 3. An id has at most `maxPerId` connections. A further connection replaces the one that has been silent longest.
  * 4. Frames for a client that reads too slowly are dropped.
  * 5. All frames for a client that arrive in one turn of the event loop leave in one system call. A call for each would
  *    take half of the relay's CPU time.
  *
- * Owner: the relay server. A client leaves when its connection ends.
+ * The relay server owns this object. A client is removed when its connection ends.
  */
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";

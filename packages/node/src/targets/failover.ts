@@ -6,7 +6,7 @@
  * - If a node dies or falls silent after receiving the request, it may already have run it. Only an idempotent request
  *   then goes to the next node, and the first answer wins.
  *
- * Owner: the call. Bound: one attempt for each node.
+ * Each node is tried at most once, and no state outlives the call.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { PeerLiveness } from "../mesh/peer-liveness.js";

@@ -1,14 +1,14 @@
 /**
  * Lets linked meshes find each other if one mesh's link code had no address, or if its addresses have changed.
  *
- * 1. A node that a linked mesh may call greets the contacts of that link: once it admits guests, when its links change,
- *    and then about once a minute. A greeting is only a connection. The contact may refuse it, but still learns the
- *    greeter's address.
- * 2. When a node is called from a linked mesh, it broadcasts the caller's address to its own mesh, at once and then
- *    about once a minute, as long as the caller is there. It does so only if the link does not already list this
- *    address.
+ * 1. If a linked mesh may call this node, this node greets the contacts of that mesh. A greeting is only a connection
+ *    attempt, from which the contact learns this node's address even if it refuses the connection. The node greets when
+ *    it begins to admit guests, when its links change, and then about once a minute.
+ * 2. If a node of a linked mesh calls from an address that the link does not list, this node broadcasts that address to
+ *    its own mesh. It repeats the broadcast about once a minute until the caller is gone.
  *
- * Owner: NodeRuntime. Ends with `stop`. Bounds: one greeting at a time, one timer, and one caller for each link.
+ * `NodeRuntime` owns this object and ends it with `stop`. The object has one timer, sends one greeting at a time, and
+ * remembers one caller for each link.
  */
 import {
   type Caller,

@@ -1,8 +1,8 @@
 /**
- * Caches the answers to searches for nodes of other meshes, for a minute.
+ * When this node searches another mesh for nodes, this class caches the answer for a minute.
  *
- * Owner: RemoteMeshes. An answer is removed when it is too old, when its last node has failed, or when the cache is
- * full.
+ * `RemoteMeshes` owns the cache. An answer is removed when it has expired, when all its nodes have failed, or when the
+ * cache is full.
  */
 import { type Seed, setNewest } from "@meshwork/protocol";
 
@@ -13,8 +13,8 @@ export interface RemoteNode {
   readonly mesh: string;
   readonly type: string;
   /**
-   * The id of the member that runs this node's relay. It is set if the relay serves only clients that are connected to
-   * that member.
+   * The id of the member that runs the remote node's relay. It is set if the relay serves only clients that are
+   * connected to that member.
    */
   readonly relayNode?: string | undefined;
   /** Set if the node is a speaker in a backbone. It is the seed of a node in the mesh that the speaker represents. */
@@ -58,7 +58,7 @@ export class RemoteAnswers {
     return undefined;
   }
 
-  /** Removes a node that has failed or refused a call from all answers. */
+  /** Removes a node from all cached answers. Call this when the node has failed or refused a call. */
   forget(id: string): void {
     for (const [question, { nodes, untilMs }] of this.#answers) {
       const left = nodes.filter((node) => node.id !== id);

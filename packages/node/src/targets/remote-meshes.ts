@@ -1,19 +1,19 @@
 /**
- * Finds nodes of meshes that this node calls without joining them. Every member knows its whole mesh, so this node can
- * query a contact or any node from an earlier answer. It then dials a node from the answer, and the connection proves
- * that node's id.
+ * Finds nodes in other meshes, which this node calls without joining them. Every member knows its whole mesh, so this
+ * node can query a contact or any node from an earlier answer. It then dials a node from the answer, and the connection
+ * proves that node's id.
  *
- * A mesh's link code may have no addresses, or outdated ones. Nodes of that mesh that have called this mesh (`called`)
- * are therefore queried too.
+ * The addresses in another mesh's link code may be missing or outdated. This node therefore also queries the nodes that
+ * have called from that mesh (see `called`).
  *
  * For a mesh without contacts, this node looks up the mesh's speakers in the backbone. Each speaker publishes the seed
  * of a node to query. That node must then prove which mesh it belongs to.
  *
- * A node that fails or refuses is forgotten, and the next node from the answer is dialled. If none is left, the query
- * is repeated.
+ * If a node fails or refuses a call, it is forgotten, and the next node from the answer is dialled. If no node is left,
+ * the query is repeated. A search times out after 4 s.
  *
- * Owner: the node. Bounds: those of `RemoteAnswers`, and `MAX_HELPERS` ids for each of `MAX_MESHES`. A search ends
- * after 4 s.
+ * The node owns this object. Besides the cache `RemoteAnswers`, it remembers up to `MAX_HELPERS` ids per mesh, for up
+ * to `MAX_MESHES` meshes.
  */
 
 import { describe } from "@meshwork/events/values";
@@ -100,7 +100,7 @@ export class RemoteMeshes {
   readonly #known = new Map<string, Known>();
   /** The running searches by query. Callers with the same query share one search. */
   readonly #searches = new Map<string, Promise<readonly RemoteNode[]>>();
-  /** Called when the first node of a linked mesh without contacts becomes known. */
+  /** Called when a linked mesh without any known address becomes reachable, because one of its nodes has called. */
   onReachable: (mesh: string) => void = () => {};
 
   constructor(options: RemoteMeshesOptions) {
@@ -117,7 +117,7 @@ export class RemoteMeshes {
     };
   }
 
-  /** Looks up no further host names. */
+  /** Stops checking the addresses to which the contacts' host names resolve. */
   stop(): void {
     this.#addresses.stop();
   }
@@ -129,8 +129,8 @@ export class RemoteMeshes {
   callable(): readonly CallableMesh[] {
     const { topics, admissions } = this.#options;
     const contacts = this.#contacts();
-    // `#known` has entries for meshes that were found through the backbone, which have `homes`, and leftovers from
-    // links that have ended. List only the former.
+    // List the meshes that were found through the backbone. Only their entries in `#known` have `homes`, which
+    // distinguishes them from the leftover entries of ended links.
     const called = [...this.#known].filter(
       ([mesh, { calledAtMs, homes }]) => calledAtMs !== undefined && homes.length > 0 && !contacts.has(mesh),
     );
@@ -272,7 +272,9 @@ export class RemoteMeshes {
     return nodeOf(mesh, { id, type: parseName(hello?.name ?? "")?.type ?? "" });
   }
 
-  /** Whether the connected node proves to belong to the mesh. Open meshes ask for no proof. */
+  /**
+   * Whether the connected node has proven with a pass that it belongs to `mesh`. No proof is needed for an open mesh.
+   */
   #isMember(mesh: string, id: string): boolean {
     const { options, transport, admissions } = this.#options;
     const needsNoProof = options.contacts.has(mesh) && !admissions.links.contacts().has(mesh);
@@ -287,8 +289,8 @@ export class RemoteMeshes {
     const known = this.#knownOf(mesh);
     known.homes = this.#contacts().has(mesh) ? [] : seeds;
     const callers = known.callers.slice(0, seeds.length > 0 ? MAX_BEFORE_CONTACTS : MAX_HELPERS);
-    // The addresses of nodes that have called from the other mesh are passed to the transport only when a search needs
-    // them. Passing them on every call would let that mesh fill the transport's address table.
+    // Pass the callers' addresses to the transport only now that a search needs them. If this happened on every
+    // incoming call, the other mesh could fill the transport's address table.
     for (const { id, address } of callers) transport.learnAddresses(id, address === undefined ? [] : [address]);
     // Ask recent callers first, because they are probably alive.
     const helpers = [...callers.map(({ id }) => id), ...known.helpers];
@@ -303,7 +305,8 @@ export class RemoteMeshes {
       );
     }
     const { from, entries } = await this.#ask(mesh, members, filter).catch((error: unknown) => {
-      // Drop the cached speakers, because the backbone may know others by now.
+      // The query has failed. Drop the cached speakers, so that the next search asks the backbone for the current
+      // speakers.
       const backbone = this.#contacts().has(mesh) ? undefined : this.#backbone;
       if (backbone !== undefined) this.#answers.set(questionOf(backbone, { type: mesh }), []);
       throw error;

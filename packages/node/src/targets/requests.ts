@@ -96,8 +96,8 @@ type Found = DirectoryEntry | RemoteNode;
 type ReachLeaf = (name: string) => Promise<Callee | undefined> | undefined;
 
 /**
- * Resolves a call's target, which is a name, an id or a selector, to a node. Targets in this node's own directories
- * resolve at once. Targets in a mesh that it only calls need a search.
+ * Resolves a call's target to a node. A target is a name, an id or a selector. A target in one of this node's
+ * directories resolves at once. A target in any other mesh needs a search over the network.
  */
 export class Finder implements TargetFinder {
   readonly #directories: Directories;
@@ -132,7 +132,10 @@ export class Finder implements TargetFinder {
     return within(deadlineOf(call), this.#remote.select(elsewhere.mesh, elsewhere), NO_ANSWER);
   }
 
-  /** Leaves are in no directory, so a name that is not listed may be that of a leaf. */
+  /**
+   * Resolves a target to a member or a leaf. Directories do not list leaves, so an unknown name is searched for among
+   * the leaves.
+   */
   #memberOrLeaf(target: Target, call: TimeLimit): Callee | Promise<Callee> {
     try {
       return this.listed(target);

@@ -6,7 +6,10 @@ import { MeshError } from "@meshwork/protocol";
 import type { ExportReport } from "@meshwork/telemetry";
 import { warn } from "../logging/warn.js";
 
-/** The variables that configure each telemetry destination's URL and key, by the destination's name in options.ts. */
+/**
+ * Maps each telemetry destination to the variables that configure its URL and its credentials. The destinations' names
+ * come from options.ts.
+ */
 const SETTINGS: Readonly<Record<string, { readonly url: string; readonly key: string }>> = {
   console: { url: "MESH_TELEMETRY_URL", key: "MESH_TELEMETRY_TOKEN" },
   otlp: { url: "OTEL_EXPORTER_OTLP_ENDPOINT", key: "OTEL_EXPORTER_OTLP_HEADERS" },

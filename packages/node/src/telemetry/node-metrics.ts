@@ -13,7 +13,10 @@ interface Definition {
   readonly description: string;
 }
 
-/** The most operations that get their own label. Programs choose the names, so there could be any number. */
+/**
+ * At most this many operations have their own metric label, and further operations are labelled `other`. Programs
+ * choose the names of operations, so their number is otherwise unlimited.
+ */
 const MAX_OPERATION_LABELS = 64;
 /**
  * The bucket boundaries of all histograms. OpenTelemetry's defaults start at 5 s, but a round trip on one machine takes
@@ -21,7 +24,7 @@ const MAX_OPERATION_LABELS = 64;
  */
 const SECONDS_BOUNDS = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
-/** The counters that each export one figure of the stats. An unknown figure is left out. */
+/** Each of these counters exports one field of `NodeStats`. If the field is undefined, the counter is not exported. */
 const COUNTERS: readonly (readonly [Definition, (figures: NodeStats) => number | undefined])[] = [
   [METRIC.relayBytes, ({ relay }) => relay?.bytes],
   [METRIC.relayDropped, ({ relay }) => relay?.droppedDatagrams],

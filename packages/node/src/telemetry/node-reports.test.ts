@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { Directories } from "../directory/directories.js";
 import { NodeReports } from "./node-reports.js";
 
-/** `onSpan` gets each span. */
+/** Creates a `NodeReports` with fake telemetry, which passes each span to `onSpan`. */
 function reporting(onSpan: (name: string, attributes: object) => unknown): NodeReports {
   const startSpan = (name: string, { attributes }: { attributes: object }) => {
     onSpan(name, attributes);

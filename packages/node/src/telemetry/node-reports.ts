@@ -1,6 +1,7 @@
 /**
- * Reports what happens to peers, seeds, members and the node itself: as spans, in the log, and as a warning if the operator has to act. These spans have
- * no duration. They only say when something happened and why.
+ * Reports what happens to peers, seeds, members and the node itself. A report can produce a span and a log entry, and
+ * also a process warning if the operator has to act. The spans have no duration. They only record when something
+ * happened and why.
  */
 import { type DirectoryChange, formatSeed, MeshError, type Seed } from "@meshwork/protocol";
 import { ATTR, SPAN, type Telemetry } from "@meshwork/telemetry";
@@ -79,7 +80,7 @@ export class NodeReports {
     peerWarnings.warn("seed of another mesh", error);
   }
 
-  /** Reports a lost contact that answers again, but now belongs to another mesh. */
+  /** Reports that a seed or former member answers again after being unreachable, but now belongs to another mesh. */
   contactMismatch(topic: Swarm, peerId: string, peer: PeerInfo | undefined): void {
     const theirs = peer?.hello?.mesh ?? "another";
     const error = new MeshError(
@@ -148,7 +149,10 @@ export class NodeReports {
     this.#event(SPAN.homeRelayChanged, { [ATTR.relay]: relayUrl ?? "none" });
   }
 
-  /** Warns if the node's addresses reach fewer or more machines than its operator may expect. */
+  /**
+   * Warns about two likely mistakes: exposing an open mesh to other machines, and advertising an address at which
+   * nobody can reach the node.
+   */
   reachableAt(bound: readonly string[], advertised: readonly string[], isOpen: boolean): void {
     const isLocal = bound.every(isLoopback);
     if (!isLocal && isOpen) warn(new MeshError("MESH_E_OPEN_MESH", this.#node));

@@ -9,7 +9,8 @@
  *    these meshes.
  * 4. The number of batches in progress is limited. Above the limit, the answer is `later`, and the sender keeps the batch.
  *
- * Owner: the node. A stream ends with the answer or with its timeout: 5 s for the sender, 10 s for the receiver.
+ * The node owns this object. Each batch has its own stream, which ends with the answer. Without an answer, the sender
+ * gives up after 5 s, and the receiver after 10 s.
  */
 import {
   decodeTelemetryAnswer,
@@ -63,7 +64,10 @@ export class TelemetryForwarder {
     this.#transport.handleStreams(StreamTag.telemetry, (stream) => this.#accept(stream));
   }
 
-  /** Makes this node store the batches that it receives. Returns a function that ends this. */
+  /**
+   * Makes this node pass the telemetry batches that it receives to `store`. Returns a function that unregisters
+   * `store`.
+   */
   storeWith(store: StoreTelemetry): () => void {
     this.#store = store;
     return () => {
@@ -91,7 +95,10 @@ export class TelemetryForwarder {
     return "later";
   }
 
-  /** The peers to try: first the consoles, then the peer that accepted the last batch, then a few connected peers at random. */
+  /**
+   * Returns the peers to try, in order: the consoles, the peer that accepted the last batch, and up to `MAX_ASKED`
+   * random connected peers.
+   */
   #candidates(): string[] {
     const linked = this.#peers()
       .filter(({ id }) => this.#mayRead(id))

@@ -2,8 +2,8 @@
  * Lets the telemetry exporter send batches over the mesh instead of HTTP. This class makes one attempt per batch. The
  * exporter keeps batches that no console has accepted, and retries them.
  *
- * Owner: the node, which creates it before its endpoint, because the exporter needs it for the boot trace. It ends when
- * the node closes.
+ * The node owns this object until the node closes. The object is created before the network endpoint, because the
+ * exporter already needs it for the boot trace.
  */
 import { MAX_TELEMETRY_BATCH_BYTES, type TelemetryAnswer, type TelemetryKind } from "@meshwork/protocol";
 import type { BatchRoute, RouteAnswer, TelemetrySink } from "@meshwork/telemetry";

@@ -1,4 +1,7 @@
-/** OpenTelemetry metrics of the kept topics on a node's disk. Nodes without any send none. */
+/**
+ * Exports OpenTelemetry metrics about the topics on a node's disk. A node that stores no topics sends none of these
+ * metrics.
+ */
 import { reportOfFigures, type TopicFigures } from "@meshwork/protocol";
 import { ATTR, METRIC, type Telemetry } from "@meshwork/telemetry";
 

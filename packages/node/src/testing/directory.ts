@@ -33,7 +33,7 @@ export function signedRecord(number: number, overrides: Partial<NodeRecord> = {}
   return signRecord(record, sign);
 }
 
-/** The directory of node 0, which has listed these members since `nowMs`. */
+/** Builds the directory of node 0, and adds `members` to it at the time `nowMs`. */
 export function directoryOf(mesh: string, members: readonly number[], nowMs = 0): Directory {
   const directory = new Directory({ mesh, self: idOf(0), hash });
   directory.setOwn(signedRecord(0, { mesh }), nowMs);

@@ -59,7 +59,10 @@ export function runDiscoveryAcceptance(
       return { id: identity.id, discovery };
     }
 
-    /** Looks up until the answer is the wanted one, because some servers take a moment. */
+    /**
+     * Repeats the lookup until it returns `wanted`, because some servers need a moment before they serve a new
+     * publication.
+     */
     const finds = (discovery: Discovery, id: string, wanted: Reach) =>
       expect.poll(async () => sorted(await discovery.lookUp(id, AbortSignal.timeout(20_000)))).toEqual(sorted(wanted));
 

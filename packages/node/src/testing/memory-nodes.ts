@@ -6,7 +6,9 @@ import { MemoryNetwork } from "@meshwork/transport";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import { bootNode } from "../runtime/boot.js";
 
-/** Resolves with the first change of the node's directory after which the condition holds, or at once if it holds now. */
+/**
+ * Waits until `holds` returns true. The condition is checked at once, and after each change of the node's directory.
+ */
 export async function untilDirectory(node: MeshNode, holds: () => boolean): Promise<void> {
   const changes = node.directory.changes();
   while (!holds()) await changes.next();

@@ -1,6 +1,6 @@
 /**
  * A pkarr server on 127.0.0.1, for tests. It stores and returns signed packets over HTTP, and serves their records by
- * DNS below `DOMAIN`. It checks no signatures, so a test can publish a wrong one.
+ * DNS below `DOMAIN`. It checks no signatures, so a test can publish a forged packet.
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";

@@ -7,7 +7,10 @@ export async function textsOf(node: MeshNode, topic: string, options: ReadTopicO
   return texts;
 }
 
-/** Returns what a node reads of a topic before the read fails because of unproven events. Rejects if it does not fail. */
+/**
+ * Reads a topic, expecting the read to fail with MESH_E_UNPROVEN_EVENTS. Returns the events that arrived before the
+ * failure, as strings. Rejects if the read does not fail.
+ */
 export async function provenTextsOf(node: MeshNode, topic: string): Promise<string[]> {
   const texts: string[] = [];
   try {

@@ -1,9 +1,9 @@
 /**
- * Runs many timeouts (`Limit`s) on a single timer. Nearly all requests finish long before their timeout, and setting
- * and clearing a timer for each would take a few percent of their time.
+ * Runs many timeouts (`Limit`s) on a single timer. Nearly all requests finish long before their timeout. Setting and
+ * clearing a separate timer would add a few percent to the time of each request.
  *
- * A timeout is removed by `stop` or when it expires. The timer stays armed for later timeouts until it fires or is
- * closed.
+ * A timeout is removed by `stop` or when it expires. Removing a timeout leaves the timer armed, so that later timeouts
+ * can reuse it.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { MeshError } from "@meshwork/protocol";
@@ -12,8 +12,8 @@ import { type Linked, LinkedList } from "../limits/linked-list.js";
 /** A timeout counts as expired this much before its time, because Node's timers may fire early. */
 const EARLY_MS = 1;
 /**
- * The longest time that one turn of the event loop spends on expired timeouts. A peer can make thousands of them expire
- * together, and the remaining ones then wait for the next turn.
+ * The longest time that one turn of the event loop spends on expired timeouts. Timeouts that are not handled by then
+ * wait for the next turn. The limit is needed because a peer can make thousands of timeouts expire together.
  */
 const TURN_MS = 10;
 /** The longest delay that Node's timers support. A timer with a longer delay fires at once. */
@@ -85,7 +85,8 @@ export class SharedTimer {
   }
 
   #fire(): void {
-    // A test may have advanced fake timers without advancing `performance.now()`.
+    // Assume that the timer's due time has been reached, because a test may have advanced fake timers without advancing
+    // `performance.now()`.
     const nowMs = Math.max(performance.now(), this.#firesAtMs) + EARLY_MS;
     this.#disarm();
     const due: Limit[] = [];
@@ -130,14 +131,17 @@ export function deadlineOf(call: TimeLimit): Deadline {
 }
 
 /**
- * Settles like `work`, or rejects with MESH_E_TIMEOUT or MESH_E_CANCELLED. The work itself continues, and its late failure is ignored.
- * `late` says in the error what did not happen in time.
+ * Settles like `work`, or rejects with MESH_E_TIMEOUT or MESH_E_CANCELLED. After a timeout or cancellation, the work
+ * continues, and its result or error is ignored. `late` is the text for the timeout error, such as "no connection".
  */
 export function within<T>(deadline: Deadline, work: Promise<T>, late: string): Promise<T> {
   return promiseWithin(deadline, late, (resolve, reject) => void work.then(resolve, reject));
 }
 
-/** Like `new Promise(start)`, but rejects as `within` does. `onEnd` is called when it is settled, in whatever way. */
+/**
+ * Like `new Promise(start)`, but also rejects when the deadline passes or its signal aborts. `onEnd` is called when the
+ * promise resolves or rejects.
+ */
 export function promiseWithin<T>(
   { operation, timeoutMs, atMs, signal }: Deadline,
   late: string,

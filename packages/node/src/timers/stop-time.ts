@@ -1,13 +1,15 @@
 /**
- * Time limits for the steps of closing a node. Process managers must allow their total, and a new process in the same
- * data directory waits until the old node has closed (identity/handover.ts).
+ * Defines the time limits for the steps of closing a node. A process manager must wait for the sum of these limits
+ * before it kills the node. A new process in the same data directory also waits until the old node has closed
+ * (identity/handover.ts).
  */
 import { DEFAULT_LIMITS } from "@meshwork/transport";
 
 /** The time limit for sending the last telemetry over the mesh, before the node leaves. */
 export const MESH_FLUSH_MS = 500;
 /**
- * How much of `drainMs` a closing node waits for keepers to confirm its events. Unconfirmed events stay on its disk.
+ * How long a closing node waits for keepers to confirm its events. This time counts towards `drainMs`. Unconfirmed
+ * events stay on the node's disk.
  */
 export const HAND_OVER_MS = 1_000;
 /**

@@ -1,8 +1,9 @@
 import { networkInterfaces } from "node:os";
 
 /**
- * Wraps `read` so that it returns the last value if it fails, and throws only if there is none yet. Reading system
- * figures needs a file descriptor, and a brief shortage must not crash the process from a timer.
+ * Wraps `read` so that a failed call returns the last successful value. The wrapper throws only if no call has
+ * succeeded yet. Timers use it to read system statistics, which needs a file descriptor. A brief shortage of
+ * descriptors must not crash the process.
  */
 export function orLastKnown<T>(read: () => T): () => T {
   let last: { readonly value: T } | undefined;

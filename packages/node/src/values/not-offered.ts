@@ -1,6 +1,6 @@
 /**
- * Builds and recognises the refusal for a guest that calls something that its link does not offer. The handler does not
- * run, and the guest receives MESH_E_NOT_ADMITTED.
+ * A guest may call only what its link offers. This file builds and recognises the refusal of any other call. The
+ * handler does not run, and the guest receives MESH_E_NOT_ADMITTED.
  */
 import { type MeshErrorCode, OUTCOME_ERRORS, type ReplyFrame } from "@meshwork/protocol";
 

@@ -1,4 +1,7 @@
-/** Reads text files of users. Editors and shells on Windows save them as UTF-16, or put a byte order mark before UTF-8. */
+/**
+ * Reads text files that users have written, and detects their encoding. Editors and shells on Windows may save them as
+ * UTF-16, or as UTF-8 with a byte order mark.
+ */
 import { readFileSync } from "node:fs";
 
 /** `path` may be 0, for standard input. */
@@ -6,14 +9,14 @@ export function readTextFile(path: string | 0): string {
   return decodeText(readFileSync(path));
 }
 
-/** The text without a byte order mark. */
+/** Decodes the bytes as UTF-8 or UTF-16, and removes the byte order mark. */
 export function decodeText(bytes: Uint8Array): string {
   return decoderFor(bytes).decode(bytes);
 }
 
 /**
- * Returns the decoder for text that begins with these bytes, of which it needs the first two. A byte order mark
- * overrides `charset`. Throws a RangeError if the character set is unknown.
+ * Chooses a text decoder by the first two bytes of `beginning`. A byte order mark overrides `charset`. Throws a
+ * RangeError if the character set is unknown.
  */
 export function decoderFor(
   beginning: Uint8Array,

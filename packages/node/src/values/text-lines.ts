@@ -13,7 +13,10 @@ const OPENING = /^\s*(\[|\{|\[\s*\{)\s*$/;
 
 const refusal = (why: string) => new MeshError("MESH_E_BAD_ARGUMENT", why);
 
-/** Splits bytes into lines. Owner: one command or request. Bound: one incomplete line. Throws MESH_E_BAD_ARGUMENT. */
+/**
+ * Splits a stream of bytes into lines. Each command or request has its own instance, which buffers at most one
+ * incomplete line. Invalid input throws MESH_E_BAD_ARGUMENT.
+ */
 export class TextLines {
   /** The beginning of a line whose end has not arrived. */
   begun = "";

@@ -1,4 +1,4 @@
-/** Warns about options and variables that no part of the library reads. A misspelt one would otherwise be ignored in silence. */
+/** Warns about unknown options and environment variables. A misspelt name would otherwise be silently ignored. */
 import { MeshError, nearestWord } from "@meshwork/protocol";
 import { warnOnce } from "../logging/warn.js";
 
@@ -11,7 +11,10 @@ export function nearestName(name: string, known: readonly string[]): string | un
   return known.find((one) => withoutPrefix(one) === word);
 }
 
-/** Lists the names that are not known, with the nearest valid one. Returns undefined if all are known. */
+/**
+ * Lists the unknown names for a message, each with the most similar known name as a suggestion. Returns undefined if
+ * all names are known.
+ */
 export function unknownNames(names: Iterable<string>, known: readonly string[]): string | undefined {
   const unknown = [...names].filter((name) => !known.includes(name));
   if (unknown.length === 0) return undefined;
