@@ -8,8 +8,8 @@
  * - `complete-when-stalled`: A keeper also considers itself caught up if its pulls have delivered nothing for
  *   `STALLED_MS`. The other keepers may be unreachable, and writers must then stop holding their events back.
  *
- * Owner: a replicator, which ends it with `stop`. Bound: one answer of each keeper until this keeper has caught up, and
- * one listener for each push stream.
+ * A replicator owns this object and ends it with `stop`. The object holds one listener for each push stream. Until this
+ * keeper has caught up, it also holds the last answer of each other keeper.
  */
 import type { Batch, Clock, Log } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
@@ -19,8 +19,8 @@ import { ReturningEvents } from "./returning-events.js";
 import type { Keeper } from "./topic-core.js";
 
 /**
- * A keeper considers itself caught up once its pulls have delivered no events for this long. By then, the mesh has
- * removed any unreachable keeper.
+ * A keeper considers itself caught up once its pulls have delivered no events for this long. The time is long enough
+ * for the mesh to declare an unreachable keeper dead.
  */
 const STALLED_MS = 20_000;
 /**
@@ -28,7 +28,10 @@ const STALLED_MS = 20_000;
  * keepers answer far sooner.
  */
 const ADOPTION_MS = 5_000;
-/** No event signals that the directory is complete, so the keeper polls at this interval while writers wait. */
+/**
+ * While writers wait for the catch-up, the keeper checks at this interval whether its directory of members is complete.
+ * It has to poll, because the directory sends no notification for that.
+ */
 const CHECK_MS = 250;
 
 export interface CatchUpOptions {
@@ -141,9 +144,9 @@ export class CatchUp {
   }
 
   /**
-   * Returns a promise while a new keeper with retention limits is still learning which events the other keepers have
-   * deleted. The keeper must wait for the promise before it answers a push. Otherwise a writer of an earlier version
-   * would see those events as missing, and upload them again.
+   * A new keeper with retention limits must learn which events the other keepers have deleted before it answers a push.
+   * Otherwise a writer of an earlier version would see those events as missing, and upload them again. Returns a
+   * promise for that wait, or undefined if the keeper can answer at once.
    */
   beforePush(): Promise<void> | undefined {
     const { limits, clock } = this.#options;

@@ -1,4 +1,7 @@
-/** Byte streams between nodes, and the messages of docs/protocol/topics.proto that travel on them. */
+/**
+ * Defines the byte stream that replication uses between two nodes. This file also encodes and reads the stream's
+ * messages (docs/protocol/topics.proto).
+ */
 import {
   areDecodable,
   type Batch,
@@ -45,7 +48,7 @@ export interface Channel {
 /** How a replicator reaches other nodes. */
 export interface Network {
   open(to: string, operation: string, body: Uint8Array): Promise<Channel>;
-  /** Without `timeoutMs`, the answer has to come within five seconds. */
+  /** Sends a request, and resolves with the reply's body. `timeoutMs` defaults to five seconds. */
   request(to: string, operation: string, body: Uint8Array, timeoutMs?: number): Promise<Uint8Array>;
   /** With "auto", events are compressed if the other node is far away or asks for compression. Default "off". */
   readonly compression?: "auto" | "on" | "off" | undefined;
@@ -54,16 +57,17 @@ export interface Network {
 }
 
 /**
- * The maximum number of a writer's incarnations that a request to a keeper lists. No keeper should ever be this many
- * incarnations behind.
+ * A request to a keeper lists at most this many incarnations of a writer. The keeper needs only the incarnations that
+ * it has missed, and should never have missed this many.
  */
 export const NAMED_INCARNATIONS = 10_000;
 /** An answer lists at most this many incarnations, in about 10 MB. Other nodes refuse an answer of 16 MB. */
 const MAX_LISTED = 1_000_000;
 
 /**
- * Encodes a position with the incarnations that the receiver needs to relate it to its own events. Positions for
- * programs list only the last few incarnations.
+ * Encodes a position together with each writer's earlier incarnations. The receiver needs them to see how the
+ * position's events continue the events that it already has. In contrast, a position for a program lists only a
+ * writer's most recent incarnations.
  */
 export function encodeWithLineages(position: Position, receiverHas?: Position): Uint8Array {
   const ends = [...position.writers].reduce((sum, writer) => sum + position.endsOf(writer).length, 0);
@@ -71,9 +75,9 @@ export function encodeWithLineages(position: Position, receiverHas?: Position): 
 }
 
 /**
- * Encodes which events this log has, of one writer or of all writers. A writer can get this message after each of its
- * events, so the message has to be short. It therefore reports all of the writer's events up to the last deleted one as
- * deleted, even if the log still has some of them. That is safe, because a writer queries the exact state before it
+ * Encodes which events this log has, of one writer or of all writers. A writer can receive this message after each of
+ * its events, so the message for one writer is simplified to keep it short. For example, if only the events 3 and 7 are
+ * deleted, the message reports 1 to 7 as deleted. That is safe, because a writer queries the exact state before it
  * deletes anything.
  *
  * Omit `receiverHas` if the receiver already knows the writers' earlier incarnations.
@@ -86,7 +90,10 @@ export function encodeHas(log: Log, writer?: string, receiverHas?: Position): To
   return deleted.count === 0 ? { position } : { position, deleted: encodePosition(deleted) };
 }
 
-/** Returns all events of a writer, without gaps, up to its last event in this position. */
+/**
+ * Fills the gaps in a writer's events. For example, if `position` has the writer's events 3 and 7, the result has 1 to
+ * 7.
+ */
 function upToLast(position: Position, writer: string): Position {
   const ends = position.endsOf(writer).flatMap(({ incarnation, n, gaps }) => {
     const last = (gaps.around(n)?.[0] ?? n + 1) - 1;
@@ -151,7 +158,8 @@ export async function readAnswer(channel: Channel, sink: AnswerSink): Promise<vo
     const batches = splitter.push(bytes);
     unfinished?.(splitter.unfinishedBytes);
     if (splitter.leftOut !== undefined) leftOut?.(splitter.leftOut);
-    // An empty chunk tells the program's loop that the keeper is still searching for events.
+    // Pass on the empty list of batches. It tells the reading program's loop that the keeper is still searching for
+    // matching events.
     if (splitter.leftOut !== undefined && batches.length === 0) return take(batches);
     return batches.length > 0 ? take(batches) : undefined;
   };
@@ -194,8 +202,8 @@ export function readHas(channel: Channel, incarnations: Incarnations): Promise<K
 }
 
 /**
- * Adopts what another node knows about the incarnations of writers. Writers without events in this log are ignored, so
- * that invented writers cannot fill this node's memory.
+ * Copies the writers' incarnations from another node's position into the log. Writers without events in this log are
+ * ignored, so that a peer cannot fill this node's memory by inventing writers.
  */
 export function adoptIncarnations(log: Log, theirs: Position, mayLearn?: () => boolean): void {
   for (const writer of theirs.writers) {
@@ -252,9 +260,9 @@ interface OutboxOptions {
 
 /**
  * Buffers the events on their way to one keeper. While no program waits for the events, they are collected and sent
- * together, because handling a packet costs both nodes more than handling the events in it.
+ * together. That saves CPU time on both nodes, because handling a packet costs more than handling the events in it.
  *
- * Owner: a push stream. Bound: `MAX_BYTES`, plus what the stream buffers.
+ * Each push stream owns one outbox. The outbox is flushed to the stream when it reaches `MAX_BYTES`.
  */
 export class Outbox {
   readonly #options: OutboxOptions;
@@ -317,16 +325,15 @@ const WINDOW_BYTES = 2 * 2 ** 20;
 /**
  * If this many bytes are waiting, the stream is probably delivering a long history. The program then waits until
  * `GATHERED_BYTES` have arrived, but for at most `GATHER_MS`. Larger chunks save time, because a chunk needs only one
- * signature check per writer, and each check takes as long as processing 300 events.
+ * signature check per writer. One check takes as long as processing 300 events.
  */
 const HISTORY_BYTES = 64 * 1024;
 const GATHERED_BYTES = 2 ** 20;
 const GATHER_MS = 5;
 
 /**
- * Queues batches between a stream and a program. The stream pauses while a full window is waiting for the program.
- *
- * Owner: a reader. Bound: `WINDOW_BYTES`, plus at most one chunk of the stream.
+ * Queues batches between a stream and the program that reads them. The stream pauses while `WINDOW_BYTES` are queued,
+ * so the queue exceeds that size by at most one chunk. Each reader owns one queue.
  */
 export class Chunks {
   readonly #clock: Clock;
@@ -341,7 +348,8 @@ export class Chunks {
   #takenBytes = 0;
 
   /**
-   * If `share` is set, the batches are charged to its peer or client, whose largest read may be ended to free memory.
+   * If `share` is set, the batches count towards the memory share of that peer or client. When the share is exceeded,
+   * its largest read may be ended to free memory.
    */
   constructor(clock: Clock, share?: Share) {
     this.#clock = clock;
@@ -358,7 +366,7 @@ export class Chunks {
     }
     this.#memory?.set(this.#takenBytes + this.#bytes);
     // `makeRoom` frees memory by ending reads of the same peer or client. Call it only after this read has delivered
-    // something, or many new reads could keep ending each other without any progress.
+    // something. Otherwise many new reads could keep ending each other, and none would make progress.
     if (this.#takenBytes > 0) this.#share?.makeRoom();
     // Drop batches that arrive after the reader has gone, because nobody would consume them or account for them.
     if (this.#share?.isClosed) {

@@ -1,6 +1,6 @@
 /**
- * Decides which streams carry compressed frames. The node that opens a stream may not be connected yet, and then does
- * not know the round-trip time. So that node only offers compression, and the keeper decides.
+ * Decides which streams carry compressed frames. The decision depends on the round-trip time, which the node that opens
+ * a stream does not know until it is connected. That node therefore only offers compression, and the keeper decides.
  */
 import { FRAMES, type Share } from "@meshwork/protocol";
 import type { Channel, Network } from "./channel.js";

@@ -2,13 +2,15 @@
  * Tracks appends that wait until keepers have confirmed copies of their events. Events that are written together share
  * one wait, because one confirmation request to the keepers covers all of them.
  *
- * Owner: a replicator. Bound: the events that the log queues for the disk, plus the events whose copies are on their
- * way.
+ * Each replicator owns one instance. An append is tracked only while it is queued for the disk or waits for its copies.
  */
 import type { EventName } from "@meshwork/log";
 import type { EventNames, Wait } from "./topic-core.js";
 
-/** The appends of one disk write that wait for the same number of copies, with the same timeout. */
+/**
+ * A set of appends that share one wait for copies. They go to disk in the same write, and have the same `copies` and
+ * timeout.
+ */
 export interface CopyGroup {
   readonly wait: Extract<Wait, { readonly kind: "copies" }>;
   readonly waiting: ((isMet: boolean) => void)[];
@@ -41,12 +43,15 @@ export class Copies {
   /** The `CopyGroup`s that still accept events, keyed by the number of copies and the timeout. */
   readonly #open = new Map<string, CopyGroup>();
 
-  /** Closes all open groups, because the log is about to write their events. Later events go into new groups. */
+  /**
+   * Closes all open `CopyGroup`s, because the log is about to write their events. Later events go into new
+   * `CopyGroup`s.
+   */
   seal(): void {
     this.#open.clear();
   }
 
-  /** Returns the group for an event that is about to be appended. Calls `begin` if the group is new. */
+  /** Returns the `CopyGroup` for an event that is about to be appended. Calls `begin` if that `CopyGroup` is new. */
   of(count: number, timeoutMs: number, nowMs: number, begin: (group: CopyGroup) => void): CopyGroup {
     const name = `${count} ${timeoutMs}`;
     const known = this.#open.get(name);

@@ -1,7 +1,9 @@
 /**
- * Timers that end a wait. When the topic closes, they all fire at once, so that no wait and no timer outlives it.
+ * Manages the timeouts of a replicator's waits. When the topic closes, all timeouts fire at once, so that no wait or
+ * timer outlives the topic.
  *
- * Owner: a replicator. Bound: one timer for each running wait. A timer is removed when it fires or is cancelled.
+ * Each replicator owns one instance, which holds one timer per running wait. A timer is removed when it fires or is
+ * cancelled.
  */
 import type { Clock } from "@meshwork/log";
 

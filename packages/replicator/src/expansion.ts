@@ -1,14 +1,15 @@
 /**
- * Decompresses received frames in portions of a few frames. A frame can grow a thousandfold, so decompressing a whole
- * chunk at once could fill the memory and block the process.
+ * Decompresses received frames in small steps. A frame can grow a thousandfold, so decompressing a whole chunk at once
+ * could fill the memory and block the process.
  *
- * Owner: the reader of a stream. Bound: one portion, plus what the `FrameDecoder` holds.
+ * The code that reads the stream owns this object. The object holds only the output of one step and the buffers of its
+ * `FrameDecoder`.
  */
 import type { Clock } from "@meshwork/log";
 import type { Share } from "@meshwork/protocol";
 import { FRAME_BYTES, type FrameCounts, FrameDecoder } from "./frames.js";
 
-/** One step of decompression ends with the frame that reaches one of these limits. */
+/** One step of decompression ends as soon as its output reaches this many bytes, or `PORTION_FRAMES` frames. */
 const PORTION_BYTES = 4 * FRAME_BYTES;
 const PORTION_FRAMES = 64;
 
@@ -62,8 +63,8 @@ export class Expansion {
       parts.push(plain);
       bytes += plain.length;
     }
-    // Even a single part is copied, because it can be a view of a much larger buffer whose memory is charged to no
-    // share.
+    // Copy the output even if it has only one part. That part can be a view of a much larger buffer, which would stay
+    // in memory without counting towards any limit.
     return bytes > 0 ? this.#take(Buffer.concat(parts, bytes)) : undefined;
   }
 }

@@ -18,7 +18,10 @@ const NOTHING: Buffer = Buffer.alloc(0);
 /** Fits zlib's output buffer to the frame. By default, zlib allocates 16 KiB even for a small frame. */
 const chunkSizeFor = (bytes: number): number => Math.min(Math.max(bytes, 1_024), FRAME_BYTES);
 
-/** Holds a copy of the last bytes of a stream, so that no chunk stays in memory. */
+/**
+ * Holds the last `DICTIONARY_BYTES` of a stream, as the compression dictionary for the next frame. The bytes are
+ * copied, because a view would keep their whole chunk in memory.
+ */
 class Dictionary {
   #buffer: Buffer | undefined;
   #length = 0;
@@ -51,8 +54,9 @@ export class FrameEncoder {
   }
 
   /**
-   * Compresses bytes into frames. A trailing confirmation request (`QUESTION`) gets its own uncompressed frame. The
-   * keeper's transport may delay short chunks unless it finds these four bytes in them, so they must stay recognizable.
+   * Compresses bytes into frames. If the bytes end with a confirmation request (`QUESTION`), the request is sent
+   * uncompressed in a frame of its own. The keeper's transport searches short chunks for the request's four bytes, and
+   * may delay a chunk in which it does not find them.
    */
   encode(bytes: Uint8Array): Buffer {
     const asks = QUESTION.equals(bytes.subarray(-QUESTION.length));
@@ -79,12 +83,12 @@ export class FrameEncoder {
   }
 }
 
-/** Decompresses the frames of one stream. Bound: the dictionary, one chunk, and one incomplete frame. */
+/** Decompresses the frames of one stream. It buffers only the dictionary, one chunk, and one incomplete frame. */
 export class FrameDecoder {
   readonly #dictionary = new Dictionary();
   readonly #counts: FrameCounts;
   #chunk: Uint8Array = NOTHING;
-  /** Collects a head or a body that spans several chunks. */
+  /** Collects a frame's header or body if it spans several chunks. */
   #partial: Buffer = NOTHING;
   #filled = 0;
   /** The head of the frame whose body comes next. */

@@ -1,8 +1,10 @@
 /**
- * Limits how fast a peer can make a log's positions grow. Each branch of a writer stays in the position of every
- * reader, and each incarnation stays in the keeper's memory. A writer whose events are refused sends them again later.
+ * Limits how fast a peer can add branches and incarnations to a log. Both cost memory permanently: each branch stays in
+ * every reader's position, and each incarnation stays in the keeper's memory. Events above the limit are refused, and
+ * their writer sends them again later.
  *
- * Owner: a TopicServer. Bound: one token bucket for each recent peer that has added a branch or an incarnation.
+ * Each `TopicServer` owns one instance. The instance holds token buckets only for the peers that have recently added a
+ * branch or an incarnation.
  */
 import type { Clock, MayGrow } from "@meshwork/log";
 import { TokenBuckets } from "@meshwork/protocol";

@@ -10,24 +10,25 @@
  *   keeper has confirmed. If no other keeper answers, the writer waits only for `ANSWERS_MS`.
  * - `release-when-needed`: The writer pushes nevertheless if a program has waited for `AWAITED_MS`.
  *
- * A leaf has no answers to compare, so it holds its events back from every keeper that is catching up.
+ * A leaf normally uses only one keeper, and thus has no answers to compare. It holds its events back from every keeper
+ * that is catching up.
  *
- * Owner: a TopicCore, which has one for each keeper and drops it when that keeper leaves or restarts.
+ * `TopicCore` owns one instance for each keeper, and drops it when that keeper leaves or restarts.
  */
 import type { Position } from "@meshwork/log";
 
 /** The time within which all reachable keepers are expected to answer a writer that has just started or reconnected. */
 const ANSWERS_MS = 5_000;
 /**
- * A writer normally holds back its events from a keeper that is still pulling them from other keepers. When a program
- * has waited this long for a confirmation, the writer pushes anyway. Most keepers catch up sooner, so the writer rarely
- * has to upload its history.
+ * A writer normally does not push to a keeper that is still catching up, because that keeper can pull the events from
+ * other keepers. When a program has waited this long for a confirmation, the writer pushes anyway. Most keepers catch
+ * up sooner, so the writer rarely has to upload its history.
  */
 const AWAITED_MS = 3_000;
 
 /**
- * What a writer knows about one of the other keepers, when it decides whether to hold back its events from a keeper
- * that is catching up.
+ * While one keeper is catching up, a writer may hold back its events from that keeper. This type describes one of the
+ * other keepers, whose state the writer needs for that decision.
  */
 export interface OtherKeeper {
   /** The writer's events that the keeper has last reported as seen. Undefined if it has not answered yet. */
@@ -54,8 +55,8 @@ export class HoldBack {
    */
   #sinceMs: number | undefined;
   /**
-   * True once the writer has decided to push to this keeper. The writer then keeps pushing, even if another keeper
-   * again has more of its events.
+   * True once the writer has decided to push to this keeper. The writer then keeps pushing, even if this keeper falls
+   * behind another keeper again.
    */
   #isReleased = false;
 
@@ -93,9 +94,12 @@ export class HoldBack {
     const ahead = others.filter(({ confirmed }) => confirmed === undefined || !seen.contains(confirmed));
     const overdue = needs.filter((need) => nowMs >= dueAtMs(need));
     const complete = others.filter(({ isComplete }) => isComplete).length;
-    // Stop holding events back from this keeper for good in two cases: no other keeper has events that it could pull,
-    // or a program has waited too long for more copies than the caught-up keepers can confirm. If a program has waited
-    // too long although enough keepers have caught up, the writer pushes to this keeper only until that wait ends.
+    // Stop holding back events from this keeper permanently in two cases:
+    // - The keeper has nothing left to pull, because no other keeper has more of this writer's events.
+    // - A program has waited too long, and needs more copies than the caught-up keepers can confirm.
+    //
+    // If a program has waited too long although enough keepers have caught up, the writer pushes to this keeper only
+    // until that wait ends.
     this.#isReleased ||= (others.length > 0 && ahead.length === 0) || overdue.some(({ keepers }) => keepers > complete);
     const untilMs =
       this.#sinceMs === undefined || this.#isReleased || overdue.length > 0
@@ -109,9 +113,9 @@ export class HoldBack {
   }
 
   /**
-   * Like `decide`, for a leaf. A program that has waited for `AWAITED_MS` forces the push. Unless the leaf is closing,
-   * that time counts from the keeper's first answer at the earliest, so that the leaf can first switch to another
-   * keeper.
+   * Like `decide`, but for a leaf. The leaf pushes once a program has waited for `AWAITED_MS`. That time does not start
+   * before the keeper's first answer, so that the leaf has time to switch to another keeper. A closing leaf does not
+   * allow this extra time.
    */
   decideForLeaf(needs: readonly Need[], isClosing: boolean, nowMs: number): number {
     const dueOf = (need: Need) => (isClosing ? dueAtMs(need) : Math.max(need.sinceMs, this.#sinceMs ?? 0) + AWAITED_MS);

@@ -12,8 +12,8 @@ export interface KeeperArchive {
    */
   whileBehind(): Promise<void> | undefined;
   /**
-   * Returns a promise to wait for if the archive may have events that precede these batches. The promise can reject
-   * only for pulled batches.
+   * Called before batches are stored. If the archive may have events that precede these batches, returns a promise that
+   * the caller must await first. The promise can reject only for pulled batches.
    */
   beforeStore(batches: readonly Batch[], way: "pushed" | "pulled"): Promise<void> | undefined;
   /** Resolves when the log's `seen` includes all events that the archive has now. */

@@ -3,12 +3,14 @@
  * every event.
  *
  * 1. The leaf uses the first listed keeper, which is its home if the home keeps the topic.
- * 2. A wait for several copies adds the next keepers, until no program has wanted that many copies for `LINGER_MS`.
+ * 2. If an append asks for several copies, the leaf also uses the next keepers in the list. It stops using them when no
+ *    append has asked for that many copies for `LINGER_MS`.
  * 3. The leaf avoids a failing keeper for a while, if another keeper can replace it. That period doubles with each
  *    repetition, and ends when the keeper restarts. An avoided keeper still gets copies if too few other keepers
  *    remain.
  *
- * Owner: a replicator, which calls `stop`. Bounds: one timer, and the failure counts of `MAX_TROUBLES` keepers.
+ * A replicator owns this object and ends it with `stop`. The object has one timer, and counts the failures of at most
+ * `MAX_TROUBLES` keepers.
  */
 import type { Clock } from "@meshwork/log";
 import { type MeshError, setNewest } from "@meshwork/protocol";
@@ -16,7 +18,7 @@ import type { Keeper } from "./topic-core.js";
 
 /**
  * After a program has asked for several copies, a leaf keeps pushing to the extra keepers for this long. At one event
- * every ten seconds, that costs about as many bytes as reconnecting to them would.
+ * every ten seconds, pushing for this long uses about as much traffic as reconnecting to these keepers.
  */
 const LINGER_MS = 300_000;
 const FIRST_AVOID_MS = 30_000;
@@ -39,8 +41,9 @@ export interface LeafKeepersOptions {
 }
 
 /**
- * Whether an error means that the connection has failed, rather than the topic at the keeper. Such errors are not
- * counted against a keeper here, because the leaf removes an unreachable keeper from its list anyway.
+ * Whether an error means that the connection has failed, as opposed to an error of the topic at the keeper.
+ * `LeafKeepers` does not count connection errors against a keeper, because the leaf removes an unreachable keeper from
+ * its list anyway.
  */
 export const isLostConnection = (error: unknown): boolean =>
   ["MESH_E_PEER_LOST", "MESH_E_UNREACHABLE"].includes((error as MeshError | undefined)?.code ?? "");

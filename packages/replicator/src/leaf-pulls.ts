@@ -1,8 +1,10 @@
 /**
- * A leaf sends a non-live read to only one keeper, so that keeper first pulls from all other keepers. Thousands of
- * leaves can ask at once, so all reads that arrive during one round of pulls share the next round.
+ * Makes a keeper pull from all other keepers before it answers a leaf's non-live read. A leaf asks only one keeper, and
+ * would otherwise miss events that only the other keepers have. Thousands of leaves can ask at once, so all reads that
+ * arrive during one round of pulls share the next round.
  *
- * Owner: a TopicServer. Bound: one running round and one waiting round, which end when the replicator stops.
+ * Each `TopicServer` owns one instance. At most one round runs and one round waits, and both end when the replicator
+ * stops.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Replicator } from "./replicator.js";
@@ -12,7 +14,10 @@ import type { Replicator } from "./replicator.js";
  * to ask another keeper.
  */
 const ROUND_MS = 10_000;
-/** A keeper that has just started checks at this interval whether it knows the members. */
+/**
+ * A keeper that has just started must receive the mesh's member list before it can pull from the other keepers. It
+ * checks for the list at this interval.
+ */
 const CHECK_MS = 250;
 
 export class LeafPulls {

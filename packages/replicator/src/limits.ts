@@ -11,7 +11,10 @@ export interface KeeperAnswer extends KeeperHas {
   readonly limits: TopicLimits | undefined;
 }
 
-/** A keeper that deletes events when its disk is full reports this `maxBytes`, which is lower than any real limit. */
+/**
+ * If a keeper deletes events whenever its disk is full, it reports this value as its `maxBytes`. The value is lower
+ * than any real limit, because a disk can fill up at any size of the topic.
+ */
 const ANY_SIZE = 1;
 
 /** Encodes the limits as fields of a `TopicSeen`. */

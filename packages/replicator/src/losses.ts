@@ -1,4 +1,4 @@
-/** Asks the keepers of a topic whether their limits have deleted events that a reader lacks. */
+/** Asks the keepers of a topic whether retention has deleted events that a reader has not read yet. */
 import { decodePosition, encodePosition, Incarnations, type Position } from "@meshwork/log";
 import { encodeTopicRead, TOPIC_OPERATIONS, type TopicSeen } from "@meshwork/protocol";
 import { readAnswer } from "./channel.js";
@@ -13,7 +13,7 @@ export interface KeeperLoss {
   readonly keeper: string;
   /** The events that the keeper has or had. */
   readonly seen: Position;
-  /** The number of events that the reader lacks and that a limit has deleted (`TopicSeen.dropped`). */
+  /** The number of events that retention has deleted before the reader could read them (`TopicSeen.dropped`). */
   readonly dropped: number | undefined;
 }
 

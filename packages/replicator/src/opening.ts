@@ -1,4 +1,7 @@
-/** Ties a channel to a signal, so that neither a wait for the channel nor the channel itself outlives the signal. */
+/**
+ * Helpers that open and use a channel under an abort signal. When the signal aborts, they stop waiting for the channel
+ * and destroy it.
+ */
 import type { Channel } from "./channel.js";
 
 /**

@@ -71,8 +71,8 @@ export async function* inPortions<T>(
   for (const portion of inParts(whole, () => most)) {
     const events = countEvents(portion);
     const bytes = EVENT_OBJECT_BYTES * events;
-    // A group's events are charged to a separate pool, because they stay in memory until their jobs end, and would
-    // otherwise block other reads.
+    // A group's events are charged to a separate pool. They stay in memory until their jobs end, and would otherwise
+    // use up the pool that other reads need.
     const mayWait = events > FEW_EVENTS && pool !== "groupJobs";
     const hold = mayWait ? await share?.queue("readEvents", bytes, signal) : share?.count(pool ?? "readEvents", bytes);
     try {
@@ -82,7 +82,8 @@ export async function* inPortions<T>(
     } finally {
       hold?.release();
     }
-    // Yield an empty list, so that the consuming loops drop the previous events while the next events wait for memory.
+    // Yield an empty list, because the consumers' loop variables still refer to the previous events. Those events can
+    // then be garbage-collected while the next events wait for memory.
     if (mayWait) yield [];
     measure();
   }

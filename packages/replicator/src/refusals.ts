@@ -1,8 +1,8 @@
 /**
- * Records which keepers do not let this node write or read a topic. A refusal is the keeper's own decision, so an early
- * retry would not help.
+ * Records which keepers do not let this node write or read a topic. A refusal is deliberate rather than a temporary
+ * failure, so retrying soon would not help.
  *
- * Owner: a replicator. Bound: three entries (query, push and pull) for each current keeper.
+ * Each replicator owns one instance, which holds up to three entries (query, push and pull) for each current keeper.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Keeper, LaneKind } from "./topic-core.js";

@@ -2,12 +2,12 @@
  * Replicates one topic by carrying out the decisions of a `TopicCore`. A node passes in a real log, clock and network,
  * and the simulator passes in simulated ones.
  *
- * Two rules hold in addition to those of the core. First, a keeper confirms only what is on its disk (`TopicServer`
+ * Two rules hold in addition to those of `TopicCore`. First, a keeper confirms only what is on its disk (`TopicServer`
  * enforces that). Second, each answer to a push is checked for duplicated event ids, which arise when this machine is
  * cloned together with its memory.
  *
- * Owner: whoever uses the topic; the owner ends the replicator with `close` or `stop`. Bound: three streams (query,
- * push and pull) for each keeper.
+ * The code that opens the topic owns the replicator, and ends it with `close` or `stop`. A replicator has at most three
+ * streams (query, push and pull) to each keeper.
  */
 
 import { createHash } from "node:crypto";
@@ -74,14 +74,16 @@ import { Unproven, type UnprovenOptions } from "./unproven.js";
 
 /**
  * If a leaf's keeper is still catching up after this time, the leaf switches to the next keeper. If a program is
- * waiting, it switches after `HELD_CHECK_MS`.
+ * waiting for a confirmation, the leaf switches after only `HELD_CHECK_MS`.
  */
 const HELD_MS = 30_000;
 const HELD_CHECK_MS = 1_000;
 /** Before its first append, a node waits up to this long to learn whether a keeper has earlier events of this node. */
 const RESUME_WAIT_MS = 1_000;
 const MAX_REQUEST_BYTES = 256 * 1024;
-/** A node lists this many incarnations of each branch to a keeper that has not answered yet. */
+/**
+ * Until a keeper has reported which events it has, a push request to it lists this many incarnations of each branch.
+ */
 const FIRST_NAMED = 100;
 /**
  * Both numbers are fractions of `maxOwnBytes`. Above `TRIMMED_SHARE`, a writer begins to delete events that a keeper
@@ -138,7 +140,10 @@ export interface ReplicatorOptions {
    * are omitted.
    */
   readonly idsOf: (writers: readonly string[]) => readonly string[];
-  /** Called when this machine turns out to be cloned together with its memory, and the clone writes, too. */
+  /**
+   * Called when this node detects that a clone of it is writing to the topic too. That happens if a running machine is
+   * copied together with its memory.
+   */
   readonly onCopied: () => void;
   /** The simulator uses `omit` to switch off one invariant, and `trace` to see what the core decides. */
   readonly omit?: Invariant | undefined;
@@ -204,7 +209,10 @@ export class Replicator {
   #keepers: readonly Keeper[] = [];
   #cancelTick = () => {};
   #tickAtMs = Number.POSITIVE_INFINITY;
-  /** Trims run one at a time, because two concurrent trims could delete the file that is in use. */
+  /**
+   * Queues the trims, which delete old log files to free space. Trims run one at a time, because two concurrent trims
+   * could delete the file that is in use.
+   */
   #trimming: Promise<void> = Promise.resolve();
   /** Resolves when the search for this node's earlier events has ended. Undefined until an append starts the search. */
   #resuming: Promise<void> | undefined;
@@ -213,7 +221,7 @@ export class Replicator {
   /** The number of appends that are waiting in `#prepare`. */
   #preparing = 0;
   #isStopped = false;
-  /** Appends that still wait fail with this error, if `stop` was given one. */
+  /** The error that was passed to `stop`, if any. Pending appends fail with this error. */
   #stoppedBy: MeshError | undefined;
 
   constructor(options: ReplicatorOptions) {
@@ -243,8 +251,8 @@ export class Replicator {
     const { clock, trace } = this.options;
     const { decisions, nextAtMs } = this.#core.handle(event, clock.nowMs());
     trace?.(event, decisions);
-    // The timer is only ever moved to an earlier time. An early tick does no harm, and a new timer for each event would
-    // cost more.
+    // The timer is only ever moved to an earlier time. If it then fires too early, the extra tick is harmless, and
+    // cheaper than resetting the timer for each event.
     if (nextAtMs < this.#tickAtMs) {
       this.#cancelTick();
       this.#tickAtMs = nextAtMs;
@@ -265,8 +273,8 @@ export class Replicator {
   }
 
   /**
-   * The keepers that a non-live read has to ask. A leaf asks only its first keeper, if that keeper can answer for the
-   * rest.
+   * The keepers that a non-live read has to ask. A leaf asks only its first keeper if that keeper supports leaves,
+   * because the keeper then pulls from the other keepers before it answers.
    */
   get keepersToRead(): readonly Keeper[] {
     if (this.leafKeepers === undefined) return this.#keepers;
@@ -386,8 +394,8 @@ export class Replicator {
     const pushesAll = has !== undefined;
     const offered = pushesAll ? log.seen : log.seen.onlyWriter(this.#writer);
     const told = this.#core.toldBy(keeper);
-    // List only as many incarnations as needed. A keeper learns them from the events, and usually lacks only the last
-    // few.
+    // List only the incarnations that the keeper may lack. The keeper has learned the older incarnations from the
+    // events that it already has.
     const incarnations = told ? encodeForRequest(offered, told) : encodeForRequest(offered, undefined, FIRST_NAMED);
     const request = { topic, starts: incarnations, frames: offerOf(network), isLeaf: leaf && true };
     const channel = await open(TOPIC_OPERATIONS.give, encodeTopicGive(request));
@@ -395,7 +403,8 @@ export class Replicator {
     let own: Position | undefined;
     let mayWaitMs = 0;
     /**
-     * The events that a leaf sends without buffering, because they have waited already. Undefined once they are sent.
+     * The events that were already waiting in a leaf's log. The leaf sends them at once instead of buffering them for
+     * `sendEveryMs`. Undefined once they are sent.
      */
     let backlog: Position | undefined;
     let endsBacklog = false;
@@ -421,7 +430,7 @@ export class Replicator {
         encoder = new FrameEncoder(this.frameCounts);
       own = theirs.seen;
       mayWaitMs = leaf?.sendEveryMs || (seen.mayWaitMs ?? 0);
-      // The keeper allows no delay once somebody reads live there, so the gathered events are sent now.
+      // Send the buffered events now if the keeper allows no delay, which happens when it has a live reader.
       if (mayWaitMs === 0) void outbox.flush()?.catch(() => {});
       if (log.leaveCopiedIncarnation(own)) this.options.onCopied();
       onReport({ seen: theirs.seen, held: theirs.held, isCatchingUp: seen.isCatchingUp });
@@ -450,8 +459,8 @@ export class Replicator {
       lane.sendNow();
     }
     let usedAtMs = clock.nowMs();
-    // Returns the events that the keeper must confirm in time, or the stream is ended. There are none while a backlog
-    // is being sent, because that may take hours.
+    // Returns the events that the keeper must confirm before the next check. If it does not, the stream is ended. No
+    // confirmation is required while a backlog is being sent, because sending it may take hours.
     const expected = () => (backlog === undefined ? ownEvents() : new Position());
     const stopWatching =
       leaf === undefined
@@ -489,7 +498,8 @@ export class Replicator {
           await probe(toPush.shift()!);
           if (end.signal.aborted) break;
         }
-        // The log may have deleted or lost a part of the backlog meanwhile.
+        // The backlog is finished when all its events have been sent. It is also finished when the log has nothing more
+        // to send, because the log may have deleted or lost some of these events.
         endsBacklog = backlog !== undefined && (position.contains(backlog) || position.contains(ownEvents()));
         const isFull = outbox.add(toPush);
         if (endsBacklog) [backlog, endsBacklog] = [undefined, false];
@@ -537,7 +547,8 @@ export class Replicator {
     if (leaf !== undefined && own.writerCount === log.seen.writerCount) return askForOwn();
     return ask(TOPIC_OPERATIONS.read, encodeTopicRead(request)).catch((error) => {
       if (refusalIn(error) === undefined) throw error;
-      // A node that may only write still has to learn which of its own events it may delete.
+      // The keeper does not let this node read the topic. Ask only about this node's own events, so that the node still
+      // learns which of them it may delete.
       return askForOwn();
     });
   }
@@ -606,7 +617,10 @@ export class Replicator {
     steps.onEnd();
   }
 
-  /** Whether another keeper has archived events that readers can get there, but that this keeper cannot pull. */
+  /**
+   * Whether this keeper lacks events that exist only in another keeper's archive. That keeper serves archived events to
+   * readers, but does not send them in a pull.
+   */
   get lacksArchived(): boolean {
     return this.#withholding.size > 0;
   }
@@ -733,7 +747,8 @@ export class Replicator {
     if (this.#stoppedBy !== undefined) throw this.#stoppedBy;
     if (keeps) return;
     const refusal = this.refusals.ofAll("push", this.#keepers);
-    // If this node has not written yet, the next append asks a keeper again and learns whether it still refuses.
+    // Discard the result of `#resumeNumbering` after a refusal. If this node has not written yet, its next append then
+    // asks the keepers again, and learns whether they still refuse.
     if (refusal !== undefined) this.#resuming = undefined;
     if (refusal !== undefined) throw refusal;
     await this.#makeSpace(timeoutMs);
@@ -743,11 +758,12 @@ export class Replicator {
     const { log, clock } = this.options;
     // Fast path: most events come this way, and each further allocation per event would be measurable.
     if (copies === 0 && hooks === undefined) return void log.add(events, false, done, series);
-    // Begin to wait for copies before the write, so that the confirmation request is sent together with the event.
-    // After the write would be too late, because the event is pushed before the log reports its number.
+    // Begin to wait for copies before the write, so that the confirmation request is sent together with the event. The
+    // write's callback would be too late for that, because the event is pushed before the callback runs.
     const group =
       copies === 0 ? undefined : this.#copies.of(copies, timeoutMs, clock.nowMs(), (begun) => this.#awaitCopies(begun));
-    // The callbacks must not refer to the events, which would then stay in memory until they have their copies.
+    // Count the events now, so that the callbacks below need not refer to `events`. A reference would keep the events
+    // in memory until their copies are confirmed.
     const count = countIn(events);
     const onWritten: Appended = (error, incarnation, n) => {
       if (error === undefined) hooks?.onStored?.({ incarnation, n });
@@ -762,8 +778,8 @@ export class Replicator {
       }
       if (group.unnamed > 0) return;
       if (group.names !== undefined) return this.handle({ kind: "named", wait: group.wait });
-      // None of this group's appends was stored, so cancel the group's wait for copies, and close the group to later
-      // events. The start of a write normally closes it, but the log refuses an oversized event without starting a
+      // None of this `CopyGroup`'s appends was stored, so cancel its wait for copies, and close it to later events. A
+      // `CopyGroup` is normally closed when a write starts, but the log refuses an oversized event without starting a
       // write.
       this.#copies.seal();
       this.#giveUp(group.wait);
@@ -797,8 +813,8 @@ export class Replicator {
   }
 
   /**
-   * Makes the log continue after the last event of this node that a keeper has. A node needs this when it has lost its
-   * disk, as a container without a volume does.
+   * Asks a keeper for this node's last event, and makes the log number new events from there on. This is needed if the
+   * node has lost its disk, for example in a container without a volume.
    */
   async #resumeNumbering(): Promise<void> {
     const { log, clock, mayFindKeepers } = this.options;
@@ -811,7 +827,7 @@ export class Replicator {
       const { keeper } = await this.wait({ kind: "keeper", having: new Position(), not, untilMs });
       if (keeper === undefined) break;
       not.add(keeper);
-      // If this keeper does not answer, another keeper may have the events.
+      // If this keeper does not answer or refuses, try the next keeper.
       const kept = await this.#queryOwnEvents(keeper, end.signal);
       if (kept === undefined) continue;
       log.goOnAfter(kept);
@@ -876,7 +892,7 @@ export class Replicator {
       await log.trim(TRIMMED_SHARE * maxOwnBytes, held);
       if (log.bytes > FULL_SHARE * maxOwnBytes) await log.trim(FULL_SHARE * maxOwnBytes, seen);
     } catch {
-      // A later append tries the trim again.
+      // Ignore a failure to delete old events, because a later append tries again.
     }
     this.handle({ kind: "trimmed", isEnough: log.bytes <= FULL_SHARE * maxOwnBytes });
   }
@@ -892,8 +908,8 @@ export class Replicator {
 
   /**
    * Recovers events that the local disk has lost. Other keepers may have these events, and so may their writers. The
-   * writers believe that this keeper still has the events, so the keeper sends them the digest of its position, which
-   * makes them push again.
+   * writers believe that this keeper still has the events, so they would not push them by themselves. The keeper
+   * therefore sends each writer the digest of its position, which makes the writer push again.
    */
   lost(events: Position): void {
     const { topic, log, keeps, network, idsOf } = this.options;
@@ -901,15 +917,16 @@ export class Replicator {
     if (!keeps) return;
     const body = encodeTopicCompare({ topic, digest: digestOf(log.seen) });
     for (const id of idsOf([...events.writers])) {
-      // A writer of an earlier version refuses this request. It pushes the lost events again after its next event.
+      // Ignore a failure. A writer of an earlier version refuses this request, but still pushes the lost events after
+      // its next append.
       network.request(id, TOPIC_OPERATIONS.compare, body).catch(() => {});
     }
   }
 
   /**
    * Asks all keepers how the incarnations in a reader's position relate to the other incarnations of this writer.
-   * Without an answer, the reader would get duplicated events. So an unreachable keeper is asked again until the mesh
-   * declares it dead, and the method also waits for keepers that this node does not know yet. It gives up after
+   * Without an answer, the reader would receive duplicated events. An unreachable keeper is therefore asked again until
+   * the mesh declares it dead. The method also waits while this node may still discover more keepers. It gives up after
    * `CLARIFY_MS`.
    */
   async clarify(position: Position, writer: string, signal: AbortSignal): Promise<void> {
@@ -975,8 +992,9 @@ const NO_ANSWER_CODES: readonly (string | undefined)[] = [
 type Open = (operation: string, body: Uint8Array) => Promise<Channel>;
 
 /**
- * Encodes a position with up to `named` incarnations of each branch, back to those that the keeper has. If
- * that is too large for a request, only the last few incarnations are listed.
+ * Encodes a position for a request to a keeper. For each branch, it lists up to `named` incarnations, and stops at the
+ * incarnations that the keeper already has. If the result exceeds `MAX_REQUEST_BYTES`, the short default encoding is
+ * used instead.
  */
 export function encodeForRequest(position: Position, keeperHas?: Position, named = NAMED_INCARNATIONS): Uint8Array {
   const bytes = encodePosition(position, named, keeperHas);

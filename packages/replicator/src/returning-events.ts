@@ -1,16 +1,16 @@
 /**
  * Stops writers from bringing back events that are too old for this keeper. A keeper normally copies the other keepers'
- * lists of deleted events, but not from a keeper that has tighter limits or runs an earlier version. Writers then see
- * those events as missing here, and push them again. This class checks the time of each such batch, and leaves out the
- * expired batches.
+ * lists of deleted events. It cannot copy the list of a keeper that has tighter limits or runs an earlier version.
+ * Writers then see the events on that list as missing here, and push them again. This class checks the timestamps of
+ * these batches, and drops the expired batches.
  *
- * The limit `bytes` deletes events in the order of their arrival, so returning old events would push out newer events.
- * A keeper near that limit therefore also leaves out old events that another keeper has deleted.
+ * The limit `bytes` deletes events in the order of their arrival, so old events that come back would displace newer
+ * events. A keeper near that limit therefore also drops old events that another keeper has deleted.
  *
- * Only an event that some keeper once had is left out. An event that arrives for the first time is stored however old
- * it is, because its writer may have been offline or may have a wrong clock.
+ * An event is dropped only if some keeper once had it. An event that arrives for the first time is stored regardless of
+ * its age. Its writer may have been offline, or may have a wrong clock.
  *
- * Owner: a CatchUp. Bound: two positions.
+ * Each `CatchUp` owns one instance, which holds only two positions.
  */
 
 import { addSpan, type Batch, type Log, Position } from "@meshwork/log";

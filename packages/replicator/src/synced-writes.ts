@@ -1,15 +1,16 @@
 /**
- * Syncs a leaf's log before each write to a keeper. Otherwise a power cut could remove an event from the leaf's disk
- * although a keeper already has that event. The leaf's next events would then begin a new branch, which stays in the
- * topic's position for ever.
+ * Syncs a leaf's log to disk before each write to a keeper. Otherwise a power cut could remove an event from the leaf's
+ * disk although a keeper already has that event. The leaf's next events would then begin a new branch, which stays in
+ * the topic's position for ever.
  *
- * Owner: a push stream. Bound: the push waits for the write of a full outbox before it reads further events.
+ * Each push stream owns its instance. The queue of writes stays short, because the push stops reading the log until a
+ * full `Outbox` has been written.
  */
 import type { Log } from "@meshwork/log";
 import type { Channel } from "./channel.js";
 
 export class SyncedWrites {
-  /** Settles when the channel has taken all writes so far. */
+  /** Settles when all writes so far have been passed to the channel. */
   written: Promise<void> = Promise.resolve();
   readonly #log: Log;
   readonly #write: Channel["write"];

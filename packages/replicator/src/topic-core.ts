@@ -87,7 +87,10 @@ export type Wait = { readonly untilMs: number } & (
   | { readonly kind: "copies"; readonly count: number; readonly of: () => EventNames | undefined }
   /** Waits until some keeper has all events that this node has to push. */
   | { readonly kind: "handed-over" }
-  /** Waits for a keeper to read from, which must have the events in `having`. `not` lists keepers that have failed. */
+  /**
+   * Waits for a keeper that has the events in `having`, so that this node can read from it. The keepers in `not` are
+   * excluded, because they have already been tried.
+   */
   | { readonly kind: "keeper"; readonly having: Position; readonly not: ReadonlySet<string> }
   /** Waits until this node has pulled everything that the keepers had when the wait began. */
   | { readonly kind: "everything" }
@@ -100,7 +103,7 @@ export type CoreEvent =
   | { readonly kind: "keepers"; readonly keepers: readonly Keeper[] }
   /** The log has new events. */
   | { readonly kind: "changed" }
-  /** The log has lost events, or has another reason to pull from all keepers at once. */
+  /** This node must pull from all keepers immediately, for example because its log has lost events. */
   | { readonly kind: "lost" }
   /** A keeper has sent a digest that differs from the digest of this node's log. */
   | { readonly kind: "digest-mismatch"; readonly keeper: string }
@@ -126,18 +129,24 @@ export interface OpenLane {
    * its own events.
    */
   readonly has: Position | undefined;
-  /** The keeper has already sent a digest that differs, so a pull skips the comparison. */
+  /**
+   * True if the keeper has already sent a digest that differs from this log's digest. A pull then skips the comparison
+   * of digests.
+   */
   readonly isMismatchKnown: boolean;
-  /** The keeper left out events that the previous push sent to it. */
+  /** True if the keeper did not store some of the events that the previous push sent. */
   readonly wasRefused: boolean;
-  /** A leaf's previous push has ended with an error, so the keeper must confirm one batch before it gets the rest. */
+  /**
+   * True if a leaf's previous push has ended with an error. The leaf then sends only one batch, and sends further
+   * batches once the keeper has confirmed it.
+   */
   readonly needsProbe?: boolean;
 }
 
 export type Decision =
   | OpenLane
   | { readonly kind: "cancel"; readonly keeper: string; readonly lane: LaneKind }
-  /** Asks the keeper, on the open push stream, to confirm what it has by now. */
+  /** Asks the keeper, on the open push stream, to confirm the events that it has stored so far. */
   | { readonly kind: "ask"; readonly keeper: string }
   | { readonly kind: "trim"; readonly kept: KeeperHas }
   /** Searches the linked mesh for keepers. */
@@ -184,7 +193,7 @@ interface Lane {
 /** What this node knows of one keeper. */
 interface View {
   readonly keeper: Keeper;
-  /** What the keeper has, according to its own answers. Undefined if that is unknown. */
+  /** The events that the keeper has, according to its own answers. Undefined if they are unknown. */
   has: KeeperHas | undefined;
   /** What the keeper last reported as seen. This is kept for status reports, and may be outdated after a failure. */
   lastReported: Position | undefined;
@@ -192,18 +201,23 @@ interface View {
   knowsAll: boolean;
   /** Whether the open push stream sends the events of all writers, rather than only this node's events. */
   pushesAll: boolean;
-  /** This node has pulled from the keeper or is pulling now, and nothing has changed since that pull began. */
+  /**
+   * True if this node has begun a pull from the keeper, and nothing has happened since then that requires another pull.
+   */
   isInSync: boolean;
   /**
-   * True if the keeper has sent a digest that differs from this log's digest. The next pull then sends no digest of its
-   * own. Each differing digest makes its receiver pull, so two keepers whose logs never become equal would otherwise
-   * trigger each other for ever.
+   * True if the keeper has sent a digest that differs from this log's digest. The next pull then sends no digest back,
+   * because a differing digest makes its receiver pull. Two keepers whose logs never become equal would otherwise
+   * trigger each other's pulls for ever.
    */
   isMismatchKnown: boolean;
   /** Whether the keeper has been asked to confirm since the last event was sent to it. */
   isAsked: boolean;
   askedAtMs: number;
-  /** The time at which a leaf asks for a confirmation, unless it has already asked since it last sent events. */
+  /**
+   * The time at which a leaf sends its next confirmation request. The request is skipped if the leaf has sent no events
+   * since its previous request.
+   */
   askAtMs: number;
   queriedAtMs: number;
   readonly lanes: Readonly<Record<LaneKind, Lane>>;
@@ -229,21 +243,25 @@ const MAX_PAUSE_MS = 30_000;
 /** A leaf backs off for longer than other nodes, because each failed attempt can waste the upload of a batch. */
 const MAX_LEAF_PAUSE_MS = 300_000;
 /**
- * A leaf shortens its back-off when a program begins to wait for a confirmation. A failed push is then retried at the
- * latest this long after the leaf's last confirmation request.
+ * A leaf shortens its back-off when a program begins to wait for a confirmation. A failed push is then retried within
+ * this time, counted from the leaf's last confirmation request.
  */
 const AWAITED_PAUSE_MS = 3_000;
-/** The delay between a change and the next comparison with other keepers. */
+/** After its log has changed, a keeper waits this long before it compares the log with those of the other keepers. */
 const COMPARE_MS = 10_000;
 /** While no program waits, a push stream asks the keeper to confirm new events at most this often. */
 const ASK_MS = 10_000;
 /** A leaf adds a confirmation request to the events that it sends, if its last such request is at least this old. */
 const LEAF_ASK_MS = 55_000;
-/** If no further events follow, a leaf sends the confirmation request on its own after this time. */
+/**
+ * A leaf normally sends a confirmation request together with events. If no further events are sent within this time, it
+ * sends the request alone.
+ */
 const LONE_ASK_MS = 80_000;
 /**
- * If a trim frees too little space, the node queries the keepers again, because they may have more events by then. It
- * does so after `SPACE_MS` while a program waits for space, and otherwise no sooner than after `NO_SPACE_MS`.
+ * If deleting confirmed events frees too little space, the node queries the keepers again, because they may have stored
+ * more events by then. It waits `SPACE_MS` before that query if a program is waiting for space, and otherwise at least
+ * `NO_SPACE_MS`.
  */
 const SPACE_MS = 1_000;
 const NO_SPACE_MS = 5_000;
@@ -262,9 +280,9 @@ export class TopicCore {
    */
   readonly #pendingPulls = new Map<Wait, { readonly above: number; readonly keepers: Set<string> }>();
   #lanesOpened = 0;
-  /** A leaf reads only from this keeper. */
+  /** The id of the first keeper in the list. A leaf reads only from this keeper. */
   #first: string | undefined;
-  /** The time from which the log needs space. `NEVER` if it needs none. */
+  /** The time from which the node should try to free space in its log, or `NEVER` if the log has enough space. */
   #fullAtMs = NEVER;
   /** Until this time, the node tries to free space only if a program waits for space. */
   #noSpaceUntilMs = 0;
@@ -370,8 +388,8 @@ export class TopicCore {
     view.isMismatchKnown = true;
     compareAt(view, nowMs);
     if (this.#options.keeps) return;
-    // A keeper sends its digest to a writer only when it has lost events of that writer. An open push stream is already
-    // past those events, so the push has to begin again.
+    // A keeper sends its digest to a writer only when it has lost events of that writer. An open push stream would not
+    // send those events a second time, so restart the push.
     if (view.lanes.push.isOpen) this.#decisions.push({ kind: "cancel", keeper: view.keeper.id, lane: "push" });
     view.lanes.push.isOpen = false;
     view.holdBack.ended();
@@ -397,8 +415,8 @@ export class TopicCore {
   /** Forgets what a restarted keeper had, because its new process may have a different disk. */
   #restarted(known: View, keeper: Keeper, nowMs: number): void {
     const view = newView(keeper, nowMs);
-    // Open streams stay open. Streams to the old process end by themselves. A stream may also already lead to the new
-    // process, whose first answer can arrive before the news of the restart.
+    // Do not cancel the open streams. A stream to the keeper's old process ends by itself. A stream may also lead to
+    // the new process already, because that process can answer before this node learns of the restart.
     for (const lane of LANES) view.lanes[lane].isOpen = known.lanes[lane].isOpen;
     view.isAsked = false;
     // Cancel a push that is holding events back, because such a push never resumes sending.
@@ -443,8 +461,8 @@ export class TopicCore {
 
   #reported(view: View, lane: LaneKind, has: KeeperHas, nowMs: number): void {
     const { self, keeps } = this.#options;
-    // Only plain writers hold events back. Between keepers it would save nothing, because a keeper that is catching up
-    // would pull the same events anyway.
+    // Only a writer that is not a keeper holds events back. Between keepers, holding back would save no traffic,
+    // because the keeper that is catching up would pull the same events from this node.
     if (lane === "push" && !keeps && !view.pushesAll && !this.#omits("hold-back-confirmed")) {
       const { isCatchingUp = false, seen } = has;
       const before = isCatchingUp ? view.lastReported?.onlyWriter(self) : undefined;
@@ -457,8 +475,8 @@ export class TopicCore {
     view.lastReported = view.has.seen;
     view.knowsAll ||= lane !== "push";
     if (view.lanes.push.failures > 0 && !this.#mayLackEvents(view)) view.lanes.push.failures = 0;
-    // Delete events only if this answers a query that was sent after the log became full. An older answer could list
-    // events that the keeper has lost since.
+    // Delete events only if this report answers a query that was sent after the log became full. An older answer could
+    // list events that the keeper has lost since.
     if (lane === "query" && this.#fullAtMs <= view.queriedAtMs) this.#trim(view, has);
   }
 
@@ -474,8 +492,8 @@ export class TopicCore {
     // A push with `pushesAll` sends the events of all writers, but the keeper confirms only this node's own events on a
     // push stream. A new query has to find out which events of other writers the keeper has stored.
     if (kind === "push" && view.pushesAll) view.knowsAll = false;
-    // A keeper leaves out events that it does not accept. Pushing them again at once would not help, so such a push
-    // counts as failed.
+    // A push also counts as failed if it ends without an error but the keeper still lacks events. The keeper has then
+    // rejected these events, so the next push should back off.
     const hasFailed = error !== undefined || (kind === "push" && this.#mayLackEvents(view));
     if (!hasFailed) {
       lane.failures = 0;
@@ -562,8 +580,8 @@ export class TopicCore {
     const { keeper, isMismatchKnown } = view;
     if (kind === "query") view.queriedAtMs = nowMs;
     else if (kind === "pull") Object.assign(view, { isInSync: true, isMismatchKnown: false });
-    // A new push needs no confirmation request yet, because the keeper begins each push stream by reporting what it
-    // has.
+    // A new push needs no confirmation request yet, because the keeper begins each push stream by reporting which
+    // events it has.
     else {
       Object.assign(view, { pushesAll: this.#offersAll, isAsked: true, askedAtMs: nowMs });
     }
@@ -678,8 +696,8 @@ function withWriterReplaced(known: KeeperHas, writer: string, has: KeeperHas): K
 }
 
 /**
- * Whether the event can end the wait. This filter is needed because, with many waits, checking every wait after every
- * event would take most of a writer's time.
+ * Whether this `CoreEvent` can end the wait. Without this filter, a writer with many waits would spend most of its time
+ * checking every wait after every `CoreEvent`.
  */
 function mayEnd(event: CoreEvent, wait: Wait): boolean {
   if (event.kind === "wait" || event.kind === "named") return event.wait === wait;

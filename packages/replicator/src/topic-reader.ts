@@ -2,14 +2,15 @@
  * Reads a topic for a program. If this node keeps the topic, the events come from its own log; otherwise they come from
  * keepers. If a keeper goes away, the reader continues from the same position with another keeper.
  *
- * The events always include those that this node appended before the call. So a program can read the topic to find out
- * what it did last.
+ * A read always includes the events that this node appended before the call. A program can therefore read the topic to
+ * find out what it last appended.
  *
- * A read that is not live returns all events that the mesh had at the time of the call, or it fails and says what it
- * could not ask. No single node knows what the mesh has, so every keeper is asked. A node that keeps the topic first
- * pulls the events that it lacks. Any other node reads from each keeper the events that the earlier keepers lacked.
- * A leaf asks one keeper, which pulls from the other keepers before it answers. If a keeper has events that it cannot
- * prove, the read returns all other events and then fails (`unproven.ts`).
+ * A read that is not live returns all events that the mesh had at the time of the call. If that is impossible, the read
+ * fails with an error that says which keeper did not answer. Any single keeper may lack some events, so every keeper is
+ * asked. A node that keeps the topic first pulls the events that it lacks. Any other node reads from the keepers one
+ * after another, and requests only the events that it has not received yet. A leaf asks one keeper, which pulls from
+ * the other keepers before it answers. If a keeper cannot prove that some events are authentic, the read returns all
+ * other events and then fails (`unproven.ts`).
  */
 
 import {
@@ -40,17 +41,19 @@ import type { TopicServer } from "./topic-server.js";
 import { Unproven, unprovenIn } from "./unproven.js";
 
 const PAUSE_MS = 500;
-/** While keepers keep failing a leaf's read, the pause doubles up to this time. */
+/** A leaf doubles its pause after each failed attempt to read from a keeper, up to this limit. */
 const MAX_LEAF_PAUSE_MS = 300_000;
 /**
  * A reader waits this long before it assumes that there is no keeper. A new node learns all members within this time.
  */
 const NO_KEEPER_MS = 5_000;
 /**
- * The time that a read request is assumed to need to reach the keeper. A live read with `last` must also get every
- * event that arrives after the program's call, so its request says how long ago that call was, including this travel
- * time. If the answer takes longer than assumed, the read repeats its request and assumes twice the measured time. It
- * stops repeating once the assumed time has reached `MAX_TRAVEL_MS`.
+ * The assumed travel time of a read request to the keeper.
+ *
+ * A live read with `last` must also return every event that arrives after the program's call. The request therefore
+ * tells the keeper how long ago that call was, including this travel time. If the answer takes longer than assumed, the
+ * read repeats its request and assumes twice the measured time. It stops repeating once the assumed time has reached
+ * `MAX_TRAVEL_MS`.
  */
 const TRAVEL_MS = 10;
 const MAX_TRAVEL_MS = 5_000;
@@ -119,11 +122,15 @@ export class TopicReader<T> {
   /** Holds the open streams, each with the id of its keeper. */
   readonly #streams = new Map<Channel, string>();
   /**
-   * True once a keeper has sent a batch with a wrong hash. Until then, only the reader checks hashes, because the same
-   * check would make up two fifths of the keeper's work for a read.
+   * True once a keeper has sent a batch with a wrong hash. From then on, the reader asks keepers to check the hashes
+   * before they send batches. Normally only the reader checks them, because the check would be 40 % of a keeper's work
+   * for a read.
    */
   #hasSeenDamage = false;
-  /** Each function ends the pause of one read, and removes itself. */
+  /**
+   * Holds one function for each read that is pausing before a retry. Calling the function ends the pause and removes
+   * the function from this set.
+   */
   readonly #pauses = new Set<() => void>();
   #leafKeepers = "";
 
@@ -134,7 +141,7 @@ export class TopicReader<T> {
     options.replicator.onChosen = () => this.#onChosen();
   }
 
-  /** A leaf's reads try again at once when its keepers have changed. */
+  /** Called when a leaf has chosen its keepers. If they have changed, all paused reads retry at once. */
   #onChosen(): void {
     this.leaveFormerKeepers();
     const { keepers, leafKeepers } = this.#replicator;
@@ -210,8 +217,8 @@ export class TopicReader<T> {
   async *#readComplete(reading: Reading): AsyncGenerator<readonly T[]> {
     const log = this.#log;
     for (;;) {
-      // Wait until known damage has been scanned. Until then, the destroyed events are still in `seen`, and a pull
-      // would not request them.
+      // Wait until the log has scanned its damaged files. Until then, the destroyed events are still in `seen`, and a
+      // pull would not request them.
       const losses = await log.countLosses();
       await this.#pullAll(reading);
       const wanted = log.held.copy();
@@ -324,7 +331,8 @@ export class TopicReader<T> {
         failures = this.#avoidOnLeaf(keeper, error) ? failures + 1 : 0;
         if (refusal !== undefined && this.#replicator.keepers.every(({ id }) => refusing.has(id))) throw refusal;
         onFailed(keeper, error);
-        // Other nodes may keep the topic by now.
+        // If the topic is in a linked mesh, search that mesh for keepers again, because other nodes may keep the topic
+        // by now.
         if (this.#replicator.options.isRemote) this.#replicator.options.search();
         await this.#pause(signal, Math.min(PAUSE_MS * 2 ** failures, MAX_LEAF_PAUSE_MS));
       }
@@ -343,7 +351,8 @@ export class TopicReader<T> {
   }
 
   /**
-   * Reads from each keeper the events that the earlier keepers lacked, and finally the events that only this node has.
+   * Reads from the keepers one after another, each time only the events that the reader still lacks. Finally, it reads
+   * the events that only this node has.
    */
   async *#readAll(reading: Reading): AsyncGenerator<readonly T[]> {
     yield* this.#askEach(reading, (keeper, signal) => this.#readFrom(keeper, { ...reading, signal }));
@@ -388,7 +397,7 @@ export class TopicReader<T> {
     yield await this.#newestOf(read({ ...reading, beginning: sinceMs === undefined ? undefined : { sinceMs } }), last);
   }
 
-  /** Returns the events with the latest times. */
+  /** Returns the `count` events with the newest timestamps, oldest first. */
   async #newestOf(all: AsyncGenerator<readonly T[]>, count: number): Promise<readonly T[]> {
     const { timeOf, numberOf = () => 0 } = this.#options;
     const byAge = (one: T, other: T) => timeOf(one) - timeOf(other) || numberOf(one) - numberOf(other);
@@ -512,8 +521,8 @@ export class TopicReader<T> {
       client,
       frames: offerOf(network),
     };
-    // A keeper may normally skip its hash checks, because the reader retries if it finds damage. That is not allowed
-    // for a read with `last`, whose retry could select different events.
+    // A keeper may normally skip its hash checks, because the reader retries if it finds damage. For a read with
+    // `last`, the keeper must check the hashes, because a retry could select different events.
     const unchecked = !this.#hasSeenDamage && reading.beginning?.last === undefined;
     const body = encodeTopicRead({
       ...request,
@@ -528,7 +537,8 @@ export class TopicReader<T> {
     if (signal.aborted) stop();
     if (live) this.#streams.set(channel, keeper);
     try {
-      // While the stream was opening, a new rule may have removed the peer from the topic's keepers.
+      // Stop reading from this peer if it is no longer a keeper. A new rule may have removed it while the stream was
+      // opening.
       if (live && !this.#replicator.keepers.some(({ id }) => id === keeper)) return;
       if (!live) channel.end();
       const { last } = reading.beginning ?? {};
@@ -538,7 +548,8 @@ export class TopicReader<T> {
         channel.destroy();
         return yield* this.#readFrom(keeper, reading, onAnswer, 2 * tookMs);
       }
-      // Events that this node had before the call are not new, however recently they reached the keeper.
+      // With `last: 0`, the program wants only new events. Skip the events that this node already had at the time of
+      // the call, even if they have reached the keeper only since then.
       if (last === 0 && live && reading.seenBefore !== undefined)
         position.merge(reading.seenBefore.rebasedOn(new Incarnations()));
       // Apply `skipped` only if the reader asked to skip events. Otherwise a malicious keeper could hide everything.
@@ -611,8 +622,8 @@ export class TopicReader<T> {
   }
 
   /**
-   * Reads from the local disk the events that this node has appended since the call. They may have reached the keeper
-   * before the read request did, and then the keeper has skipped them.
+   * Reads from the local disk the events that this node has appended since the program called `read`. If these events
+   * reached the keeper before the read request did, the keeper has skipped them as old.
    */
   async *#appendedSince(reading: Reading): AsyncGenerator<readonly T[]> {
     const since = this.#log.held.without(reading.seenBefore ?? new Position());
@@ -681,8 +692,9 @@ class IdleTimeout {
   }
 
   /**
-   * Returns a signal that aborts when the remaining time is up, or when the program's signal aborts. A program may take
-   * as long as it likes with an event, so the caller pauses the timer with `stop` and restarts it with `renew`.
+   * Returns a signal that aborts when the remaining time is up, or when the program's signal aborts. The time that the
+   * program spends processing events must not count. The caller therefore pauses the timer with `stop`, and restarts it
+   * with `renew`.
    */
   limit() {
     const { after } = this.#replicator.options.clock;

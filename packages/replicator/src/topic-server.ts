@@ -1,8 +1,9 @@
 /**
- * The keeper's side of replication. A keeper accepts events from writers, and sends events to readers and other
- * keepers. It confirms only what is on its disk.
+ * Implements the keeper's side of replication. A keeper accepts events from writers, and sends events to readers and
+ * other keepers. It confirms only events that are on its disk.
  *
- * Owner: a node that keeps the topic. Bound: the streams that the node accepts.
+ * A node owns one server for each topic that it keeps. The server's state grows with the number of open streams, which
+ * the node limits.
  */
 
 import {
@@ -48,7 +49,7 @@ import { LeafPulls } from "./leaf-pulls.js";
 import { encodeLimits } from "./limits.js";
 import { digestOf, type Receiver, type Replicator } from "./replicator.js";
 
-/** Writers may gather events for this long while nobody reads live at this keeper. */
+/** While this keeper has no live reader, it allows writers to buffer their events for this long. */
 const MAY_WAIT_MS = 250;
 /** A chunk of at least this size is written to disk without delay, so that copying many events is quick. */
 const BULK_BYTES = 16 * 1024;
@@ -58,9 +59,9 @@ const BULK_BYTES = 16 * 1024;
  */
 const SLICE_BATCHES = 200;
 /**
- * The keeper tells a reader with a key filter which events it has left out, once they amount to this many bytes per
- * writer. Each such message lists the ids of the writers, so more frequent messages could be larger than the events
- * that the reader wants.
+ * For a read with a key filter, the keeper reports which events it has left out. It sends a report once these events
+ * amount to this many bytes per writer. Each report lists the writers' ids, so frequent reports could use more bytes
+ * than the matching events.
  */
 const LEFT_OUT_BYTES_OF_WRITER = 16 * 1024;
 /** The keeper reports left-out events after this many bytes at the latest, so that the reader sees progress. */
@@ -69,8 +70,8 @@ const LEFT_OUT_BYTES = 4 * 1024 * 1024;
 const TAKEN_EVERY_MS = 2_000;
 const LEAF_TAKEN_EVERY_MS = 60_000;
 /**
- * The number of a topic's writer slots that are reserved for nodes that push their own events. Without the reserve, one
- * node could fill all slots with invented writers.
+ * A topic can have at most `MAX_WRITERS` writers. This many of these slots are reserved for nodes that push their own
+ * events. Without the reserve, one node could fill all slots by pushing the events of invented writers.
  */
 export const OWN_PLACES = 1_000;
 
@@ -93,7 +94,10 @@ export interface ReaderHooks {
 }
 
 export interface TopicServerOptions {
-  /** Whether a limit deletes the oldest events now, even if they hold the newest value of a key. */
+  /**
+   * Whether retention currently deletes this topic's oldest events, even if they hold the newest value of a key. False
+   * for a compacted topic.
+   */
   readonly dropsEvents?: () => boolean;
 }
 
@@ -134,7 +138,10 @@ export class TopicServer {
     this.#growth = new GrowthBudget(replicator.options.clock);
   }
 
-  /** Counts the events that the position lacks and that a limit has deleted. Returns undefined without such a limit. */
+  /**
+   * Counts the events that retention has deleted and that `position` lacks. Returns undefined if the topic is compacted
+   * or has no retention limit.
+   */
   countDropped(position: Position): number | undefined {
     if (!this.#options.dropsEvents?.()) return undefined;
     return Math.min(position.countLacking(this.#replicator.options.log.gone), Number.MAX_SAFE_INTEGER);
@@ -188,7 +195,8 @@ export class TopicServer {
   ): Promise<void> {
     const { log, omit } = this.#replicator.options;
     const { catchUp, archive } = this.#replicator;
-    // A node that has no events to push need not wait, because it only asks what this keeper has.
+    // A new keeper delays pushes until it knows which events are already archived or deleted. A node without events to
+    // push is answered at once, because it only asks which events this keeper has.
     const waiting = theirs.writerCount > 0 ? (archive?.whileBehind() ?? catchUp.beforePush()) : undefined;
     if (waiting !== undefined) await waiting;
     if (this.#endedBy !== undefined) throw this.#endedBy;
@@ -202,7 +210,8 @@ export class TopicServer {
       if (hasFinished) return undefined;
       const before = mayWaitMs;
       mayWaitMs = this.#liveReaders > 0 || this.#isClosing ? 0 : MAY_WAIT_MS;
-      // While writers may delay events, arriving events need not wake this node at once either. Only a `QUESTION` does.
+      // While writers may buffer their events, nobody here is waiting for them, so the transport may delay their
+      // delivery too. Only a confirmation request (`QUESTION`) must wake this node at once.
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
       const { position, deleted } = encodeHas(log, writer, writerHas);
       const seen = deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs };
@@ -242,7 +251,8 @@ export class TopicServer {
       await confirm(theirs);
       let refusal: unknown;
       /**
-       * These two counters include only the chunks that contain batches. Such chunks are stored one after the other.
+       * `accepted` and `stored` count only the chunks that contain batches. These chunks are stored one after the
+       * other.
        */
       let accepted = 0;
       let stored = 0;
@@ -295,8 +305,8 @@ export class TopicServer {
   }
 
   /**
-   * Whether the topic has a slot for the batch's writer, if another node pushes the batch. A known writer already has a
-   * slot. A new writer may not take one of the reserved slots.
+   * Decides whether to accept a batch that is pushed by a node other than its writer. A known writer is always
+   * accepted. A new writer is accepted only if it would not use one of the reserved writer slots (`OWN_PLACES`).
    */
   #hasSlotFor({ writer }: Batch): boolean {
     const { seen } = this.#replicator.options.log;
@@ -320,9 +330,9 @@ export class TopicServer {
     signal.addEventListener("abort", stop);
     const takenReader = new TakenReader();
     let hasReported = false;
-    // Read the reader's progress reports. If the reader ends its half of the stream after a report, it has left, and
-    // the read stops. An end without any report does not stop the read, because readers of earlier versions end their
-    // half at once.
+    // Receive the reader's progress reports. If the reader ends its half of the stream after a report, it has left, and
+    // the read stops. If it ends its half without any report, the read continues, because readers of earlier versions
+    // end their half at once.
     const readingReports = channel.read((chunk) => {
       const events = takenReader.push(chunk);
       if (events !== undefined) hooks.onTaken?.(events);

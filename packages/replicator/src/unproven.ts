@@ -1,13 +1,13 @@
 /**
  * Remembers the events that one read or one pull has left out because their keeper could not prove them authentic. A
- * non-live read fails if it still lacks such events at its end, because its program would otherwise believe that it has
- * the whole topic.
+ * non-live read fails if it still lacks any of these events at its end. The program would otherwise believe that it has
+ * read the whole topic.
  *
  * Only the last unproven batch of each incarnation is remembered. If another keeper proves that batch, any earlier
  * events that are still missing appear in the reader's `missed` count.
  *
- * Owner: the read, or the replicator until its next pull from the keeper. Bound: `MAX_WRITERS` batches without their
- * bytes.
+ * A read owns its instance. The replicator keeps a pull's instance until the next pull from the same keeper. An
+ * instance holds the metadata of at most `MAX_WRITERS` batches.
  */
 import { type Batch, MAX_WRITERS, type Position } from "@meshwork/log";
 import { MESH_ERRORS, MeshError } from "@meshwork/protocol";

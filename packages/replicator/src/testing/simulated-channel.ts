@@ -15,7 +15,7 @@ const RETRY_MS = 200;
 export interface Link {
   readonly latencyMs: number;
   isCut: boolean;
-  /** Returns how much later a message of this size arrives, because lost packets are sent again. */
+  /** Returns the extra delay that retransmitting lost packets adds to a message of this size. */
   readonly lossDelayMs?: (bytes: number) => number;
   ends: ChannelEnd[];
 }
@@ -165,8 +165,8 @@ export class ChannelEnd implements Channel {
   }
 
   /**
-   * Fails the other end after `afterMs`, because the process at this end has crashed. Nobody tells the other end about
-   * the crash: it gets a reset when the machine is back, or it gives up after a long silence.
+   * Fails the other end after `afterMs`, because the process at this end has crashed. The delay models how QUIC notices
+   * a crash: by a reset from the restarted machine, or by an idle timeout.
    */
   otherCrashed(afterMs: number): void {
     if (this.#other.isOpen) this.#clock.after(afterMs, () => this.#other.fail("no answer"));
