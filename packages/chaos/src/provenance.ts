@@ -1,4 +1,7 @@
-/** Describes the origin of a report: the commit of the checkout, and the hardware and system of the machine, without its name. */
+/**
+ * Describes where a report was made: the commit of the checkout, and the machine's hardware and operating system. The
+ * host name is left out.
+ */
 import { execFileSync } from "node:child_process";
 import { cpus, release, totalmem, type } from "node:os";
 import { dirname } from "node:path";

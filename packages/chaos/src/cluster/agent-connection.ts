@@ -1,7 +1,7 @@
 /**
  * Connects the chaos run to the `NodeAgent` in a node's process. The connection carries calls to the agent, and the
  * directory changes that the agent reports. A call ends when it is answered, when it times out, or when the connection
- * closes. Owner: a ClusterNode, which makes a new connection for each process of the node.
+ * closes. A `ClusterNode` owns the connection, and opens a new one each time its node restarts.
  */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
@@ -93,7 +93,10 @@ export class AgentConnection {
   }
 }
 
-/** Calls `handle` with each line of JSON from an agent's socket. A line is incomplete if its sender was killed while writing. */
+/**
+ * Calls `handle` with each line of JSON from an agent's socket. A line that does not parse is skipped, because a sender
+ * that is killed while writing leaves an incomplete line.
+ */
 export function onLines<T>(socket: Socket, handle: (message: T) => void): void {
   // readline re-emits the socket's errors, so it needs an error listener of its own.
   const lines = createInterface({ input: socket }).on("error", () => socket.destroy());

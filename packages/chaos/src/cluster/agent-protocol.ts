@@ -1,7 +1,7 @@
 /**
- * The protocol between the judge (../judge/judge.ts), which runs faults and checks their effects, and the agents. An
- * agent runs in the process of a node. It reports changes of the node's directory as they happen, and sends requests
- * and messages like a user's program.
+ * Defines the messages between the judge (../judge/judge.ts) and the agents. The judge injects faults and checks their
+ * effects. An agent runs in the process of a node. It reports changes of the node's directory as they happen, and sends
+ * requests and messages as a user's program would.
  *
  * All times are milliseconds of the machine's monotonic clock, which all processes share.
  */

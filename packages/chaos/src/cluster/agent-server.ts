@@ -1,8 +1,8 @@
 /**
  * Serves a process's agent on a Unix socket, through which a chaos run observes the process and injects faults. The
- * socket is in the cluster's chaos directory (places.ts), and only the user who runs the cluster can reach it. The
- * agent is not served over the mesh, because its calls would add to the traffic under test, and because no peer may
- * inject faults. The agent serves one connection at a time: a new connection replaces the previous one.
+ * socket is in the cluster's chaos directory (places.ts), and only the user who runs the cluster can reach it. Serving
+ * the agent over the mesh instead would add to the traffic under test, and would let peers inject faults. The agent
+ * serves one connection at a time: a new connection replaces the previous one.
  */
 import { rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
@@ -36,8 +36,8 @@ interface Agent {
 }
 
 async function serve(directory: string, agent: Agent): Promise<void> {
-  // Open standard error now. Otherwise Node.js opens it when the first socket closes, and a soak would count it as a
-  // leaked handle.
+  // Open standard error now. Otherwise Node.js would open it when the first socket closes, and a soak test would report
+  // the new handle as a leak.
   void process.stderr;
   let current: Socket | undefined;
   const server = createServer((socket) => {

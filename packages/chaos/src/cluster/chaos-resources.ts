@@ -1,16 +1,15 @@
 /**
- * Provides what chaos runs need besides a cluster's processes: a telemetry collector that every node exports to, and
- * temporary duplicates of nodes. With a network lab, this class also provides a host for each process, and injects
- * faults into the hosts.
+ * Provides two things for chaos runs: a telemetry collector to which every node exports, and temporary duplicates of
+ * nodes. With a network lab, this class also provides a host for each process, and injects faults into the hosts.
  *
- * 1. A slot, which identifies a process across restarts, keeps its host until `vacate` is called. The faults of a free
- * host are reverted before the next node runs on it.
- * 2. This class creates the small disk or the fake clock that a fault needs. No caller can pass a path or an
- * environment.
+ * 1. A slot identifies a process across restarts. The slot keeps its host until `vacate` is called. The faults of a
+ * free host are reverted before the next node runs on it.
+ * 2. This class creates the small disk or the fake clock that a fault needs. Callers cannot choose the disk's path or
+ * the node's environment variables.
  * 3. `undo` reverts all active faults; `close` removes everything.
  *
- * Owner: the launcher of `mesh up --chaos`, or a temporary cluster. Bounds: the number of slots bounds the hosts, disks
- * and clocks; there is at most one duplicate.
+ * The launcher of `mesh up --chaos` or a temporary cluster owns this object. The number of slots limits the number of
+ * hosts, disks and clocks. At most one duplicate runs at a time.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -191,7 +190,10 @@ export class ChaosResources {
     for (const [slot, known] of this.#slots) if (only === undefined || slot === only) delete known.settled;
   }
 
-  /** Throws MESH_E_BAD_OPTION if there is a duplicate already, and the node's own error if the duplicate fails to start. */
+  /**
+   * Starts a duplicate: a second process with the identity of the node in `slot`. Throws MESH_E_BAD_OPTION if a
+   * duplicate exists already. If the duplicate fails to start, its error is rethrown.
+   */
   async startTwin({ mesh, type, observes, slot, seeds }: TwinOf): Promise<void> {
     const original = this.#slots.get(slot)?.latest;
     if (this.#twin !== undefined || original === undefined)
@@ -216,7 +218,7 @@ export class ChaosResources {
     if (twin === undefined) return;
     this.#twin = undefined;
     await this.#own.end();
-    // A duplicate that did not start has been removed already.
+    // If the duplicate failed to start, it has been removed already, so there is nothing to end.
     await (await twin.started.catch(() => undefined))?.end();
   }
 
@@ -226,10 +228,13 @@ export class ChaosResources {
     return [...new Set([...hosts, ...(this.#twin === undefined ? [] : [this.#twin.slot])])];
   }
 
-  /** Reverts all active faults. Resolves with the errors of those that could not be reverted. The launcher restarts killed nodes. */
+  /**
+   * Reverts all active faults. Resolves with an error message for each fault that could not be reverted. This method
+   * does not restart killed nodes; the launcher does that.
+   */
   async undo(): Promise<readonly string[]> {
-    // `undo` is also called when the console exits because the whole cluster shuts down. In that case, `close` removes
-    // everything.
+    // When the whole cluster shuts down, the console's exit triggers `undo` after `close`. Nothing needs reverting
+    // then, because `close` removes everything.
     if (this.#closed) return [];
     const problems = [...((await this.injector?.undoAll()) ?? [])];
     const tell = (error: Error) => problems.push(error.message);
@@ -265,8 +270,8 @@ export class ChaosResources {
 }
 
 /**
- * Copies a node's most recently used data directory to `to`. The node must not be running. An older copy would lack the
- * node's latest generation, and events that may exist nowhere else.
+ * Copies a node's most recently used data directory to `to`. The node must not be running. Only that directory is sure
+ * to hold the node's latest generation and its newest events, which may exist nowhere else.
  */
 function moveData(slot: Slot, to: string): void {
   const from = slot.latest ?? slot.home;

@@ -1,6 +1,6 @@
 /**
- * A chaos run's handle on one node. It records the changes of the node's directory, calls the node's agent, and signals
- * the node's process through `Processes` (owner.ts). Owner: the cluster.
+ * Represents one node in a chaos run. It records the changes of the node's directory, calls the node's agent, and
+ * signals the node's process through `Processes` (owner.ts). `Cluster` owns these objects.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -75,7 +75,7 @@ export class ClusterNode {
   #isStoppedByRun = false;
   #frozen = false;
 
-  /** `directory` contains the agent's socket (places.ts). */
+  /** `directory` is the path of the folder that contains the agent's socket (places.ts). */
   constructor(process: RunningProcess, processes: Processes, directory: string, host?: LabHost) {
     this.slot = process.slot;
     this.mesh = process.mesh;
@@ -117,7 +117,10 @@ export class ClusterNode {
     };
   }
 
-  /** Whether the listed state of the process is the one that this run expects. */
+  /**
+   * Whether `listed` shows the pid and the frozen state that the chaos run expects. If not, somebody else has
+   * interfered with the process.
+   */
   isAsExpected(listed: RunningProcess | undefined): boolean {
     return this.#isStoppedByRun || (listed?.pid === this.pid && (listed.state === "frozen") === this.#frozen);
   }
@@ -214,7 +217,7 @@ export class ClusterNode {
     this.detach();
   }
 
-  /** Sends SIGSTOP; `thaw` sends SIGCONT. */
+  /** Freezes the node's process with SIGSTOP. `thaw` resumes it with SIGCONT. */
   async freeze(): Promise<void> {
     this.#frozen = true;
     await this.#processes.freeze(this.slot);
@@ -272,7 +275,8 @@ export class ClusterNode {
     for (const event of events) this.onConfirmed(event);
     if (this.changes.length + changes.length > MAX_CHANGES) this.overflowed = true;
     else this.changes.push(...changes);
-    // Ignore messages that were sent before `forget`, because they belong to the previous recording.
+    // Ignore test messages that were sent before the last call of `forget`, because they do not belong to the current
+    // fault.
     const recent = notes.filter(({ sentAtMs }) => sentAtMs >= this.#forgotAtMs);
     if (this.notes.length < MAX_NOTES) this.notes.push(...recent);
     for (const change of changes) for (const listener of [...this.#listeners]) listener(change);

@@ -1,6 +1,6 @@
 /**
- * Attaches a `Cluster` to a real node in this process. Tests what the node's agent reports and answers, and that
- * changes from outside the chaos run are noticed.
+ * Attaches a `Cluster` to a real node in this process. Tests the reports and answers of the node's agent. Also tests
+ * that the cluster notices changes from outside the chaos run.
  */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,13 +1,12 @@
 /**
- * A chaos run's view of a cluster, which consists of all processes that run exactly one node. The list of processes
- * comes from their owner. For a running cluster (`open`), the owner is the launcher; for a temporary cluster (`up`), it
- * is this process. The console and nodes that were started elsewhere are not included, so the run neither queries them
- * nor injects faults into them.
+ * Represents a cluster in a chaos run. It covers all processes that run exactly one node. For a running cluster
+ * (`open`), the launcher supplies the list of processes. For a temporary cluster (`up`), this process starts them
+ * itself. The run neither queries nor harms the console, or nodes that were started elsewhere.
  *
  * Other people may change the cluster during a run. The run then fails and reports what they changed (`disturbances`).
  *
- * Owner: one chaos run; `close` detaches from all nodes, `down` ends a temporary cluster. Bounds: one entry per
- * process, plus processes that ended since the last fault began.
+ * Each chaos run owns one `Cluster`. `close` detaches from all nodes, and `down` ends a temporary cluster. The object
+ * has one entry for each process that is running or has ended since the last fault began.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -33,8 +32,8 @@ export const DEFAULT_SHAPE = {
 } as const;
 
 /**
- * How many nodes boot in parallel. On two cores, four at a time take about as long in total as one at a time, and no
- * single boot takes long.
+ * How many nodes boot in parallel. On two cores, booting four nodes at a time takes about as long in total as booting
+ * them one by one. Each boot is still short.
  */
 const BOOTS_AT_ONCE = 4;
 const WHOLE_WITHIN_MS = 180_000;
@@ -304,8 +303,8 @@ export class Cluster {
   }
 
   /**
-   * Waits until every node's directory lists exactly the nodes that it should. Resolves with undefined then, or with an error message if time ran out
-   * or `signal` aborted.
+   * Waits until no node's directory has a missing or stale entry. Resolves with undefined on success, or with an error
+   * message if time runs out or `signal` aborts.
    */
   async whole(withinMs: number, signal?: AbortSignal): Promise<string | undefined> {
     const deadlineMs = monotonicMs() + withinMs;

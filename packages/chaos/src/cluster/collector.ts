@@ -1,6 +1,6 @@
 /**
- * A telemetry collector (OTLP over HTTP) that can be made to fail. It discards all data that it accepts, so making it
- * fail loses no data that anybody needs.
+ * A telemetry collector (OTLP over HTTP) that can be made to fail. The collector discards all data even while it works,
+ * so a failure costs the user no telemetry.
  */
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";

@@ -1,14 +1,14 @@
 /**
- * Appends numbered events to a stored topic, and reads the events of all nodes. Each event that a keeper has confirmed
- * is reported at once, so that the judge also learns of events from just before a SIGKILL.
+ * Appends numbered events to a stored topic, and reads the events of all nodes. When a keeper confirms an event, this
+ * class reports the event at once. The chaos run thus also learns of events that were confirmed just before a SIGKILL.
  *
- * A "life" is a single run of a node's process. Each life numbers its events from 1, so thousands of events can be
- * stored as a single range.
+ * A "life" is a single run of a node's process. Each life numbers its events from 1, so thousands of received events
+ * can be recorded as a single range.
  *
- * While traffic is on, the reader follows the topic live. Otherwise it stops after the events that are already stored.
- * It always resumes from its last position.
+ * While this node appends, the reader follows the topic live. Otherwise the reader stops after the events that are
+ * already stored. It always resumes from its last position.
  *
- * Owner: the agent in a node's process. Bound: a range set for each of the last `MAX_LIVES` writers.
+ * The agent in the node's process owns this object, which remembers the received ranges of the last `MAX_LIVES` lives.
  */
 import { RangeSet } from "@meshwork/log";
 import type { MeshNode, TopicEvent } from "@meshwork/node";
@@ -70,7 +70,7 @@ export class EventTraffic {
       await this.#node.append(EVENTS_TOPIC, event, { copies: 1 });
       this.#onConfirmed(event.number);
     } catch {
-      // The event may still be stored, but it is not reported because no keeper has confirmed it.
+      // Do not report a failed append. The event may still be stored, but no keeper has confirmed it.
     }
   }
 

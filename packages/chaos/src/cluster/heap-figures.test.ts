@@ -18,7 +18,7 @@ const workOf = (number: number) =>
     return all.map((one) => one + ${number}).reduce((a, b) => a + b, 0);
   }`) as Work;
 
-/** Waits until earlier test files release no more memory. */
+/** Waits until the heap size is stable. Modules of earlier test files in this process may still be releasing memory. */
 async function settledHeap(): Promise<ReturnType<typeof collectedHeap>> {
   let last = collectedHeap();
   for (let still = 0; still < 3; ) {
@@ -41,7 +41,7 @@ test("compiled code increases the heap, but hardly the figure that is judged", a
   let after = before;
   while (after.heapBytes <= before.heapBytes + COMPILED_BYTES) {
     run(50, 100);
-    // V8 compiles in the background and installs the code at a later call.
+    // V8 compiles a function in the background, and installs the compiled code only when the function is called again.
     await sleep(20);
     after = collectedHeap();
   }

@@ -1,7 +1,7 @@
 /**
- * The agent in a node's process. It lets a chaos run read the node's directory and counters, send requests and messages
- * like a user's program, and inject faults that need code inside the process. It is controlled over a local Unix socket
- * (agent-server.ts).
+ * The agent runs in a node's process. Through the agent, a chaos run reads the node's directory and counters, and sends
+ * requests and messages as a user's program would. The agent also injects the faults that need code inside the process.
+ * It is controlled over a local Unix socket (agent-server.ts).
  *
  * A node appends each test message to a file before acknowledging the message. Acknowledged messages thus survive a
  * SIGKILL and can be counted. While no chaos run is connected, the agent reports nothing and sends no traffic.
@@ -27,13 +27,19 @@ import { EventTraffic } from "./event-traffic.js";
 import { notesFileOf } from "./notes.js";
 import { readProcessFigures } from "./process-figures.js";
 
-/** Reports are sent in batches, because 18 nodes report each change at the same time. */
+/**
+ * The agent collects reports for this long and sends them as a batch. Batching reduces the load when all 18 nodes of
+ * the demo report the same change at once.
+ */
 const FLUSH_MS = 10;
 const NOTE_TIMEOUT_MS = 3_000;
 /** The most test messages that may be pending. At this limit, the next message is skipped. */
 const MAX_NOTES_OPEN = 32;
 const MAX_NOTE_BYTES = 128;
-/** This size holds half a million test messages. On a running cluster, the file is emptied before each fault. */
+/**
+ * The size limit of the file of received test messages, enough for half a million messages. On a running cluster, the
+ * file is emptied before each fault.
+ */
 const MAX_FILE_BYTES = 16 << 20;
 const BYTES_PER_NUMBER = 8;
 const LEAK_INTERVAL_MS = 1_000;

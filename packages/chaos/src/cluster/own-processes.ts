@@ -2,8 +2,8 @@
  * Runs the processes of a temporary cluster, and extra nodes outside a cluster, such as duplicates. Each node runs on
  * its own host of a lab, or on loopback. The child processes die when this process dies.
  *
- * Owner: a Cluster, or any code that needs an extra node. `end` kills the processes; the lab's `down` removes the
- * hosts. Bounds: one entry for each node until it is dismissed.
+ * This object belongs to a `Cluster`, or to any code that needs an extra node. It keeps one entry for each node until
+ * that node is dismissed. `end` kills the processes; the lab's `down` removes the hosts.
  */
 import { cpSync, lstatSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -49,7 +49,10 @@ export interface PlaceOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** What the members of a cluster need besides their processes. `ChaosResources` provides it. */
+/**
+ * The lab hosts, small disks, fake clocks and telemetry collector that a cluster's nodes use. `ChaosResources`
+ * implements this interface.
+ */
 export interface ClusterResources {
   readonly lab: { readonly abilities: Abilities } | undefined;
   readonly injector: HostFaultInjector | undefined;
@@ -94,7 +97,7 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
     this.lab = { abilities: lab.abilities, injector, hosts: async () => resources?.hosts() ?? {} };
   }
 
-  /** Reserves a slot for a node, which `restart` starts. */
+  /** Reserves a slot for a new node, and returns the slot's name. Call `restart` to start the node. */
   place(
     mesh: string,
     type: string,
@@ -244,7 +247,10 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
     return { failure: () => resources.twinFailure(), end: () => resources.endTwin() };
   }
 
-  /** Starts `second` with a copy of the identity in `dataDir`. Rejects with the node's own error. */
+  /**
+   * Starts the node `second` with a copy of the identity in `dataDir`. If the start fails, rejects with the error that
+   * `second` reported.
+   */
   async duplicate(second: ClusterNode, dataDir: string, seeds: readonly string[]): Promise<Twin> {
     const end = () => this.destroy(second.slot);
     cpSync(join(dataDir, IDENTITY_FILE), join(second.dataDir, IDENTITY_FILE));

@@ -1,7 +1,7 @@
 /**
- * The interfaces through which a `Cluster` controls its processes. The owner of the processes implements them: the
- * launcher for a running cluster, or this process for a temporary cluster (own-processes.ts). If the process that asked
- * a launcher for a change dies, the launcher reverts the change.
+ * The interfaces through which a `Cluster` controls its processes. For a running cluster, the launcher implements these
+ * interfaces. For a temporary cluster, `OwnProcesses` does. The launcher reverts a change if the requesting process
+ * dies.
  */
 import type { NodeProcess } from "@meshwork/supervisor";
 import type { Abilities } from "../lab/abilities.js";
@@ -87,11 +87,11 @@ export interface NodeStart {
 /** Seeds of other meshes. */
 export type Contacts = Readonly<Record<string, readonly string[]>>;
 
-/** What faults need besides processes: the collector that nodes export to, temporary nodes, and the hosts of a lab. */
+/** Gives faults control over the telemetry collector, over temporary nodes, and over the hosts of a lab. */
 export interface ChaosEnvironment {
   /**
-   * The faults that this cluster's configuration rules out, although the machine supports them. The key is the fault's
-   * name, and the value is the reason.
+   * The faults that are impossible because of this cluster's configuration, although the machine supports them. The key
+   * is the fault's name, and the value is the reason.
    */
   readonly obstacles: Readonly<Record<string, string>>;
   /** The cluster's lab, or undefined if the cluster runs in the machine's own network. */

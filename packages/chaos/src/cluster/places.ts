@@ -12,8 +12,8 @@ import { isRunning, ownMark, parseMark } from "@meshwork/telemetry/process";
 const PREFIX = "meshwork-senses-";
 const OWNER_FILE = "owner.json";
 /**
- * The environment variable that tells the nodes of a temporary cluster their directory. The parent's pid is not enough,
- * because one process may run several clusters.
+ * The environment variable that passes the path of the chaos directory to the nodes of a temporary cluster. They cannot
+ * derive the path from their parent's pid, because one process may run several clusters.
  */
 export const DIRECTORY_VARIABLE = "CHAOS_DIRECTORY";
 /**
@@ -53,7 +53,7 @@ function removeStale(): void {
     try {
       rmSync(path, { recursive: true, force: true });
     } catch {
-      // The directory belongs to another user.
+      // Skip a directory that this process may not remove, because it belongs to another user.
     }
   }
 }

@@ -32,10 +32,10 @@ export function readProcessFigures(collect: boolean): ProcessFigures {
 }
 
 /**
- * The correction factor for V8's code statistics, which omit literals, dependency lists and feedback. Heap snapshots
- * show that compiled code occupies 1.3 to 1.7 times the reported bytes (Node 20): 1.6 in a node of a soak with churn,
- * 1.3 and 1.5 in the TypeScript compiler, 1.4 to 1.7 for generated functions. The error of this estimate grows only as
- * long as V8 compiles more code.
+ * The correction factor for V8's code statistics, which omit literals, dependency lists and feedback. Heap snapshots on
+ * Node 20 show that compiled code occupies 1.3 to 1.7 times the reported bytes. The factor was 1.6 in a soak test with
+ * churn, 1.3 and 1.5 in the TypeScript compiler, and 1.4 to 1.7 for generated functions. The error of this estimate
+ * stops growing once V8 compiles no more code.
  */
 const CODE_BYTES_PER_COUNTED = 1.5;
 
@@ -49,10 +49,11 @@ let collect: Collect | undefined;
 let codeAtFirst: number | undefined;
 
 /**
- * Measures V8's heap after a forced garbage collection, with and without compiled code, and the external memory of its objects.
+ * Forces a garbage collection, and then measures V8's heap with and without compiled code. Also measures the external
+ * memory of the heap's objects.
  *
- * Compiled code is part of the heap. It is bounded by the program, but grows for an hour or longer while V8 optimises ever rarer paths. Growth of the
- * whole heap therefore does not prove a leak.
+ * Compiled code is part of the heap. Its size is finite, but it grows for an hour or longer while V8 optimises rarely
+ * used code. Growth of the whole heap therefore does not prove a leak.
  */
 export function collectedHeap() {
   if (collect === undefined) {
@@ -60,7 +61,8 @@ export function collectedHeap() {
     collect = runInNewContext("gc") as Collect;
   }
   collect();
-  // The first collection frees dead buffers in the background. Their memory is subtracted when the next collection begins.
+  // Collect a second time. The first collection frees dead buffers in the background, and V8 updates its figure for
+  // external memory only when the next collection begins.
   collect({ type: "minor" });
   const { heapUsed: heapBytes, external: externalBytes } = process.memoryUsage();
   const { code_and_metadata_size, bytecode_and_metadata_size } = getHeapCodeStatistics();

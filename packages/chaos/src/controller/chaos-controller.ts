@@ -2,13 +2,13 @@
  * Injects faults into a cluster that was started with `mesh up --chaos`. The controller lists the possible faults, runs
  * one set of faults at a time and keeps the last results.
  *
- * 1. A fault can hit only a process that the launcher lists and that runs exactly one node.
+ * 1. A fault can hit only the launcher's processes, and only those that run exactly one node.
  * 2. Every fault is reverted, even if the run is stopped or fails, or `close` is called. If the controller's process
  *    dies, the launcher reverts the fault.
  * 3. The controller keeps at most `MAX_RUNS` runs with at most `MAX_LINES` verdicts and detection times in total. It
  *    drops the oldest run first.
  *
- * Owner: the console's process.
+ * The console's process owns the controller.
  */
 import { randomInt } from "node:crypto";
 import { Random } from "@meshwork/protocol/testing";
@@ -101,7 +101,10 @@ export class ChaosController {
     return this.#find(id)?.view();
   }
 
-  /** Returns undefined if another run is unfinished. Throws MESH_E_NO_SUCH_FAULT, MESH_E_BAD_OPTION. */
+  /**
+   * Starts a chaos run. Returns undefined if another run is unfinished. Throws MESH_E_NO_SUCH_FAULT or
+   * MESH_E_BAD_OPTION for an invalid request.
+   */
   start({ specs, seed, blind }: ChaosRequest): RunView | undefined {
     const plans = specs.map(planOf);
     if (this.#current() !== undefined) return undefined;
@@ -114,7 +117,9 @@ export class ChaosController {
     return run.view();
   }
 
-  /** Reverts the active fault at once. The run continues with its next fault. Returns undefined if there is no such run. */
+  /**
+   * Reverts the active fault at once. The run continues with its next fault. Returns undefined if no run has this id.
+   */
   revertNow(id: number): RunView | undefined {
     const run = this.#find(id);
     this.#changes += 1;
@@ -186,8 +191,8 @@ export class ChaosController {
         const obstacle = cards.get(plan.fault.name)?.obstacle ?? null;
         const verdict =
           obstacle === null ? await this.#judge(run, plan, cluster, random) : skipped(plan.fault, obstacle);
-        // Release even if the fault was aborted before its injection, because its target may already run with a small
-        // disk or a fake clock.
+        // Call `release` even if the fault was aborted before its injection. The preparation may already have given the
+        // target a small disk or a fake clock.
         if (obstacle === null) await environment.release();
         run.verdicts.push(verdict);
         this.#tellVerdict(verdict);

@@ -1,4 +1,7 @@
-/** A chaos run on a running cluster: its plans, its progress and its verdicts. Owner: the chaos controller, which keeps the last runs. */
+/**
+ * Holds the plans, the progress and the verdicts of one chaos run on a running cluster. `ChaosController` owns the
+ * runs, and keeps at most `MAX_RUNS` of them.
+ */
 
 import { monotonicMs } from "../clock.js";
 import type { Step, Verdict } from "../judge/judge.js";
@@ -10,7 +13,7 @@ export interface RunOrder {
   readonly blind: boolean;
 }
 
-/** The fields are those of `ChaosRun` in the console's API, whose schema explains them. */
+/** A run as the console's API returns it. The API's schema `ChaosRun` explains the fields. */
 export type RunView = ReturnType<ChaosRun["view"]>;
 
 /** The active fault or, in the phase `waiting`, the next one. */

@@ -1,6 +1,6 @@
 /**
- * The interface of a fault: how to inject it, what the other nodes must detect and by when, and how to revert it. The judge (judge/judge.ts) runs all
- * faults in the same way.
+ * Defines the interface of a fault. A fault specifies how it is injected and reverted, and what the other nodes must
+ * detect within which time. The judge (judge/judge.ts) runs all faults in the same way.
  */
 import type { Listed } from "../cluster/agent-protocol.js";
 import type { Cluster } from "../cluster/cluster.js";
@@ -15,11 +15,17 @@ export interface Fault {
   readonly needs: readonly Ability[];
   /** True if the fault ends or restarts the processes of its targets. */
   readonly endsProcess?: boolean;
-  /** Describes, for users, what the nodes that observe the fault must detect. */
+  /**
+   * A sentence for users that says what the other nodes must detect, such as "all nodes drop it from their
+   * directories".
+   */
   readonly expects: string;
   /** The time within which the observing nodes must detect the fault, measured from the injection. */
   readonly withinMs: number;
-  /** Time limit from the revert until every node lists exactly the nodes that it should. */
+  /**
+   * The time limit for recovery. This long after the fault is reverted, no node's directory may have a missing or stale
+   * entry.
+   */
   readonly healedWithinMs: number;
   /**
    * Picks the targets and prepares them for the fault. It is called before `judge` starts to record what the nodes
@@ -45,8 +51,8 @@ export interface FaultRun {
    */
   detect(witness: ClusterNode, sinceMs: number, deadlineMs: number): Promise<number | undefined>;
   /**
-   * Reverts the fault, whatever its state. The judge always calls this exactly once. If `signal` aborts, the fault is
-   * reverted without first running to its regular end.
+   * Reverts the fault, even if it was only partly injected. The judge always calls this exactly once. Some faults wait
+   * for their effect to wear off; they skip that wait if `signal` aborts.
    */
   revert(signal: AbortSignal): Promise<void>;
   /** Checks further conditions once all directories are correct again. Resolves with an error message if one is violated. */
@@ -63,7 +69,7 @@ export interface FaultRun {
 /** The context that a fault receives when it is prepared. */
 export interface Stage {
   readonly cluster: Cluster;
-  /** Returns members of a single mesh. The first one is the requested target, if there is one. */
+  /** Picks `count` members of a single mesh as targets. If the user has requested a target, that node comes first. */
   pick(count: number): readonly ClusterNode[];
 }
 

@@ -30,7 +30,7 @@ export const faults = {
 
 export const FAULTS: readonly Fault[] = Object.values(faults);
 
-/** Throws MESH_E_NO_SUCH_FAULT. */
+/** Returns the fault with this name. Throws MESH_E_NO_SUCH_FAULT if the name is unknown. */
 export function faultNamed(name: string): Fault {
   const fault = FAULTS.find((candidate) => candidate.name === name);
   if (fault === undefined) throw new MeshError("MESH_E_NO_SUCH_FAULT", name);

@@ -39,7 +39,7 @@ export const partitionPair = labFault({
   },
 });
 
-/** Resolves with the time at which the last target had answered. */
+/** Sends requests from `witness` until every target has answered. Resolves with the time of the last answer. */
 async function answersFrom(
   witness: ClusterNode,
   targets: readonly ClusterNode[],
@@ -90,7 +90,8 @@ export const partitionSubset = labFault({
       witnesses: [...outside(), ...inside],
       inject: async () => {
         beganAtMs = monotonicMs();
-        // List the outside nodes again, because in a soak some may have left since the fault was prepared.
+        // List the nodes on the other side of the partition again. In a soak test, some of them may have left since the
+        // fault was prepared.
         goneOutside = goneFrom(outside(), () => beganAtMs);
         await every({ cut: true });
       },
@@ -156,8 +157,8 @@ export function slowAnswerFrom(witness: ClusterNode, target: ClusterNode, leastM
 }
 
 /**
- * Sends requests to the target until enough answers were late. The number of requests is not fixed, because packets are
- * lost at random. The deadline leaves time for hundreds of requests.
+ * Sends requests to the target until at least `LATE_PROBES` answers have arrived late. The number of requests is not
+ * fixed, because packets are lost at random. The deadline leaves time for hundreds of requests.
  */
 async function lateAnswersFrom(
   witness: ClusterNode,

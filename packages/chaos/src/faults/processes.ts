@@ -5,8 +5,8 @@ import { entryAt, type FaultRun, goneFrom, hasId, processFault, type Stage, witn
 
 const CRASH_KNOWN_MS = 5_000;
 /**
- * The time limit for detecting a node that died together with all its neighbours. Only the periodic checks of other
- * nodes can find such a death.
+ * The time limit for detecting a node that died together with all its neighbours. No neighbour is left to report the
+ * death, so only the periodic checks of other nodes can detect it.
  */
 const MASS_CRASH_KNOWN_MS = 60_000;
 /**

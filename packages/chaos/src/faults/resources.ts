@@ -32,8 +32,8 @@ export const diskFull = labFault({
         await injector.fillDisk(host);
         const fullAtMs = monotonicMs();
         const lost = await Promise.all(witnesses.map((witness) => gone(witness, fullAtMs, fullAtMs + CRASH_KNOWN_MS)));
-        // The target must stay listed while its disk is full. In a soak test, another fault may cut a few observing
-        // nodes off from the target, so fail only if a majority has dropped it.
+        // The target must stay listed while its disk is full, but fail only if most nodes have dropped it. In a soak
+        // test, another fault may have cut a few nodes off from the target.
         if (lost.filter((lostAtMs) => lostAtMs !== undefined).length > witnesses.length / 2)
           throw new Error("most witnesses dropped the node while it should have kept running on the full disk");
         return target.crash();

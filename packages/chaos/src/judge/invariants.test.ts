@@ -65,8 +65,8 @@ test("the other mesh must lose neither members nor messages", async () => {
     "mesh2 was affected: 1 messages of c failed (to d: MESH_E_TIMEOUT)",
   ]);
   expect(await violationsOf([a, c], undefined, ["d"])).toEqual([]);
-  // A node of another mesh may observe changes in the mesh that the fault hit. Such reports do not mean that the fault
-  // has spread to the observer's mesh.
+  // An observer in mesh2 also reports changes of mesh1, which the fault hit. These reports do not mean that the fault
+  // has spread to mesh2.
   expect(
     await violationsOf([a, { name: "c", mesh: "mesh2", changes: [{ kind: "left", id: "a", mesh: "mesh1" }] }]),
   ).toEqual([]);

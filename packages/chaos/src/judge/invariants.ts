@@ -1,14 +1,16 @@
 /**
- * Invariants that must hold during every fault and while the cluster heals. The checks use what the nodes reported.
+ * Checks the invariants that must hold during every fault and while the cluster recovers. The checks are based on the
+ * nodes' reports.
  *
- * 1. No false death: a node is considered dead only if the fault explains it.
+ * 1. No false death: a node is declared dead only if the fault has killed it or made it unreachable.
  * 2. The fault affects one mesh alone: in the other mesh, no member is lost and no message fails.
  * 3. No acknowledged message is lost or processed twice.
- * 4. No connection storm: the number of connections that a node opens stays in proportion to the number of peers.
- * 5. No growing queue: work that piled up in a node during the fault is done soon after.
+ * 4. No connection storm: a node opens only a few connections per peer.
+ * 5. No growing queue: soon after the fault, each node has worked off its backlog.
  *
- * Interference by other people also counts as a violation, because it makes the results worthless. Ghosts (listed nodes that do not run) are found
- * elsewhere: the judge waits until all directories are correct.
+ * If somebody else changes the cluster during the fault, the results are worthless, so that also counts as a violation.
+ * This file does not check for listed nodes that no longer run. The judge finds those when it waits for all directories
+ * to be correct.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,8 +23,8 @@ import type { FaultRun } from "../faults/fault.js";
 
 /**
  * The limit for detecting a connection storm. Each time a fault closes a node's connections, the node may open this
- * number times the cluster's size. That allows two connections to each peer for requests, and some more to replace
- * gossip neighbours. A storm opens hundreds per second.
+ * many new connections per node in the cluster. That allows two connections to each peer for requests, and some more to
+ * replace gossip neighbours. In a storm, a node opens hundreds of connections per second.
  */
 const CONNECTIONS_PER_NODE = 6;
 const MAX_LINES = 20;
@@ -52,7 +54,7 @@ export interface InvariantReport {
   readonly maxConnectionsOpened: number;
 }
 
-/** Each node's figures from before the fault. */
+/** Each node's count of opened connections and its collection sizes, as measured before the fault. */
 export type Before = ReadonlyMap<ClusterNode, Pick<NodeStats, "connectionsOpened" | "sizes">>;
 
 export async function checkInvariants(
@@ -116,7 +118,10 @@ function namesIn(cluster: Cluster): (id: string) => string {
   return (id) => names.get(id) ?? id.slice(0, 12);
 }
 
-/** Deaths since the last `forget` that neither the fault nor another change of the cluster explains. */
+/**
+ * Returns the cases since the last `forget` in which a node was wrongly declared dead. A declaration is justified if
+ * the fault caused it, or if either node was joining or leaving.
+ */
 export function findFalseDeaths(cluster: Cluster, excuses: FaultRun["excuses"] = () => false): FalseDeath[] {
   const name = namesIn(cluster);
   return cluster.everybody.flatMap((observer) =>

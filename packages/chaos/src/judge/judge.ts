@@ -1,8 +1,12 @@
 /**
  * Runs a fault and judges it by what the other nodes report. The nodes that must detect the fault are called its
- * witnesses. The steps are: wait until the cluster has converged, inject the fault, wait until every witness detects
- * it, revert it, wait until the cluster has converged again, and check the invariants (invariants.ts). The fault is
- * always reverted, even if the run was interrupted or failed.
+ * witnesses.
+ *
+ * 1. Wait until the cluster has converged, and inject the fault.
+ * 2. Wait until every witness has detected the fault, and revert the fault.
+ * 3. Wait until the cluster has converged again, and check the invariants (invariants.ts).
+ *
+ * The fault is always reverted, even if the run was interrupted or failed.
  */
 import { availableParallelism, loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -56,12 +60,12 @@ export interface JudgeOptions {
   readonly blind?: boolean;
   readonly signal?: AbortSignal;
   /**
-   * Aborting this signal reverts the fault at once. Each node that should have detected the fault, but has not yet, is
-   * reported as a failure.
+   * Aborting this signal reverts the fault at once. If a node that must detect the fault has not done so by then, the
+   * verdict is `failed`.
    */
   readonly hurry?: AbortSignal;
   readonly log?: (line: string) => void;
-  /** Called just before the judge discards what it recorded before the fault. */
+  /** Called before the fault is injected, just before `Cluster.forget` discards the nodes' earlier reports. */
   readonly onForget?: () => void;
   readonly onInvariants?: (report: InvariantReport) => void;
   readonly onStep?: (step: Step) => void;
@@ -123,8 +127,8 @@ export async function judge(fault: Fault, options: JudgeOptions): Promise<Verdic
     const prepared = await fault.prepare(stage);
     run = { witnesses: witnessesOf(cluster, prepared.targets), ...prepared };
     const wholeWithinMs = WHOLE_BEFORE_MS * patience;
-    // Send requests to the targets before the fault too. This opens the connections that the fault should hit. It also
-    // shows that a target that is unreachable afterwards was reachable before.
+    // Send requests to the targets before the fault too. These requests open the connections that the fault should hit.
+    // They also prove that each target was reachable before the fault.
     const unanswered = () => answering(run as PreparedRun, cluster, monotonicMs() + wholeWithinMs);
     const before = (await cluster.whole(wholeWithinMs, signal)) ?? (await unanswered());
     if (signal.aborted) return failed("interrupted");

@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import type { ClusterNode } from "../cluster/cluster-node.js";
 import { findGrowingQueues } from "./invariants.js";
 
-/** A node that reports these sizes one after the other, and then repeats the last ones. */
+/**
+ * Creates a fake node that answers each `stats` call with the next element of `looks`, and then keeps repeating the
+ * last element.
+ */
 const nodeWith = (...looks: readonly Readonly<Record<string, number>>[]) => {
   let at = 0;
   const call = async () => ({ sizes: looks[Math.min(at++, looks.length - 1)] });

@@ -32,7 +32,10 @@ async function openGround(abilities: Abilities): Promise<{ readonly lab?: Lab; r
 export interface RunningLab extends AsyncDisposable {
   readonly cluster: Cluster;
   readonly abilities: Abilities;
-  /** Resolves with one verdict for each spec and round, in the order in which they were due. Throws MESH_E_BAD_OPTION, MESH_E_NO_SUCH_FAULT. */
+  /**
+   * Runs the faults of `specs`. Resolves with one verdict for each spec and round, in the order in which they were due.
+   * Throws MESH_E_BAD_OPTION or MESH_E_NO_SUCH_FAULT for an invalid spec.
+   */
   run(specs: ChaosSpec | readonly ChaosSpec[], options?: RunningLabOptions): Promise<readonly Verdict[]>;
   /** Removes the cluster and the lab. Resolves with a description of each resource that could not be removed. */
   down(): Promise<readonly string[]>;
@@ -144,7 +147,10 @@ export function runChaos({ faults, target, forMs = DEFAULT_FOR_MS, ...options }:
   return run(tasks(), options);
 }
 
-/** Runs each spec at its time. Throws MESH_E_BAD_OPTION and MESH_E_NO_SUCH_FAULT before anything is started. */
+/**
+ * Runs each spec's fault at its scheduled time. For an invalid spec, throws MESH_E_BAD_OPTION or MESH_E_NO_SUCH_FAULT
+ * before anything is started.
+ */
 export async function runSpecs({ specs, ...options }: SpecOptions): Promise<SessionReport> {
   const due = timetable(specs.map(planOf));
   async function* tasks(): AsyncGenerator<Task> {

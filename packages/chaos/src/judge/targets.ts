@@ -1,4 +1,7 @@
-/** Picks the targets of a fault: members of a single mesh that match the selector, drawn from the run's seed. */
+/**
+ * Picks the targets of a fault at random among the members of a single mesh. The run's random seed makes the choice
+ * repeatable.
+ */
 import { MeshError } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import type { Cluster } from "../cluster/cluster.js";

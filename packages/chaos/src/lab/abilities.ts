@@ -1,7 +1,7 @@
 /**
  * Detects which features of a network lab this machine supports. Each feature is tried in a scratch namespace, because
- * a kernel may refuse a feature that its version should support. The report on a missing feature includes the reason
- * and, if a package provides the feature, the command that installs it.
+ * a kernel may refuse a feature that its version should support. The report says why a feature is missing. If a package
+ * provides the feature, the report also gives the command to install that package.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
@@ -211,7 +211,10 @@ function tmpfsProblem(): Problem | undefined {
   return ok ? undefined : { why: `mount: ${message}` };
 }
 
-/** The directory in which groups of this controller are created. Undefined if none are mounted. */
+/**
+ * Returns the directory in which control groups for `controller` are created, or undefined if control groups are not
+ * mounted.
+ */
 export function groupParent(controller: "memory" | "cpu"): string | undefined {
   return findControlGroup(controller, "self")?.mount;
 }

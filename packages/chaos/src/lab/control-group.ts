@@ -13,7 +13,7 @@ const CPU_PERIOD_US = 100_000;
 
 export class ControlGroup {
   readonly #path: string;
-  /** The directory of the group in which the process was before. */
+  /** The directory of the control group to which the process belonged before it was limited. */
   readonly #origin: string;
 
   private constructor(path: string, origin: string) {
@@ -67,8 +67,8 @@ export class ControlGroup {
       try {
         writeFileSync(join(this.#origin, "cgroup.procs"), pid);
       } catch {
-        // The process has probably ended. If the write failed for another reason, the group is still in use, and
-        // `rmdirSync` below throws.
+        // Skip the process, which has probably ended. If the write failed for another reason, the group is still in
+        // use, and `rmdirSync` below throws.
       }
     }
     rmdirSync(this.#path);

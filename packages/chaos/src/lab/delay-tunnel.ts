@@ -1,10 +1,13 @@
 /**
- * Delays packets on kernels without netem. The sender routes packets of a delayed link into a TUN device. socat carries them over UDP to the switch
- * process in the hub (switch-process.ts), and they leave through the receiver's TUN device.
+ * Delays packets on kernels without netem. The sender routes the packets of a delayed network link into a TUN device.
+ * socat carries the packets over UDP to the switch process (switch-process.ts), which delays them and forwards them to
+ * the receiver's TUN device.
  *
- * IP addresses do not change, so connections notice only the delay. Links without delay stay in the kernel. Routes change while nodes run.
+ * IP addresses do not change, so connections notice only the delay. Packets on links without delay bypass the tunnel.
+ * The routes can be changed while nodes run.
  *
- * Owner: Links. There is one switch per lab and one socat for each host that ever had a delayed link. All of them end with the lab.
+ * `Links` owns the tunnel. There is one switch per lab and one socat for each host that ever had a delayed link. These
+ * processes end with the lab.
  */
 import { spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,14 +1,14 @@
 /**
  * Injects faults into the hosts of a lab, and reverts them. Callers identify a host by its name. Arguments and results
- * are JSON, because the caller may be in a different process from the lab's owner: in a running cluster the console
- * injects faults, and the launcher owns the lab.
+ * are JSON, because the caller may be in another process. In a running cluster, for example, the console injects faults
+ * while the launcher owns the lab.
  *
  * 1. Only hosts of the lab and the processes of its nodes can be changed.
  * 2. The injector keeps track of active faults. Reverting a fault that is not active does nothing, and `undoAll`
  * reverts all active faults.
  *
- * Owner: the lab's owner. Bounds: one entry per host and kind of fault, removed when the fault is reverted; at most two
- * small disks per host.
+ * The owner of the lab also owns the injector. The injector keeps one entry per host and kind of fault until the fault
+ * is reverted. Each host has at most two small disks.
  */
 import { appendFileSync, mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -187,7 +187,10 @@ export class LabFaultInjector {
     };
   }
 
-  /** Sets the wall clock that the host's node was started with (`makeClock`). */
+  /**
+   * Sets the offset and speed of the host's fake wall clock. The host's node must have been started with the
+   * environment from `makeClock`.
+   */
   async setClock(name: string, aheadMs: number, rate: number): Promise<void> {
     this.#setClock(this.#host(name), whole("aheadMs", aheadMs, 86_400_000), within("rate", rate, 100));
   }
@@ -221,7 +224,7 @@ export class LabFaultInjector {
     return [...new Set(hosts.map(({ name }) => name))];
   }
 
-  /** Resolves with the errors of faults that could not be reverted. */
+  /** Reverts all active faults. Resolves with an error message for each fault that could not be reverted. */
   async undoAll(): Promise<readonly string[]> {
     const problems: string[] = [];
     const attempt = (undo: Promise<unknown>) => undo.catch((error: Error) => problems.push(error.message));

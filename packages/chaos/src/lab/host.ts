@@ -7,7 +7,10 @@ export interface LabHost {
   readonly namespace: string;
   /** An IPv4 address that no other host of this lab ever gets. */
   readonly address: string;
-  /** The router of the NAT that the host is behind. The host then uses the router's links. */
+  /**
+   * If the host is behind a NAT, this is the NAT's router. The host's traffic then passes over the router's network
+   * links.
+   */
   readonly router?: LabHost;
 }
 
@@ -30,7 +33,9 @@ export function connectToBridge(namespace: string, { namespace: other, bridge, p
   run("ip", ["-n", other, "link", "set", port, "master", bridge, "up"]);
 }
 
-/** `address` includes its prefix length. */
+/**
+ * Sets the address and the default route of a namespace. `address` includes its prefix length, as in `10.77.0.1/16`.
+ */
 export function setAddress(namespace: string, address: string, gateway: string): void {
   const steps = ["link set lo up", `addr add ${address} dev eth0`, "link set eth0 up"];
   run("ip", ["-n", namespace, "-batch", "-"], `${[...steps, `route add default via ${gateway}`].join("\n")}\n`);

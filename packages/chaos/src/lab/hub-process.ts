@@ -1,7 +1,7 @@
 /**
  * Runs a program of this package in the lab's hub, which is the network namespace of the lab's bridge. The program
- * sends a message when it is ready, and acknowledges each message that it has handled. Owner: the caller. The program
- * ends with this process at the latest.
+ * sends a message when it is ready, and acknowledges each message that it has handled. The caller is responsible for
+ * ending the program, which otherwise ends with this process.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -14,7 +14,7 @@ export class HubProcess {
   /** Rejects when the program has ended. */
   readonly #ended: Promise<never>;
 
-  /** Starts the program and calls `note` with its pid. Rejects with MESH_E_LAB_FAILED. */
+  /** Starts the program and calls `note` with its pid. Rejects with MESH_E_LAB_FAILED if the program does not start. */
   static async start(
     hub: Pick<LabHost, "namespace">,
     program: "services" | "switch",

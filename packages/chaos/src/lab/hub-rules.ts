@@ -15,7 +15,10 @@ interface Gate {
   readonly rule: (value: number) => string;
 }
 
-/** Drops a share of the packets. The share is rounded to per mille, so there are at most 1,000 chains. */
+/**
+ * Drops a fraction of the packets. Each distinct fraction needs an nftables chain. Fractions are rounded to
+ * thousandths, so there are at most 1,000 chains.
+ */
 const LOSSY: Gate = {
   map: "lossy",
   value: ({ lossPercent }) => (lossPercent ? Math.min(1_000, Math.round(lossPercent * 10)) : undefined),
@@ -49,7 +52,7 @@ export function lostPackets(rules: string): number {
   );
 }
 
-/** Tracks which chains exist. Owner: Links. */
+/** Generates the nftables commands for `Links`, and remembers which chains have been created already. */
 export class HubRules {
   readonly #chains = new Set<string>();
 

@@ -1,7 +1,7 @@
 /**
- * nftables rules that block inbound UDP on a host unless it answers a packet that the host sent. Each use takes a conntrack zone of its own, which
- * knows none of the earlier flows. The host then behaves as if it were behind a router that has just restarted: the first packet in either direction
- * decides who opened the flow.
+ * Returns nftables rules that block inbound UDP on a host, except for replies to the host's own packets. The caller
+ * passes a fresh conntrack zone each time, so the firewall knows none of the earlier flows. The host then behaves as if
+ * it were behind a router that has just restarted. The sender of the next packet counts as having opened the flow.
  */
 export const inboundFirewallRules = (zone: number) => `add table inet door
 add chain inet door arriving { type filter hook prerouting priority raw; }

@@ -1,10 +1,11 @@
 /**
- * The lab simulates separate hosts on one Linux machine. Each host is a network namespace. A bridge in a further
- * namespace, the hub, connects the hosts, so the machine's own network is not touched. Network links can be cut or
- * slowed down while nodes run.
+ * The lab simulates separate hosts on one Linux machine. Each host is a network namespace. A bridge connects the hosts.
+ * The bridge has its own namespace, called the hub, so the machine's own network is not touched. Network links can be
+ * cut or slowed down while nodes run.
  *
  * Each resource is recorded in a file (`Ledger`) before it is created. `down` removes the lab. If the owner's process
- * dies, the lab's processes die with it (pdeathsig), and `mesh lab down` or the next lab removes the rest.
+ * dies, the lab's processes die with it (pdeathsig). `mesh lab down` or the next lab then removes the namespaces,
+ * mounts and other resources.
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -49,7 +50,10 @@ export class Lab {
   #moves = 0;
   #down: Promise<string[]> | undefined;
 
-  /** Removes what crashed labs have left, then starts this one. Throws MESH_E_LAB_UNABLE. */
+  /**
+   * Removes the leftovers of crashed labs, and then starts a new lab. Throws MESH_E_LAB_UNABLE if the machine cannot
+   * run a lab.
+   */
   static async up(options: LabOptions = {}): Promise<Lab> {
     const abilities = options.abilities ?? detectAbilities();
     const nats = natsOf(options);
@@ -96,7 +100,9 @@ export class Lab {
     return nat;
   }
 
-  /** Adds a host with an address that no host of this lab has had before, behind `nat` if given. */
+  /**
+   * Adds a host with an address that this lab has never used. If `nat` is given, the host is placed behind that NAT.
+   */
   addHost(nat?: Nat): LabHost {
     const number = this.#hosts.length + 1;
     if (number > MAX_HOSTS) throw new MeshError("MESH_E_LAB_BUSY", `the lab has ${MAX_HOSTS} hosts already`);

@@ -1,9 +1,10 @@
 /**
- * Lists what a lab has created outside its own memory: namespaces, processes, mounts, control groups and directories. Each entry is written before
- * the thing is created, so that `removeLab` can clean up after a crash. Each lab has one file under the system's temporary directory, which is
- * deleted last.
+ * A ledger lists the system resources of a lab: namespaces, processes, mounts, control groups and directories. Each
+ * entry is written before its resource is created, so that `removeLab` can clean up after a crash. The ledger is a file
+ * under the system's temporary directory, and is deleted after all its resources.
  *
- * Only things with the lab's own prefix are ever removed. A damaged or forged file therefore cannot delete anything else.
+ * Cleanup removes only resources whose names have the lab's prefix. A damaged or forged file therefore cannot cause
+ * anything else to be deleted.
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -127,7 +128,8 @@ export function parseLedger(id: string, text: string): LedgerState {
   try {
     raw = JSON.parse(text) as Record<string, unknown>;
   } catch {
-    // A full disk cut the file short. `removeLab` still finds the lab's namespaces by their prefix.
+    // Treat an unreadable file as empty; a full disk may have truncated it. `removeLab` still finds the lab's
+    // namespaces by their prefix.
   }
   const prefix = labPrefix(id);
   const names = (value: unknown, fits: (name: string) => boolean) =>

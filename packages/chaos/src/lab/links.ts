@@ -1,11 +1,11 @@
 /**
  * Shapes the traffic on the network links between a lab's hosts, each direction separately. Three mechanisms do the
  * work:
- * - nftables on the lab's bridge drops packets for cuts, loss and MTU (hub-rules.ts).
+ * - nftables on the lab's bridge drops packets to simulate cuts, loss and a small MTU (hub-rules.ts).
  * - A traffic class in the sender's queue limits the rate (`Queues`).
  * - netem in that class delays and reorders packets. Kernels without netem use the user-space switch (delay-tunnel.ts).
  *
- * Owner: the lab. Bounds: one entry per impaired link.
+ * The lab owns this object, which holds one entry per impaired link.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Abilities } from "./abilities.js";
@@ -15,7 +15,10 @@ import type { LabHost } from "./host.js";
 import { HubRules, lostPackets } from "./hub-rules.js";
 import { isDelayed, isPerfect, type LinkShape, netemWords, shapeProblem } from "./shape.js";
 
-/** The number of packets that the kernel may merge into one: the default, and the value for links with an MTU limit. */
+/**
+ * How many packets the kernel may merge into one. `MERGED_PACKETS` is the default, and `SINGLE_PACKETS` applies to
+ * network links with an MTU limit.
+ */
 const MERGED_PACKETS = 65_535;
 const SINGLE_PACKETS = 1;
 
@@ -56,7 +59,10 @@ export class Links {
     return this.#shapeAll([[from, to]], shape);
   }
 
-  /** Applies all cuts, losses and MTUs at the same moment, because the rules change in a single transaction. */
+  /**
+   * Applies `shape` to all the given network links. Cuts, loss and MTU limits take effect on all links at once, because
+   * nftables changes its rules in a single transaction.
+   */
   async #shapeAll(pairs: readonly (readonly [from: LabHost, to: LabHost])[], shape: LinkShape): Promise<void> {
     this.#demand(shape);
     for (const host of pairs.flat()) demandOnHub(host);
@@ -122,8 +128,8 @@ export class Links {
       if (isRated || isDelayed(before) || isDelayed(shape)) this.#queues.shape(from, "eth0", to, shape);
       return;
     }
-    // Packets that pass through the user-space switch bypass the bridge's nftables rules, so the switch must apply cut,
-    // loss and MTU too.
+    // The bridge's nftables rules do not apply to packets that go through the user-space switch. The switch therefore
+    // gets the whole shape, including cut, loss and MTU.
     if (isDelayed(shape) || this.#tunnel.has(from, to)) await this.#tunnel.shape(from, to, shape);
     if (!isRated) return;
     for (const device of this.#tunnel.isOpen(from) ? ["eth0", TUNNEL_DEVICE] : ["eth0"]) {
@@ -151,10 +157,10 @@ const UNLIMITED_RATE = "10gbit";
 const MAX_CLASSES = 4_000;
 
 /**
- * Manages the `tc` traffic classes of the sending hosts. A host's device has a class for each destination with a rate
- * limit, or with a delay if the kernel has netem.
+ * Manages the `tc` traffic classes of the sending hosts for `Links`. A host's network device has one class for each
+ * rate-limited destination. If the kernel has netem, each delayed destination has a class too.
  *
- * Owner: Links. When a link is restored, its class is kept, and only the limit is removed.
+ * When a network link is restored, its class is kept, and only the limit is removed.
  */
 class Queues {
   readonly #netem: boolean;

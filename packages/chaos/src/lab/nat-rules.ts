@@ -50,7 +50,10 @@ const FIRST_PORT = 32_768;
 const PORTS = 32_768;
 const SOURCE_PRIORITY = 100;
 
-/** Returns rules that replace the existing ones in a single transaction. Flows that the kernel knows keep their ports until they time out. */
+/**
+ * Returns the nftables rules for this kind of NAT. They replace the existing rules in a single transaction. Established
+ * flows keep their public ports until they time out.
+ */
 export function natRules(kind: NatKind, sides: NatSides): string {
   const table = ["add table ip nat", "delete table ip nat", "add table ip nat"];
   const lines = [...table, ...filterRules(sides), ...(kind === "symmetric" ? perFlow(sides) : perSocket(sides))];

@@ -1,8 +1,8 @@
 /**
- * A NAT of the lab: a router with a public address on the lab's network and a separate network behind it. A host is placed behind a NAT when it is
- * created. All hosts behind the router share its links.
+ * A NAT of the lab: a router with a public address on the lab's network and a separate network behind it. `Lab.addHost`
+ * can place a new host behind a NAT. All hosts behind the router share the router's network links.
  *
- * Owner: the lab. The router's namespace is removed with it.
+ * The lab owns its NATs, and removes each router's namespace when the lab ends.
  */
 import { randomInt } from "node:crypto";
 import { MeshError } from "@meshwork/protocol";
@@ -53,7 +53,10 @@ export class Nat {
     return this.#kind;
   }
 
-  /** Changes the kind while nodes run. Flows that the router knows keep their public ports until they have been silent for two minutes. */
+  /**
+   * Changes the kind of NAT while nodes run. Established flows keep their public ports until they have been idle for
+   * two minutes.
+   */
   become(kind: NatKind): void {
     demandKind(this.#abilities, kind);
     run("ip", ["netns", "exec", this.router.namespace, "nft", "-f", "-"], natRules(kind, this.#sides));

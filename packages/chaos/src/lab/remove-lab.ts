@@ -1,6 +1,6 @@
 /**
- * Removes a lab, using only the list of its resources (`LedgerState`). This works for the lab's owner, for `mesh lab
- * down`, and for the next lab after a crash. Removing a lab twice is harmless.
+ * Removes a lab, using only the list of its resources (`LedgerState`). Any process can therefore do the removal: the
+ * lab's owner, `mesh lab down`, or the next lab after a crash. Removing a lab twice is harmless.
  */
 import { existsSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -72,7 +72,7 @@ function kill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // The process has ended meanwhile.
+    // Ignore the error: the process has ended already, so there is nothing to kill.
   }
 }
 

@@ -1,4 +1,7 @@
-/** The lab's MTU. It leaves room for a tunnel's headers on a full packet, so that delayed links can carry packets of the same size. */
+/**
+ * The lab's MTU. It leaves room for the headers that `DelayTunnel` adds to a full-size packet, so delaying a network
+ * link does not reduce the usable packet size.
+ */
 export const MTU = 1_600;
 /** The smallest MTU that a link may have. RFC 791 requires every host to accept packets of this size. */
 const SMALLEST_MTU = 68;

@@ -29,5 +29,8 @@ export function delayOf(shape: LinkShape | undefined, bytes: number, random: () 
   return Math.max(0, (shape.delayMs ?? 0) + jitterMs);
 }
 
-/** UDP port of the switch and of each host's end of the tunnel. It cannot conflict, because only the lab uses its namespaces. */
+/**
+ * The UDP port of the switch and of each host's end of the tunnel. A fixed port is safe, because no other program runs
+ * in the lab's network namespaces.
+ */
 export const SWITCH_PORT = 7077;

@@ -1,6 +1,7 @@
 /**
  * Creates two real endpoints in this process, connected by QUIC over loopback. A third, raw endpoint sends only the
- * handshake (`Hello`), after which a test can write arbitrary bytes. Owner: the test; `close` ends all three endpoints.
+ * handshake (`Hello`), after which a test can write arbitrary bytes. The test must call `close`, which ends all three
+ * endpoints.
  */
 import { randomBytes } from "node:crypto";
 import { decodeHello, encodeFrame, encodeHello, FrameDecoder, type Hello, PROTOCOL_VERSION } from "@meshwork/protocol";

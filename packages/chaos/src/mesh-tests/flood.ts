@@ -1,7 +1,8 @@
 /**
  * Two tests under load:
- * - Flood: 32 workers send requests to a node for ten seconds over one connection, and none of them fails.
- * - Back-pressure: a reader that does not read slows down only the writer of its own stream, and the writer's queue stays bounded.
+ * - Flood: 32 concurrent loops send requests to a node for ten seconds over one connection. No request may fail.
+ * - Back-pressure: if nobody reads a stream, only that stream's writer may be blocked. The writer's queue must stay
+ *   bounded.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,7 +26,7 @@ const FRAME_BYTES = 65_536;
 const FRAMES = 256;
 /** The writer counts as blocked if it has sent no frame for this long. */
 const STILL_MS = 500;
-/** Time limit for an echo on another stream while the first one is blocked. */
+/** The time limit for an echo on a second stream while the unread stream is blocked. */
 const OTHER_WITHIN_MS = 10_000;
 const JOIN_MS = 60_000;
 
@@ -57,7 +58,7 @@ export function floodProblems({ roundTrips, errors, wrongReplies, connectionsOpe
 
 async function flood(asker: MeshNode, answerer: MeshNode, { signal }: TestStage): Promise<FloodFigures> {
   answerer.handle("test.echo", ({ body }) => ({ body }));
-  // Opens the connection before the test starts to count.
+  // Open the connection with a first request, so that it does not count as a connection that the flood opened.
   await asker.request(answerer.name, "test.echo", BODY);
   const openedBefore = asker.stats().connectionsOpened;
   const figures = { roundTrips: 0, errors: [] as string[], wrongReplies: 0 };

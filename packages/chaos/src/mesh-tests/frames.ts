@@ -1,6 +1,6 @@
 /**
- * Tests of the framer. However a stream is cut into chunks, the frames must come out unchanged. A stream that ends inside a frame must never look
- * like a complete one.
+ * Tests the framer. The frames must come out unchanged, no matter how the stream is cut into chunks. A stream that ends
+ * inside a frame must be reported as truncated.
  */
 import { DecodeError, encodeFrame, FrameDecoder } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
@@ -73,7 +73,10 @@ export function truncationProblems(framing: Framing, seed: number, cases = CASES
   });
 }
 
-/** Writes the stream by hand, because the real writer never ends a stream inside a frame. */
+/**
+ * Checks that a real endpoint detects a stream that ends inside a frame. The check writes raw bytes, because the normal
+ * writer never truncates a frame.
+ */
 export async function wireTruncationProblems(pair: EndpointPair): Promise<string[]> {
   const heard = new Promise<string>((resolve) => {
     pair.b.handleStreams(TEST_TAG, async ({ recv }) => {
@@ -121,7 +124,10 @@ function drawPayloads(random: Random): Uint8Array[] {
   return Array.from({ length: 1 + random.int(4) }, draw);
 }
 
-/** Makes many small chunks in some cases and a few large ones in others. */
+/**
+ * Cuts the stream into chunks of random size. In 30 % of the calls, the chunks have at most 7 bytes; otherwise they
+ * have up to 40,000.
+ */
 function drawChunks(stream: Uint8Array, random: Random): Uint8Array[] {
   const largest = random.chance(0.3) ? 7 : 40_000;
   const chunks: Uint8Array[] = [];

@@ -1,11 +1,14 @@
-/** Checks for the tests on whole meshes. They are pure functions of what nodes reported, so that tests can show each of them failing. */
+/**
+ * The checks that meshes.ts applies to whole meshes. They are pure functions of the nodes' reports, so unit tests can
+ * feed them wrong reports and see them fail.
+ */
 import { components } from "@meshwork/simulator";
 import type { Change } from "../cluster/agent-protocol.js";
 import type { ClusterNode } from "../cluster/cluster-node.js";
 
 export type ObservedNode = Pick<ClusterNode, "name" | "mesh" | "id" | "observes">;
 
-/** A request from one node to another, by name. */
+/** The outcome of one request. `from` and `to` are the names of the two nodes. */
 export interface Answer {
   readonly from: string;
   readonly to: string;
@@ -65,8 +68,8 @@ export function swarmProblems(swarm: readonly SwarmObservation[], maxNeighbors: 
 }
 
 /**
- * Checks that no node ever listed members of a foreign mesh that it does not observe. Also checks that a node without a
- * contact in another mesh could not reach that mesh's members by name.
+ * Checks that each node has listed only members of its own mesh and of the meshes that it observes. Also checks that
+ * requests to another mesh failed if the caller had no contact there.
  */
 export function isolationProblems(
   nodes: readonly ObservedNode[],

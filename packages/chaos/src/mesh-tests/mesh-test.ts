@@ -15,11 +15,11 @@ export interface TestStage {
   readonly seed: number;
   readonly signal: AbortSignal;
   readonly progress: (text: string) => void;
-  /** Starts a cluster like that of a soak. Its processes end with `close`. */
+  /** Starts the same kind of cluster that `mesh soak` uses. Call the cluster's `close` to end its processes. */
   readonly launch: (signal: AbortSignal) => Promise<SoakCluster>;
 }
 
-/** Lists the failed checks, one per line. */
+/** The error that a mesh test throws when checks fail. `problems` has one message for each failed check. */
 export class CheckFailed extends Error {
   readonly problems: readonly string[];
 

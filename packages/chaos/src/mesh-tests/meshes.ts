@@ -126,8 +126,8 @@ async function withCluster<T>(
 }
 
 /**
- * Each node sends its requests one after the other. A failed request is repeated for a while, because two nodes that dial each other at the same time
- * may both fail.
+ * Sends a request for each pair of nodes. Each node sends its requests one after the other. A failed request is retried
+ * for a while, because both dials may fail if two nodes dial each other at the same time.
  */
 async function ask(pairs: readonly { readonly from: ClusterNode; readonly to: ClusterNode }[]): Promise<Answer[]> {
   const askers = [...new Set(pairs.map(({ from }) => from))];
@@ -166,8 +166,8 @@ function changesOf(nodes: readonly ClusterNode[]) {
 }
 
 /**
- * Short soaks with the cluster, the faults and the report of `mesh soak` (docs/soak.md). They are too short to detect memory growth, so that check is
- * skipped.
+ * Runs a short soak test with the cluster, the faults and the report of `mesh soak` (docs/soak.md). The run is too
+ * short to detect memory growth, so that check is skipped.
  */
 export async function shortSoak(times: Pick<SoakPlan, "durationMs" | "intervalMs">, stage: TestStage): Promise<string> {
   stage.progress("starting the console and 18 nodes");

@@ -1,6 +1,6 @@
 /**
- * Tests of streams between two real endpoints: an echo returns what was written, and a stream with an unknown tag is rejected without harm to its
- * connection.
+ * Tests streams between two real endpoints. An echo must return what was written. A stream with an unknown tag must be
+ * rejected without harm to its connection.
  */
 
 import { Random } from "@meshwork/protocol/testing";
@@ -47,8 +47,8 @@ async function echoThrough(from: Transport, to: Transport, seed: number, timeout
       for (const frame of sent) await send.write(frame);
       await send.finish();
     })();
-    // Avoid an unhandled rejection: if the echo fails first, nothing awaits the writer, which then fails with the
-    // connection.
+    // Avoid an unhandled rejection. If reading the echo fails, `writing` is never awaited, and it rejects when the
+    // connection closes.
     writing.catch(() => {});
     const received: Uint8Array[] = [];
     for (let frame = await recv.next(); frame !== null; frame = await recv.next()) received.push(frame);

@@ -1,8 +1,9 @@
 /**
- * Runs mesh tests for the console: lists the tests, runs one set of tests at a time and keeps the last results. Tests run in a separate process,
- * because they start, flood and kill nodes, and the console must not suffer from that.
+ * Runs mesh tests for the console, one run at a time, and keeps the results. The tests run in a separate process, so
+ * that starting, flooding and killing nodes cannot disturb the console.
  *
- * Owner: the console's process; `close` ends the current run. Bounds: at most `MAX_RUNS` runs; the oldest is dropped first.
+ * The console's process owns the controller; `close` ends the current run. The controller keeps the newest `MAX_RUNS`
+ * runs.
  */
 import { randomInt } from "node:crypto";
 import { MESH_TESTS } from "./index.js";
@@ -22,7 +23,10 @@ export type TestMessage =
 export interface TestProcess {
   /** Asks the process to stop everything that it has started, and then to exit. */
   stop(): void;
-  /** Resolves when the process has ended: with the reason if it ended too early, with undefined if it had reported `done`. */
+  /**
+   * Resolves when the process has ended. The value is undefined if the process had reported `done`, and otherwise says
+   * why it ended early.
+   */
   readonly ended: Promise<string | undefined>;
 }
 
@@ -31,7 +35,7 @@ export type StartTests = (
   onMessage: (message: TestMessage) => void,
 ) => TestProcess;
 
-/** The fields are those of `TestRun` in the console's API, whose schema explains them. */
+/** A test run as the console's API returns it. The API's schema `TestRun` explains the fields. */
 export type TestRunView = ReturnType<typeof viewOf>;
 
 interface Run {
@@ -103,7 +107,7 @@ export class TestController {
     return viewOf(run);
   }
 
-  /** Resolves when the run is over. Returns undefined if there is no such run. */
+  /** Stops a run, and resolves when it is over. Returns undefined if no run has this id. */
   async stop(id: number): Promise<TestRunView | undefined> {
     const run = this.#find(id);
     if (run === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Tests that frames carry their trace: first through the codec alone, then between two nodes. There the exported spans must form a single trace in
- * which the server's span is a child of the client's.
+ * Tests that request frames carry their trace context, first through the codec alone and then between two nodes. The
+ * spans that the two nodes export must form a single trace, with the server span as a child of the client span.
  */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -62,7 +62,10 @@ export function codecProblems(codec: MessageCodec, seed: number): string[] {
   return problems;
 }
 
-/** Checks for one client span and one server span below it, both in the trace that the caller was given. */
+/**
+ * Checks that the trace `traceId` has exactly one client span and one server span, and that the server span is the
+ * client span's child.
+ */
 export function traceProblems(spans: readonly IntakeSpan[], traceId: string): string[] {
   const ofTrace = spans.filter((span) => span.traceId === traceId);
   const clients = ofTrace.filter(({ name }) => name === SPAN.messageSent);
@@ -80,7 +83,10 @@ export function traceProblems(spans: readonly IntakeSpan[], traceId: string): st
   return problems;
 }
 
-/** Sends a request between two nodes and collects their spans in a small collector. The nodes are closed first, so that all spans are exported. */
+/**
+ * Sends a request between two nodes, and returns the spans that they export to a small collector. Both nodes are closed
+ * before the function returns, which flushes their spans.
+ */
 async function exportedSpans(): Promise<{ spans: IntakeSpan[]; traceId: string }> {
   const spans: IntakeSpan[] = [];
   const server = createServer((request, response) => {

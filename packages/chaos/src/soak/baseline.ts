@@ -6,7 +6,7 @@
  * - `peers`: connections and the state that is kept per connection. A connection that carried a request stays open for
  *   300 s after its last use, and periodic liveness checks keep using it. A node may have one connection for each
  *   member that its directory lists, and a few for the console and the other mesh.
- * - `links`: entries for the node's neighbours, which change with churn. Each additional neighbour allows one more
+ * - `links`: state that a node keeps for each of its gossip neighbours. Each additional neighbour allows one more
  *   entry.
  * - `streams`: streams that live as long as their connections. A node may have one for each gossip channel and
  *   connection.
@@ -97,8 +97,8 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
 };
 const MAX_TOPICS = 2;
 /**
- * An allowance for peers outside the node's mesh: the console, and nodes of the other mesh that call this node or are
- * called by it.
+ * How many peers outside its own mesh a node may have. These peers are the console, and nodes of the other mesh with
+ * which the node exchanges calls.
  */
 const OTHERS = 8;
 
@@ -135,7 +135,9 @@ export function capOf(count: string): number | undefined {
   return PAST_CAPS[count] ?? FLOW_CAPS[count];
 }
 
-/** Lists the counts that have changed, and whether each change is within what its kind allows. */
+/**
+ * Lists the resource counts that have changed, and says whether each change is acceptable for the count's `CountKind`.
+ */
 export function differencesOf(process: string, before: QuietCounts, after: QuietCounts): Difference[] {
   const differences: Difference[] = [];
   for (const [count, now] of Object.entries(after.counts)) {
@@ -181,7 +183,10 @@ function isWithin(count: string, then: number, now: number, before: QuietCounts,
   }
 }
 
-/** Collects the minimum of each count and of the neighbours over several readings. A count that is missing in one reading was 0 then. */
+/**
+ * Tracks the minimum of each resource count, and the minimum number of neighbours, over several readings. If a reading
+ * lacks a count, that count is taken as 0.
+ */
 export class QuietWindow {
   #least: Record<string, number> | undefined;
   #links = Number.POSITIVE_INFINITY;

@@ -1,14 +1,15 @@
 /**
- * Checks that each confirmed event reaches the reader of its mesh exactly once. Nodes may be killed as soon as they
- * have a confirmation, because they report it at once (../cluster/event-traffic.ts).
+ * Checks that each confirmed event reaches the reader of its mesh exactly once. A writer reports each confirmation at
+ * once (../cluster/event-traffic.ts), so the check also covers writers that are killed right afterwards.
  *
  * An event may take a while to reach its reader, for example if keepers first have to copy events from each other.
  * Events are therefore counted as lost only in `finish`.
  *
  * A confirmed event is on the disks of its writer and of a keeper. If faults destroy both disks before the reader has
- * the event, delivery is no longer guaranteed. Such an event counts as unverifiable if it does not arrive.
+ * the event, delivery is no longer guaranteed. If the event then never arrives, it counts as unverifiable instead of
+ * lost.
  *
- * Owner: a run of the soak. Bound: one entry for each run of a node's process.
+ * Each run of the soak owns one `EventCheck`, which keeps one entry for each start of a node's process.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { missingFrom, RangeSet } from "@meshwork/log";
@@ -66,7 +67,8 @@ export class EventCheck {
   }
 
   async read(readers: readonly EventReader[]): Promise<void> {
-    // Failures are ignored, because a frozen reader is asked again at the next call.
+    // A read may fail, for example if the reader is frozen. Ignore the failure, because the next call asks every reader
+    // again.
     await Promise.allSettled(readers.map(async (reader) => void this.#read.set(reader.mesh, await reader.read())));
   }
 

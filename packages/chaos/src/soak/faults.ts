@@ -17,12 +17,15 @@ import { faults } from "../faults/index.js";
 import { killNode, restarting, restartNode } from "../faults/processes.js";
 import type { PlannedFault } from "./schedule.js";
 
-/** What the faults of a soak can use. */
+/** The context that a fault receives in a soak test. */
 export interface SoakStage extends Stage {
   readonly random: Random;
   /** Starts a new node in the place of one that has ended. */
   replace(node: ClusterNode): Promise<void>;
-  /** The launcher's directory, with the requests that each node has answered (../cluster/places.ts). */
+  /**
+   * The launcher's chaos directory, in which each node lists the test requests that it has answered
+   * (../cluster/places.ts).
+   */
   readonly directory: string;
   dataDirOf(node: ClusterNode): string;
   /** Call this after the events in `dataDir` were deleted, or replaced by an older backup. */
@@ -143,8 +146,8 @@ const MAX_CLONE_STARTS = 10;
 const CLONE_STOPS_MS = 60_000;
 const CLONE_EVENTS_MS = 100;
 /**
- * How long the mesh may need to recover after the copy has stopped. Peers that were connected to the copy may consider
- * the original node dead until it refutes that.
+ * How long the mesh may need to recover after the clone has stopped. Peers that were connected to the clone may declare
+ * the original node dead, until the original announces that it is alive.
  */
 const AFTERMATH_MS = 5_000;
 
@@ -194,8 +197,8 @@ const clone: SoakFault = {
       await rm(dataDir, { recursive: true, force: true });
       await stage.diskLost(target, dataDir);
     };
-    // The node and its clone have the same id, so a peer is connected to only one of them. Each start of the clone
-    // takes the peers' connections over, and counts as an interruption.
+    // The node and its clone have the same id, so a peer is connected to only one of them. Each time the clone starts,
+    // its connections replace those of the original node. Each start therefore counts as an interruption.
     return { ...listedAgain(target), inject, revert, interruptions: () => starts + 1 };
   },
 };

@@ -12,7 +12,10 @@ import {
   SETTLED_FROM_MINUTE,
 } from "./statistics/leak-verdict.js";
 
-/** The judged metrics. The heap including compiled code is not among them, because compiled code grows for an hour without being a leak. */
+/**
+ * The metrics that are checked for leaks. The total heap size is not checked, because it includes compiled code, which
+ * grows for an hour even without a leak.
+ */
 type MemoryMetric = "heapDataBytes" | "externalBytes" | "pssBytes" | "rssBytes";
 
 /**
@@ -51,7 +54,10 @@ const pointsOf = (minima: readonly (number | null)[]) => minima.flatMap((y, x) =
 export const isPlanted = ({ plantedLeak }: SoakState, { process }: Pick<SlopeRow, "process">) =>
   plantedLeak !== null && process === `node ${plantedLeak.place}`;
 
-/** `directory` is the soak's directory, as the user would write it after `--continue`. */
+/**
+ * Summarises the leak verdicts of all series as one check. `directory` is the soak's directory, which the message
+ * suggests as the argument of `--continue`.
+ */
 export function leakCheck(state: SoakState, slopes: readonly SlopeRow[], directory: string): Check {
   const id = "memory leaks";
   const judged = slopes.filter((row) => !isPlanted(state, row));

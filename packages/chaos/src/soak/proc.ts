@@ -9,8 +9,8 @@ export interface ProcFigures {
   /** Proportional set size: shared pages are divided among the processes that use them. Only this figure can be summed over many processes. */
   readonly pssBytes: number;
   /**
-   * The number of open file descriptors. TCP connections are excluded, because their number depends on the telemetry
-   * that a node has just sent.
+   * The number of open file descriptors. TCP connections are excluded, because the telemetry exporter opens and closes
+   * them as needed.
    */
   readonly fileDescriptors: number;
   readonly tcpConnections: number;

@@ -1,6 +1,7 @@
 /**
- * Reads resource counts, such as handles and collection sizes, while the cluster is idle, and compares them with the
- * baseline from before the first fault. Only processes that run throughout the soak are compared.
+ * Reads resource counts, such as handles and collection sizes, while the cluster is idle. The counts at the end of a
+ * soak are compared with a baseline from before the first fault. Only processes that run throughout the soak are
+ * compared.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { compareCounts, type QuietCounts, QuietWindow } from "./baseline.js";
@@ -16,8 +17,8 @@ const SETTLE_MS = 45_000;
 const WINDOW_MS = 30_000;
 const READ_MS = 2_000;
 /**
- * A count that is still above the baseline after this time is a leak. The time must exceed the 300 s for which
- * connections that carried requests stay open (`idleWithStreamsMs` of the transport).
+ * If a count is still above the baseline after this time, it is reported as a leak. The time must exceed 300 s, because
+ * a connection stays open that long after its last request (`idleWithStreamsMs` of the transport).
  */
 const RETURN_TIMEOUT_MS = 340_000;
 
@@ -34,7 +35,10 @@ export async function readBaseline(soak: SampledSoak): Promise<Baseline> {
   return baselineOf(windows);
 }
 
-/** Combines the results of a soak that was continued after its end. Earlier leaks stay reported. */
+/**
+ * Merges two comparisons with the baseline, for a finished soak that was extended with `--continue`. Leaks from the
+ * first comparison remain in the result.
+ */
 export function mergeReturns(before: BaselineReturn | null, now: BaselineReturn): BaselineReturn {
   if (before === null) return now;
   return {

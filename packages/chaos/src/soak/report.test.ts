@@ -5,7 +5,10 @@ import { buildReport } from "./report.js";
 import { makePlaces } from "./schedule.js";
 import { newSoakState, type SoakState } from "./state.js";
 
-/** V8 compiles 1.5 MB of code in an hour, as measured in the nodes of a soak with churn. */
+/**
+ * Adds the growth of compiled code to a heap series. The rate of 1.5 MB per hour was measured in the nodes of a soak
+ * with churn.
+ */
 const compiling = (heap: number[]) => heap.map((bytes, minute) => bytes + (1.5e6 * minute) / 60);
 
 const RESPAWN = { atMs: 1, how: "leave" as const, target: "a", successor: "b", detail: "", waitsMs: [20] };

@@ -1,6 +1,6 @@
 /**
- * Judges a soak from its state alone, so that the report can be rebuilt at any time, even for a stopped soak. A check passes, fails, or is skipped
- * with the reason why it could not decide.
+ * Builds a soak's report from its saved state alone, so the report can be rebuilt at any time, even for a stopped soak.
+ * Each check passes, fails or is skipped. A skipped check says why it could not decide.
  */
 import type { Check } from "./check.js";
 import { leakCheck, plantedLeakChecks, type SlopeRow, slopesOf } from "./memory-checks.js";
@@ -8,8 +8,9 @@ import type { SoakState } from "./state.js";
 import { quantileOf } from "./statistics/slope.js";
 
 /**
- * How long the surviving nodes needed to notice a change such as a kill, in milliseconds, with one value for each
- * change and survivor. `never` is the number of cases in which a survivor did not notice before the timeout.
+ * Statistics of how many milliseconds the surviving nodes needed to notice a change, such as a kill. Each survivor
+ * contributes one value per change. `never` is the number of cases in which a survivor did not notice before the
+ * timeout.
  */
 export interface WaitFigures {
   readonly count: number;

@@ -1,9 +1,10 @@
 /**
- * Records the resource usage of the cluster's processes. It reads /proc every 5 s, queries each process's agent every
- * 10 s, and forces a garbage collection every 20 s. For a process that runs throughout the soak, each metric is stored
- * as a time series of per-minute minima. Other processes contribute only to the totals.
+ * Records the resource usage of the cluster's processes. The sampler reads /proc every 5 s, queries each process's
+ * agent every 10 s, and forces a garbage collection every 20 s. For a process that runs throughout the soak, each
+ * metric is stored as a time series of per-minute minima. Other processes contribute only to the totals.
  *
- * Owner: one uninterrupted run of a soak. Bounds: one entry per running process, plus the series in the state.
+ * Each uninterrupted run of a soak has its own sampler. The sampler keeps one entry per running process, and writes the
+ * series into the soak's state.
  */
 import type { ProcessFigures } from "../cluster/process-figures.js";
 import { type ProcFigures, readProc } from "./proc.js";

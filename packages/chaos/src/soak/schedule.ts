@@ -9,10 +9,10 @@
 import { Random } from "@meshwork/protocol/testing";
 
 /**
- * Some bounded collections, such as the list of departed nodes, keep growing for hundreds of respawns, which would look
- * like a leak. They should be full before minute 15, when the measurement of memory growth begins. Nodes are therefore
- * replaced five times as often during the first ten minutes. This phase is repeated when a soak is continued, because
- * the processes are new.
+ * The length of the first phase, in which nodes are replaced five times as often. Some bounded collections, such as the
+ * list of departed nodes, grow for hundreds of replacements, and that growth would look like a leak. The faster pace
+ * fills these collections before minute 15, when the measurement of memory growth begins. A continued soak repeats this
+ * phase, because its processes are new.
  */
 const FILLING_MS = 600_000;
 const FILLING_FACTOR = 5;
@@ -31,7 +31,7 @@ export interface SoakPlan {
   readonly durationMs: number;
   /** Time between two faults. */
   readonly intervalMs: number;
-  /** Time between two respawns with a new identity; null for none. */
+  /** The interval at which one node is replaced by a node with a new identity. Null turns these replacements off. */
   readonly churnMs: number | null;
   readonly faults: readonly PlannedFault[];
   /** Whether each process has its own host in a network lab. */
@@ -40,7 +40,9 @@ export interface SoakPlan {
 
 export interface PlannedFault {
   readonly name: string;
-  /** True if the fault ends its target's process, and so may hit only a `Place` that is `mortal`. */
+  /**
+   * True if the fault ends its target's process. The target is then chosen only among nodes with `Place.mortal` set.
+   */
   readonly endsProcess: boolean;
   /** Number of targets, all in one mesh. Default 1. */
   readonly strikes?: number;
@@ -74,7 +76,7 @@ export function makePlaces(meshes: readonly string[], types: ReadonlyMap<string,
 
 /**
  * Returns the scheduled faults and respawns from `fromMs` on, which is the time at which a continued soak resumes. The
- * earlier part of the schedule is generated and discarded, so that the rest gets the same random numbers as in an
+ * schedule is always generated from time 0 and then trimmed. A continued soak thus draws the same random numbers as an
  * uninterrupted soak.
  */
 export function makeSchedule(plan: SoakPlan, places: readonly Place[], fromMs = 0): SoakEvent[] {

@@ -45,8 +45,8 @@ const CHECKPOINT_MS = 60_000;
 const MAX_NOTED = 200;
 const MAX_LOST = 20;
 /**
- * How long to wait until a surviving node notices that another node has ended or joined. The wait is longer than the
- * delay that the soak accepts, so that the report can show how late a slow node was.
+ * How long to wait until a surviving node notices that another node has ended or joined. The soak keeps waiting after a
+ * node has missed its deadline, so that the report can show how late the node was.
  */
 const LEARN_TIMEOUT_MS = 30_000;
 /**

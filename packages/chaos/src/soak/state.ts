@@ -1,9 +1,9 @@
 /**
- * The state of a soak test. It is saved to `state.json` every minute, `--continue` resumes from it, and the report is
- * built from it.
+ * The state of a soak test, which is saved to `state.json` every minute. `--continue` resumes from that file, and the
+ * report is built from it.
  *
- * Bounds: one record for each scheduled fault or respawn, and one number per minute and metric for each process that
- * runs throughout the soak.
+ * The state holds one record for each scheduled fault or respawn. For each process that runs throughout the soak, it
+ * also holds one number per minute and metric.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -75,12 +75,12 @@ export interface SeriesState {
 
 /** The resource usage of the whole cluster. Each array has one value per minute of the soak. */
 export interface TotalsState {
-  /** Mean over the minute, summed over all processes. */
+  /** The CPU usage of all processes together, in cores, averaged over each minute. */
   readonly cpuCores: (number | null)[];
   readonly pssBytes: (number | null)[];
   readonly rssBytes: (number | null)[];
   readonly nodes: (number | null)[];
-  /** Mean over the minute and over all nodes, without console and launcher. */
+  /** The average CPU usage of a single node in each minute, in cores. The console and the launcher are excluded. */
   readonly nodeCpuCores: (number | null)[];
 }
 
@@ -152,8 +152,8 @@ export function newSoakState({
 }
 
 /**
- * Returns the state with which a soak continues. With `furtherMs`, the soak runs for that much longer from its elapsed
- * time, even if it had finished. Without `furtherMs`, the plan is unchanged. Returns undefined if no time is left.
+ * Returns the state with which a soak continues. If `furtherMs` is given, the planned duration becomes the elapsed time
+ * plus `furtherMs`, even for a finished soak. Otherwise the plan is unchanged. Returns undefined if no time is left.
  */
 export function prolonged(state: SoakState, furtherMs?: number): SoakState | undefined {
   const durationMs = furtherMs === undefined ? state.plan.durationMs : state.elapsedMs + furtherMs;
@@ -169,7 +169,7 @@ export function saveState(directory: string, state: SoakState): void {
   renameSync(`${path}.new`, path);
 }
 
-/** Returns undefined if there is no state or if it has another version. */
+/** Reads a soak's saved state. Returns undefined if the file is missing or has a different format version. */
 export function loadState(directory: string): SoakState | undefined {
   const path = join(directory, STATE_FILE);
   if (!existsSync(path)) return undefined;

@@ -11,7 +11,7 @@ import { faultNamed } from "../faults/index.js";
 export interface ChaosSpec {
   /**
    * Selects the target by its name, a prefix of its name or id, or its type. An object selects by mesh, type or both.
-   * Default: a random node from the run's seed.
+   * Default: a node that is picked with the run's random seed.
    */
   readonly selector?: string | { readonly mesh?: string; readonly type?: string };
   /** Name of a fault, as in `mesh chaos list`. */
@@ -100,8 +100,8 @@ function bad(detail: string): MeshError {
 }
 
 /**
- * Calculates when each fault is due. Faults run one at a time, ordered by due time and then by the order of the plans. If a fault is due while
- * another one is active, it starts when that one is over.
+ * One round of a fault, with the time at which it is due. Faults run one at a time, ordered by due time and then by the
+ * order of the plans. If a fault becomes due while another fault is active, it waits until the active fault is over.
  */
 export interface Due {
   readonly plan: Plan;

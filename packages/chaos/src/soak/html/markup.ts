@@ -3,7 +3,7 @@ export function escapeHtml(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;");
 }
 
-/** SVG coordinates need a single decimal place. */
+/** Formats an SVG coordinate. One decimal place is precise enough. */
 export const at = (value: number): string => (Math.round(value * 10) / 10).toString();
 
 export const UNKNOWN = "—";

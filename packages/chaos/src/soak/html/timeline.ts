@@ -1,4 +1,7 @@
-/** Plots faults and respawns over time, with a lane for each kind, and the total CPU and memory. */
+/**
+ * Draws the timelines of a soak's report. One plot shows faults and node replacements, with one row for each kind.
+ * Other plots show the total CPU and memory usage.
+ */
 
 import type { SlopeRow } from "../memory-checks.js";
 import type { SeriesState, SoakState } from "../state.js";
@@ -41,7 +44,7 @@ export function lanesPlot(state: SoakState): string {
     const minutes = (atMs / 60_000).toFixed(1);
     const place = x.place(atMs / 60_000);
     const title = `<title>${minutes} min: ${escapeHtml(text)}</title>`;
-    // Failures have their own shape, so that colour is not the only difference.
+    // Draw failures as diamonds, so that they can be recognised without relying on colour.
     return outcome === "failed"
       ? `<path class="mark failed" d="M${at(place)} ${y - 7}l7 7l-7 7l-7 -7z">${title}</path>`
       : `<circle class="mark ${outcome}" cx="${at(place)}" cy="${y}" r="4">${title}</circle>`;

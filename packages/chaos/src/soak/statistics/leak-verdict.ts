@@ -10,10 +10,10 @@
  * Two kinds of growth do not count as a leak:
  * - A single jump, for example a new malloc arena, raises the slope of the whole series. To detect a jump, the series
  *   is cut in two at each minute in turn, and the slopes are computed only within the pieces. If one of these cuts
- *   removes the growth, the series is `inconclusive` with `oneStep`.
+ *   removes the growth, the series is `inconclusive`, and `oneStep` is set.
  * - Memory outside the heap rises to a high-water mark. A process that accepts unknown peers grows by 47 MB over 2,000
- *   connections, but has not grown further after 3,500 (`npm run bench -- strangers`). Before `HIGH_WATER_MINUTE` such
- *   a series is `inconclusive` with `rising`. Longer runs are judged from that minute on.
+ *   connections, but has not grown further after 3,500 (`npm run bench -- strangers`). Before `HIGH_WATER_MINUTE`,
+ *   growth of this memory is `inconclusive`, and `rising` is set. Longer runs are judged from that minute on.
  */
 import { MIN_POINTS, type Point, type SlopeInterval, slopeInterval } from "./slope.js";
 
@@ -22,8 +22,8 @@ export type LeakVerdict = "leak" | "clean" | "inconclusive";
 export interface LeakFinding {
   readonly verdict: LeakVerdict;
   /**
-   * The growth in MB (1e6 bytes) per hour, or null if there are too few points. The confidence limits `lower` and
-   * `upper` are also null if the points do not bound them.
+   * The growth in MB (1e6 bytes) per hour, or null if there are too few points. `lower` and `upper` are the limits of
+   * its confidence interval, or null if the points are too few to determine them.
    */
   readonly slope: number | null;
   readonly lower: number | null;
@@ -32,8 +32,8 @@ export interface LeakFinding {
   /** True if a single jump in memory use can explain the growth. */
   readonly oneStep: boolean;
   /**
-   * True if memory grows as fast as with a leak, but the run is too short to tell. Memory outside the heap rises until
-   * `HIGH_WATER_MINUTE` even without a leak.
+   * True if memory grows fast enough to be a leak, but the run is too short to be sure. Memory outside the heap rises
+   * until `HIGH_WATER_MINUTE` even without a leak.
    */
   readonly rising: boolean;
 }
@@ -43,16 +43,16 @@ export const LEAK_MB_PER_HOUR = 0.5;
 /** Growth is measured from this minute on. Before it, caches fill and V8 adjusts the size of its heap. */
 export const SETTLED_FROM_MINUTE = 15;
 /**
- * Memory outside the heap rises for hours even without a leak. It has levelled off by this minute, in a node that
- * accepts a new peer every ten seconds.
+ * The minute by which memory outside the heap has levelled off. Until then, this memory rises even without a leak. The
+ * value holds for a node that accepts a new peer every ten seconds.
  */
 export const HIGH_WATER_MINUTE = 240;
 const CONFIDENCE = 0.95;
 
 /**
- * Judges whether a memory series shows a leak. `parts` has one list of points for each run of the soak, where x is in
- * minutes since the run's processes started and y is in bytes. `hasHighWater` is true for metrics that cover the whole
- * process instead of only its heap.
+ * Judges whether a memory series shows a leak. `parts` has one list of points for each run of the soak. A point's x is
+ * the minutes since the run's processes started, and its y is in bytes. `hasHighWater` is true for metrics that cover
+ * the whole process instead of only its heap.
  */
 export function judgeLeak(
   parts: readonly (readonly Point[])[],

@@ -1,15 +1,17 @@
 /**
- * Estimates the slope of a series with noise, steps and outliers, with a confidence interval.
+ * Estimates the slope of a series, and a confidence interval for that slope. The method tolerates noise, steps and
+ * outliers.
  *
- * The estimate is Theil-Sen: the median of the slopes of all pairs of points. The interval is based on ranks (Sen, "Estimates of the Regression
- * Coefficient Based on Kendall's Tau", JASA 1968, §4). It reaches from the slope at rank (N − z·σ)/2 to the slope at rank (N + z·σ)/2, where σ² is
- * the variance of Kendall's S.
+ * The slope is the Theil-Sen estimate: the median of the slopes of all N pairs of points. The interval is based on
+ * ranks (Sen, "Estimates of the Regression Coefficient Based on Kendall's Tau", JASA 1968, §4). It extends from the
+ * slope at rank (N − z·σ)/2 to the slope at rank (N + z·σ)/2, where σ² is the variance of Kendall's S.
  *
- * The points of a process depend on each other, because a heap keeps the pages that it has added. That would make the interval too narrow. σ² is
- * therefore increased by the autocorrelation of the residuals' ranks (Hamed & Rao, J. Hydrology 1998, eq. 16), and never decreased.
+ * Successive memory readings are correlated, because a heap keeps the pages that it has added. Treating the readings as
+ * independent would make the interval too narrow. σ² is therefore scaled up according to the autocorrelation of the
+ * residuals' ranks (Hamed & Rao, J. Hydrology 1998, eq. 16). It is never scaled down.
  *
- * A series may have several parts, because a continued soak has new processes. Pairs are taken within each part, and the variances are added, as in
- * the seasonal Kendall test (Hirsch & Slack 1984).
+ * A series gains a new part each time a soak is continued with new processes. Points are paired only within a part, and
+ * the parts' variances are added, as in the seasonal Kendall test (Hirsch & Slack 1984).
  */
 
 export interface Point {
@@ -116,7 +118,10 @@ const C = [
   2.938163982698783,
 ];
 const D = [0.007784695709041462, 0.3224671290700398, 2.445134137142996, 3.754408661907416];
-/** Below this probability, and above its complement, the approximation uses other coefficients. */
+/**
+ * For probabilities below `TAIL` or above `1 - TAIL`, the approximation uses the coefficients C and D instead of A and
+ * B.
+ */
 const TAIL = 0.02425;
 
 const polynomial = (coefficients: readonly number[], x: number) =>

@@ -1,4 +1,4 @@
-/** Tests that each check in the report of a virtual-time soak fails when the property that it checks is violated. */
+/** Tests the report of a virtual-time soak. Each of the report's checks must fail when it is given a faulty result. */
 import { expect, test } from "vitest";
 import { buildVirtualReport } from "./report.js";
 import type { FinishedVirtualSoak } from "./run.js";

@@ -151,8 +151,8 @@ function rememberedCheck({ after, options, stopped }: FinishedVirtualSoak): Chec
       detail: `the quiet time lasts ${hours(options.quietMs)} h, but the records expire after 24 h`,
     };
   }
-  // `healingEntries` counts the nodes to dial in order to heal a partition. Seeds stay in that list for good, so the
-  // check allows as many entries as the mesh has members.
+  // `healingEntries` counts the peers that a node keeps dialling in order to heal a partition. The node's seeds
+  // never leave that list, so the check allows one entry per member of the mesh.
   const broken = [...after].flatMap(([node, { counts }]) =>
     REMEMBERED.filter((count) => (counts[count] ?? 0) > (count === "healingEntries" ? options.nodes : 0)).map(
       (count) => `${count} of ${node}: ${counts[count]}`,

@@ -1,10 +1,10 @@
 /**
  * Runs a soak test in virtual time. For several simulated days, one fault after another is injected into a simulated
- * mesh, which must recover from each. The mesh then stays idle until even the records of departed nodes have expired.
- * The sizes of all collections are read before, during and after the faults.
+ * mesh. The mesh must recover from each fault. It then stays idle until even the records of departed nodes have
+ * expired. The sizes of all collections are read before, during and after the faults.
  *
- * Faults may end the processes of every second node. The other nodes run from start to end, and the sizes of their
- * collections are compared.
+ * Faults may end the processes of every second node. The other nodes run from start to end, so their collection sizes
+ * can be compared before and after the faults.
  */
 import { setImmediate as turn } from "node:timers/promises";
 import {
@@ -27,7 +27,7 @@ const SAMPLE_MS = 60_000;
 const QUIET_STEP_MS = 600_000;
 const HOUR_MS = 3_600_000;
 const PROGRESS_MS = 3 * HOUR_MS;
-/** Within this time, every fault has ended and every node has learnt of a death. */
+/** This time is long enough for any fault to end, and for all nodes to detect a death. */
 const FAULT_MS = 40_000;
 const MAX_PATH_FAULT_MS = 20_000;
 
@@ -55,7 +55,9 @@ export interface VirtualVerdict {
   readonly fault: FaultKind;
   /** Why the fault did not pass. */
   readonly reasons: readonly string[];
-  /** After a kill: how long each survivor took to notice. Infinity means never. */
+  /**
+   * If the fault was a kill, how long each survivor took to notice it. Infinity means that the survivor never noticed.
+   */
   readonly waitsMs: readonly number[];
   /** The time from the end of the fault until the mesh had recovered; null if that took too long. */
   readonly healedMs: number | null;
@@ -113,8 +115,8 @@ export async function runVirtualSoak({ options, progress, signal }: VirtualRun):
       const watch = new MembershipWatch(cluster);
       verdicts.push({ atMs, fault, ...strike(cluster, watch, fault, isMortal) });
       world.runFor(everyMs);
-      // Do not count false deaths during a partition. Each side correctly declares the other side's nodes dead. These
-      // obituaries may later cross to the other side, where they would look like false deaths (swarm.ts).
+      // Do not count false deaths for a partition. Each side correctly declares the other side's nodes dead. After the
+      // partition heals, these obituaries may reach the other side, where they would look like false deaths (swarm.ts).
       watches.push(fault.endsWith("partition") ? new MembershipWatch(cluster) : watch);
       // Round the remaining time up. A tiny fraction of a millisecond might not advance the virtual clock, and the loop
       // would never end.
