@@ -1,14 +1,14 @@
 #!/usr/bin/env node
 /**
  * The `mesh` command. This file is checked in as plain JavaScript, so that it runs in a fresh clone and can tell the
- * user to build first. The rest is in `dist/cli.js`, which `npm run build` creates from `src/`.
+ * user to build first. The command's implementation is in `dist/cli.js`, which `npm run build` creates from `src/`.
  */
 import { existsSync } from "node:fs";
 import { constants } from "node:os";
 import { fileURLToPath } from "node:url";
 
-// In a container this may be process 1, for which the kernel ignores signals that have no handler. These handlers make
-// it exit on a signal like any other process, even during startup.
+// In a container, this process may have pid 1. The kernel ignores a signal to pid 1 unless the process has a handler
+// for it. These handlers make the process exit on a signal as usual, even during startup.
 if (process.pid === 1) {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
     process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(128 + constants.signals[signal]));

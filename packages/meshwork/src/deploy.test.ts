@@ -1,4 +1,7 @@
-/** Compares the files for containers, Kubernetes and systemd with the code's own limits. */
+/**
+ * Tests that the deployment files for containers, Kubernetes and systemd agree with limits in the code, such as the
+ * time that a node needs to stop.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CLOSE_MS, DRAIN_MS, STOP_GRACE_MS } from "@meshwork/node";

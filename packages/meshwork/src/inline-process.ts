@@ -1,8 +1,9 @@
 /**
- * Entry point of the process that runs all nodes of `mesh up --inline`. The supervisor tells it which nodes to add and remove.
- * CPU, memory and event-loop delay are reported for the process and left blank for each node.
+ * Entry point of the process that runs all nodes of `mesh up --inline`. The supervisor tells the process which nodes to
+ * add and remove. CPU, memory and event-loop delay are reported only for the whole process, not per node.
  *
- * `nodes` has one entry per slot, from `add` until `stopped` or `failed`. The supervisor's pool limits their number.
+ * The map `nodes` holds each node from the supervisor's `add` message until the node has stopped or failed. The
+ * supervisor limits the number of nodes.
  */
 
 import { bootNode, type MeshNode } from "@meshwork/node";

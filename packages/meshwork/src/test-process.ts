@@ -1,6 +1,6 @@
 /**
- * Entry point of a process that runs tests for a console, with the arguments `SEED TEST…`. It reports progress over the process channel.
- * On SIGTERM, or if the console disappears, it stops its clusters and exits.
+ * Entry point of the process that runs mesh tests for a console. Its arguments are `SEED TEST…`, and it reports
+ * progress over IPC. On SIGTERM, or if the console disappears, it stops its clusters and exits.
  */
 import { MESH_TESTS, runMeshTests, type TestMessage } from "@meshwork/chaos";
 import { stopSignals } from "@meshwork/telemetry/process";

@@ -23,11 +23,11 @@ export interface FoundArchive {
   readonly keyFile?: string;
   /** The topic's name with its realm, such as `shop/sales`. */
   readonly key: string;
-  /** The name that the topic has in signatures. */
+  /** The form of the topic's name that writers include in their signatures. */
   readonly signedName: string;
 }
 
-/** Throws MESH_E_USAGE if the settings name no archive or several. */
+/** Finds the topic's archive. Throws MESH_E_USAGE unless the settings specify exactly one archive. */
 export function findArchive(io: Io, topic: string, flags: Values): FoundArchive {
   const name = parseKeptName(topic);
   if (name === undefined) throw usage(`${JSON.stringify(topic)} is not the name of a topic`);

@@ -1,10 +1,11 @@
 /**
  * Writes the objects of an archive into a data directory, as the log files of one topic.
  *
- * The files go into a hidden folder, which gets the topic's name at the end. So a node never opens half a history, and
- * the next run removes what a killed run has left. The directory's lock keeps nodes and other runs out meanwhile.
+ * The files are written to a hidden folder, which is renamed to the topic's folder at the end. A node therefore never
+ * opens a partly restored topic. If the command is killed, the next restore removes the hidden folder. During the
+ * restore, the data directory is locked against nodes and other restores.
  *
- * Owner: one `mesh archive restore`. Bound: `MAX_PASSES` lines in memory.
+ * Each `mesh archive restore` owns one `RestoredTopic`, which holds at most `MAX_PASSES` passes in memory.
  */
 import { appendFile, rename, rm, rmdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -31,7 +32,7 @@ export class RestoredTopic {
    */
   #lock: { release(): void } | undefined;
 
-  /** Throws MESH_E_USAGE if a node runs in the directory, or if the directory has the topic. */
+  /** Throws MESH_E_USAGE if a node runs in the data directory, or if the directory already has files of this topic. */
   constructor(dataDir: string, key: string) {
     this.#dataDir = dataDir;
     this.path = join(dataDir, "topics", key);
@@ -85,8 +86,8 @@ export class RestoredTopic {
   }
 
   /**
-   * Appends the passes to `.passes`, which may also hold passes for other topics. It starts with a newline, because a
-   * crash may have cut off the file's last line.
+   * Appends the passes to `.passes`, which may also hold passes for other topics. The appended text starts with a
+   * newline, because a crash may have cut off the file's last line.
    */
   async #storePasses(): Promise<void> {
     if (this.#passes.size === 0) return;

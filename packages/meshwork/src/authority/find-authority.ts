@@ -1,13 +1,13 @@
 /**
- * Finds the file of a mesh's authority for the commands that need it. The search order is:
+ * Finds a mesh's authority file for the commands that need it. The search order is:
  *
- * 1. the file of `--authority`
- * 2. a file that MESH_AUTHORITY names
+ * 1. the file given with `--authority`
+ * 2. a file listed in MESH_AUTHORITY
  * 3. `<mesh>.authority` in the current directory, in MESH_DATA_DIR or in `./.mesh`, where `mesh up --closed` keeps it
  *
- * Commands that also work without the file use it only if the user names it, or if it is in the current directory
- * (`authorityHere`). Otherwise they could pick up a file that an earlier `mesh up --closed` left behind. `mesh node`
- * would then become an issuer, and a guest would refuse the members of an open mesh.
+ * Some commands also work without an authority file. They use one only if the user specifies it, or if it is in the
+ * current directory (`authorityHere`). A wider search could pick up a file that an earlier `mesh up --closed` left
+ * behind. With that file, `mesh node` would become an issuer, and a guest would refuse the members of an open mesh.
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -52,7 +52,7 @@ export function findAuthority(place: Place, mesh: string): Authority | undefined
   return path === undefined ? undefined : Authority.open(path);
 }
 
-/** Returns the meshes whose authority files are in the first searched location that has any. */
+/** Finds the first location in the search order that has authority files, and returns the meshes of those files. */
 export function meshesWithAuthority(place: Place): string[] {
   const places = [namedAuthorities(place).map(({ mesh }) => mesh), ...directoriesOf(place).map(meshesWithFile)];
   return [...new Set(places.find((meshes) => meshes.length > 0))];

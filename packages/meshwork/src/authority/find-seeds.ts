@@ -1,4 +1,7 @@
-/** Finds members through which a command can reach a mesh: the given ones, or those that run on this machine or are known to its console. */
+/**
+ * Finds the seeds through which a command can reach a mesh. Unless the user gives seeds, they come from the nodes on
+ * this machine and from the console.
+ */
 import { formatSeed, parseSeedList } from "@meshwork/protocol";
 import { connectConsole } from "../console-client/console-client.js";
 import { pickSeeds, seedOf } from "../console-client/pick-seeds.js";
@@ -10,13 +13,13 @@ const MAX_SEEDS = 16;
 const FROM_CONSOLE = 4;
 
 /**
- * Returns the given seeds. If none are given, it returns the seeds of the running members on this machine and the seeds
- * that the console knows. It uses both sources, because those nodes may not have found each other yet. The result may
- * be empty.
+ * Returns the given seeds. If none are given, it combines the members that run on this machine with the members that
+ * the console knows. Both sources are needed, because the console may not have found the local members yet. The result
+ * may be empty.
  */
 export async function findSeeds(io: Io, mesh: string, given: readonly string[] | undefined): Promise<string[]> {
   if (given !== undefined) return parseSeedList(given.join(",")).map(formatSeed);
-  // Damaged directories are skipped silently. Their own nodes report the damage.
+  // Skip damaged data directories silently. The damage is reported when a node starts in that directory.
   const nodes = dataDirectories(io).flatMap((directory) => nodesNear(directory, io));
   // Compare the authority as well as the mesh's name, because another mesh of this user can have the same name.
   const root = findAuthority(io, mesh)?.root;

@@ -12,7 +12,7 @@ import { findAuthority, meshesWithAuthority } from "./find-authority.js";
 import { isConsole, isMeant, type LocalNode, nodesNear, readLocalNode, seedsOf } from "./local-nodes.js";
 
 export interface InvitationRequest {
-  /** The mesh to invite to. If undefined, it is the only mesh to which a node on this machine may invite. */
+  /** The mesh that the new node will join. It may be omitted if the issuers on this machine serve only one mesh. */
   readonly mesh: string | undefined;
   /** The issuer's data directory. If undefined, the issuer is searched for below `./.mesh`. */
   readonly dataDir: string | undefined;

@@ -50,8 +50,8 @@ export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error
 }
 
 /**
- * Returns a filter that selects nodes when the user has named no mesh. If `mesh.env` sets a mesh, a node must belong to
- * that mesh or be in the directory `named`.
+ * Returns a filter for local nodes, for commands where the user has not specified a mesh. If `mesh.env` sets a mesh,
+ * the filter accepts only nodes of that mesh, and nodes in the directory `named`.
  */
 export function isMeant(place: Place, named?: string): (node: LocalNode) => boolean {
   const mesh = configuredMesh(place);
@@ -61,8 +61,8 @@ export function isMeant(place: Place, named?: string): (node: LocalNode) => bool
 }
 
 /**
- * Reads the node in a directory. Returns undefined if there is no node, or if the node follows no authority. Throws if
- * its files are damaged.
+ * Reads the node in a directory. Returns undefined if there is no node, or if the node's mesh has no authority. Throws
+ * if the node's files are damaged.
  */
 export function readLocalNode(dataDir: string): LocalNode | undefined {
   const membership = readMembership(dataDir);
@@ -82,7 +82,7 @@ export function seedsOf({ id, membership }: LocalNode): Seed[] {
   return addresses.map((address) => ({ id, address, relay: membership.relay }));
 }
 
-/** Seeds of the running members of a mesh. Nobody can join through a leaf. */
+/** Returns the seeds of a mesh's running members. Leaves are left out, because no node can join through a leaf. */
 export function localSeeds(nodes: readonly LocalNode[], mesh: string): string[] {
   return nodes
     .filter(({ membership, isRunning, dataDir }) => isRunning && membership.mesh === mesh && !wasLeaf(dataDir))
@@ -98,8 +98,8 @@ export function isLocalAddress(address: string): boolean {
 }
 
 /**
- * Returns a `bind` option for all interfaces if a seed is remote, because a node that listens only on loopback cannot
- * reach other machines.
+ * If any seed is on another machine, returns a `bind` option that covers all interfaces. A node that listens only on
+ * loopback could not reach that seed.
  */
 export function bindFor(seeds: readonly Seed[]): { readonly bind?: string } {
   const remote = seeds.map(({ address }) => address).filter((address) => !isLocalAddress(address));

@@ -32,8 +32,8 @@ export interface Choice extends Pick<NodeOptions, "mesh" | "type" | "seeds" | "a
 }
 
 /**
- * Chooses the node from the settings in the variables of `io`. It calls `note` with each decision that it makes on the
- * user's behalf.
+ * Chooses the node to start, based on the settings in `io.env`. Calls `note` with a message for each decision that it
+ * makes on the user's behalf.
  */
 export async function chooseNode(io: Io, wish: Wish, note: (text: string) => void): Promise<Choice> {
   const { tickets = [], isCheck = false } = wish;
@@ -51,7 +51,7 @@ export async function chooseNode(io: Io, wish: Wish, note: (text: string) => voi
   if (type === undefined && tickets.length > 0)
     throw undecided("the ticket leaves the node's type to you", "add --type, for example --type broker");
   const names = defined({ mesh, type });
-  // startNode reports a missing or invalid name.
+  // If the mesh or type is missing or invalid, pass it on unchanged, so that `startNode` reports the error.
   if (mesh === undefined || type === undefined || !isMeshName(mesh) || !isNodeType(type))
     return { ...names, ...defined({ dataDir }) };
   const kind = { root, mesh, type, isCheck };
@@ -75,8 +75,8 @@ export async function chooseNode(io: Io, wish: Wish, note: (text: string) => voi
 }
 
 /**
- * Returns the members that are known on this machine as seeds, unless the user has given seeds. The addresses that the
- * node has stored may be out of date, because ports change with each restart.
+ * Looks up current seeds on this machine, unless the user has given seeds. The addresses that the node has stored may
+ * be out of date, because ports change with each restart.
  */
 async function seedsFor(io: Io, mesh: string): Promise<Choice> {
   if (variable(io, "MESH_SEED_NODES") !== undefined) return {};
@@ -115,8 +115,8 @@ function onlyStoppedNode(io: Io, root: string, isCheck: boolean): EarlierNode | 
 }
 
 /**
- * Returns the node of an open mesh in this directory, if there is one. Its mesh and type are stored only in its
- * remembered flags.
+ * Returns the node of an open mesh in this directory, if there is one. The node has no pass, so its mesh and type are
+ * read from the flags of its last start.
  */
 function openNodeIn(dataDir: string): EarlierNode[] {
   const { MESH_ID: mesh, MESH_NODE_TYPE: type } = attempt(() => readLastStart(dataDir))?.flags ?? {};

@@ -1,6 +1,6 @@
 /**
- * Helpers of `mesh revoke`. They find the node to remove and the nodes that used its ticket, watch the members drop it,
- * and notify the linked meshes.
+ * Helpers of `mesh revoke`. They find the node to revoke, and any other nodes that joined with the same ticket. They
+ * also wait until the members have dropped the node, and notify the linked meshes.
  */
 import {
   type Authority,
@@ -33,8 +33,8 @@ const TELL_MS = 10_000;
 
 /**
  * Finds a node by name, label or id. It also finds nodes that left or died, because members remember them for a day.
- * Labels, and sites that have been offline for longer, come from the roster. The name is undefined if neither the
- * members nor the roster know the id. Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME.
+ * The roster is used to look up labels, and nodes that have been offline for longer. The returned name is undefined if
+ * neither the members nor the roster know the id. Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME.
  */
 export async function findNode(
   node: MeshNode,
@@ -72,8 +72,9 @@ export async function findNode(
 
 /**
  * Returns the sites of the roster that match `text`. A replacement machine often has the same label as the lost
- * machine. Sites that are already revoked are therefore returned only if no other site matches. Retired sites are
- * always returned: otherwise a user who wants to revoke a lost, retired machine would revoke its replacement.
+ * machine. Revoked sites are therefore returned only if no other site matches. Retired sites are always returned.
+ * Otherwise the label of a lost, retired machine would match only the replacement, and the user would revoke the wrong
+ * node.
  */
 async function matchingSites(node: MeshNode, authority: Authority, text: string) {
   const { mesh } = authority;
@@ -96,7 +97,10 @@ export interface Drop {
   readonly keptBy: readonly string[];
 }
 
-/** Asks members for their directories until none of them lists the node. `followers` are the ids of members that follow the authority. */
+/**
+ * Asks members for their directories until none of them lists the node `id`. Only the members in `followers` are asked,
+ * which are the members that trust the authority.
+ */
 export async function watchDrop(node: MeshNode, mesh: string, id: string, followers: readonly string[]): Promise<Drop> {
   let kept: string[] = [];
   let members = 0;
@@ -123,8 +127,9 @@ async function directoriesOf(node: MeshNode, mesh: string, ids?: readonly string
 }
 
 /**
- * Returns whether `text` is the node's name, with any number of digits, or a prefix of its id. A bare prefix needs at
- * least as many digits as a name has, because a shorter one is too easily mistyped.
+ * Returns whether `text` is the node's name or a prefix of its id. A name may contain any number of the id's digits. A
+ * bare prefix needs at least `NAME_ID_DIGITS` digits, because a typo in a shorter prefix could easily match another
+ * node.
  */
 function isMatch({ id, mesh, type }: Pick<DirectoryEntry, "id" | "mesh" | "type">, text: string): boolean {
   const name = parseName(text);
@@ -133,8 +138,8 @@ function isMatch({ id, mesh, type }: Pick<DirectoryEntry, "id" | "mesh" | "type"
 }
 
 /**
- * Finds the nodes that joined with the same ticket as the node that is being revoked. Their passes stay valid, but they
- * may belong to the same owner as the revoked node. Only the issuer of the ticket knows these nodes.
+ * Finds the other nodes that joined with the same ticket as the node `id`. Revoking `id` leaves their passes valid,
+ * although the same person may control them. Only the issuer of the ticket knows these nodes.
  */
 export async function sameTicket(node: MeshNode, authority: Authority, id: string) {
   const { mesh, charter } = authority;
@@ -150,10 +155,10 @@ export async function sameTicket(node: MeshNode, authority: Authority, id: strin
 }
 
 /**
- * Tells the linked meshes that the node `id` is revoked, so that it loses access to them too. A temporary node presents
- * the newest charter in a handshake. The linked mesh refuses the connection, but still applies and spreads the charter.
- * If the revocation is stored outside the charter, the temporary node connects as a guest and sends it in a request.
- * Returns the names of the links that could not be told.
+ * Tells the linked meshes that the node `id` is revoked, so that the node loses access to them too. A temporary node
+ * presents the newest charter in a handshake. The linked mesh refuses the connection, but still applies and spreads the
+ * charter. If the revocation is stored outside the charter, the temporary node connects as a guest and sends the
+ * revocation in a request. Returns the names of the linked meshes that could not be notified.
  */
 export async function tellLinkedMeshes(authority: Authority, id: string): Promise<string[]> {
   const file = new LinksFile(authority);
@@ -170,7 +175,10 @@ export async function tellLinkedMeshes(authority: Authority, id: string): Promis
   });
 }
 
-/** Returns whether `tell` succeeds for at least one seed. One member is enough, because it passes the documents on. */
+/**
+ * Returns whether `tell` succeeds for at least one seed. Notifying one member is enough, because that member spreads
+ * the revocation in its mesh.
+ */
 const isAnyTold = (seeds: readonly Seed[], tell: (member: string) => Promise<void>): Promise<boolean> =>
   Promise.any(seeds.map(({ id }) => tell(id))).then(
     () => true,

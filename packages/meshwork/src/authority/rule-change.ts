@@ -1,11 +1,12 @@
-/**
- * Computes the next rules from the change that `mesh rules` requests, and finds the members that would lose a right.
- */
+/** Applies a change from `mesh rules` to the current rules, and finds the members that would lose a right. */
 import { type Rule, rightsRuleFor, ruleFor } from "@meshwork/protocol";
 import type { Member } from "./members.js";
 import type { TopicUse } from "./topic-use.js";
 
-/** A missing field leaves that part of the rule as it is. An empty list allows every type. With `days: Infinity`, events stay for ever. */
+/**
+ * A change to one rule. A missing field leaves that part of the rule as it is. An empty list of types allows every
+ * type. With `days: Infinity`, events are kept for ever.
+ */
 export interface RuleChange extends Omit<Rule, "topic" | "formerWriters" | "formerKeepers"> {
   readonly isCleared?: boolean | undefined;
 }
@@ -46,7 +47,10 @@ export function changedRules(rules: readonly Rule[], topic: string, change: Rule
   return [...others, next].sort((a, b) => (a.topic < b.topic ? -1 : 1));
 }
 
-/** Records the types that could write or keep under the rule `before` and no longer can, so that their events stay readable. */
+/**
+ * Returns `rule` with its lists of former writers and former keepers. These are the types that had the right under
+ * `before` and have now lost it. Listing them keeps their earlier events readable.
+ */
 function withHistory(rule: Rule, before: Rule | undefined, use: TopicUse): Rule {
   const { writers, keepers } = rule;
   const kept = [rule.formerKeepers, before?.formerKeepers, before?.keepers, use.keepers.map(({ type }) => type)];
@@ -67,8 +71,8 @@ export interface LockedOut {
   readonly name: string;
   readonly loses: readonly Right[];
   /**
-   * False if the member's pass names no node type. A rule that restricts a right to certain types denies that right to
-   * such a member.
+   * False if the member's pass names no node type. The member then loses every right that a rule restricts to certain
+   * types.
    */
   readonly hasProvenType: boolean;
 }

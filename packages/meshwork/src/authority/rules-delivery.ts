@@ -1,5 +1,6 @@
 /**
- * Sends the rules and revocations in the operator's files to a mesh, and stores newer ones from the mesh in the files.
+ * Synchronises rules and revocations between the operator's files and a mesh. Each side receives the documents that are
+ * newer on the other side.
  */
 import { type AskRules, type Authority, type MeshNode, pushRules, RulesFile } from "@meshwork/node";
 import {
@@ -19,8 +20,8 @@ import {
 
 const ANSWER_MS = 5_000;
 /**
- * The maximum number of members to try until one answers. A member may not answer because its version has no rules, or
- * because it is in an open mesh and does not follow the authority.
+ * The maximum number of members to try until one answers. A member does not answer if its version lacks support for
+ * rules. Neither does a member of an open mesh that does not trust the authority.
  */
 const ASKED = 8;
 const PARALLEL = 16;

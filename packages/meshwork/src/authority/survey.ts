@@ -66,8 +66,8 @@ async function unlessUnreachable<T>(visited: Promise<T>): Promise<T | undefined>
 
 /**
  * Joins the mesh with a temporary node, and runs `work` once that node knows the members. If the mesh has a newer
- * charter than the authority's file, the charter is first stored in the file, so that its serial number never
- * decreases.
+ * charter than the authority's file, the file is updated first. Otherwise the next charter might get a serial number
+ * that the mesh has already passed.
  */
 function visit<T>(
   authority: Authority,
@@ -88,8 +88,8 @@ function visit<T>(
 }
 
 /**
- * Sends the links in the operator's file to the mesh, and stores newer links from the mesh in the file. Returns whether
- * a member now has the file's links.
+ * Sends the links from the operator's file to a member. If the member has newer links, the file is updated instead.
+ * Returns whether any member answered.
  */
 export async function bringLinks(node: MeshNode, authority: Authority): Promise<boolean> {
   const file = new LinksFile(authority);
@@ -103,8 +103,8 @@ export async function bringLinks(node: MeshNode, authority: Authority): Promise<
 }
 
 /**
- * Waits until this node lists all live members. Their records arrive one by one, so it asks a member for its directory
- * to learn which are still missing.
+ * Waits until this node lists all live members. The members' records arrive one by one. To know which records to wait
+ * for, the function first fetches the directory of an existing member.
  */
 async function completeDirectory(node: MeshNode, mesh: string): Promise<void> {
   const known = () => node.directory.entries({ mesh });

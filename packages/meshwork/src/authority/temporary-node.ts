@@ -1,10 +1,10 @@
 /**
- * Starts a node that lives only as long as one command. It serves the commands that no running node can answer: those
- * that need the authority's file, and those with their own seed or ticket.
+ * Starts a node that lives only as long as one command. A command uses a temporary node if it needs the authority's
+ * file, or if the user gives it a seed or ticket.
  *
- * By default, the node only observes the mesh. A closed mesh admits it with a ticket, or with a pass that the authority
- * signs for it. The node then presents the newest charter in its handshake. A member that trusts the authority applies
- * a newer charter before it answers, and passes the charter on.
+ * By default, the node only observes the mesh. A closed mesh admits the node with a ticket, or with a pass that the
+ * authority signs for it. The node then presents the newest charter in its handshake. If a member trusts the authority
+ * and has an older charter, it applies the new charter before answering, and passes it on.
  */
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -127,7 +127,8 @@ function temporaryDirectory(): { readonly path: string; remove(): void } {
     rmSync(path, { recursive: true, force: true });
   };
   const onSignal = (signal: NodeJS.Signals) => {
-    // A command that handles the signal itself ends as usual.
+    // If the command has its own handler for this signal, do nothing. The command then shuts down normally, which also
+    // removes the directory.
     if (process.listenerCount(signal) > 1) return;
     remove();
     process.kill(process.pid, signal);

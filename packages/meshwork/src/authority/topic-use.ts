@@ -1,4 +1,7 @@
-/** Finds out for `mesh rules` who keeps and who has written the topics of a rule, and whether MQTT hubs use them. */
+/**
+ * Finds out for `mesh rules` how the topics under a rule are used. It reports their keepers, the types of their
+ * writers, and whether MQTT hubs use them.
+ */
 import type { MeshNode } from "@meshwork/node";
 import {
   type DirectoryEntry,
@@ -13,7 +16,10 @@ import {
 } from "@meshwork/protocol";
 
 const ANSWER_MS = 5_000;
-/** The timeout for asking a keeper about writers. It may have to open a thousand logs first. */
+/**
+ * The timeout for asking a keeper about a topic's writers. The keeper may have to open a thousand logs before it can
+ * answer.
+ */
 const WRITERS_MS = 20_000;
 const PARALLEL = 16;
 
@@ -22,7 +28,10 @@ export interface TopicUse {
   readonly keepers: readonly { readonly id: string; readonly type: string }[];
   /** The node types of the writers whose events the keepers store. */
   readonly writerTypes: readonly string[];
-  /** False if a keeper did not name the writers' types, or if no keeper runs. */
+  /**
+   * False if `writerTypes` may be incomplete, because a keeper did not report the types or because no keeper is
+   * running.
+   */
   readonly knowsWriters: boolean;
   /** The topics that have an MQTT hub or retained messages. */
   readonly mqttTopics: readonly string[];
@@ -30,7 +39,10 @@ export interface TopicUse {
 
 export const UNKNOWN_USE: TopicUse = { keepers: [], writerTypes: [], knowsWriters: false, mqttTopics: [] };
 
-/** `pattern` is the topic or pattern of the rule that changes. `rules` are those that apply now. */
+/**
+ * Asks the keepers how the topics under a rule are used. `pattern` is the topic or pattern of the rule that is being
+ * changed. `rules` are the rules before the change.
+ */
 export async function topicUseOf(
   node: MeshNode,
   mesh: string,
@@ -40,8 +52,8 @@ export async function topicUseOf(
   const withPattern = [{ topic: pattern }, ...rules];
   const isCovered = (topic: string) => ruleFor(withPattern, topic)?.topic === pattern;
   const present = ruleFor(rules, pattern);
-  // Ignore members that keep a topic although its rule forbids that. The next rule lists the types of former keepers
-  // and writers, and such members must not influence these lists.
+  // Ignore members that keep the topic in violation of its current rule. The result determines the new rule's lists of
+  // former keepers and writers, and an unauthorised keeper must not influence those lists.
   const allowed = node.directory
     .entries({ mesh })
     .filter(({ type, record }) => record.keeps !== undefined && (present?.keepers?.includes(type) ?? true));
@@ -65,7 +77,10 @@ export async function topicUseOf(
   return { keepers, writerTypes: [...writerTypes], knowsWriters, mqttTopics };
 }
 
-/** Resolves with undefined if the keeper does not answer, or runs an earlier version. */
+/**
+ * Asks a keeper which node types have written to the matching topics. Resolves with undefined if the keeper does not
+ * answer, or if its version does not support the request.
+ */
 async function writerTypesAt(node: MeshNode, { id }: DirectoryEntry, pattern: string): Promise<string[] | undefined> {
   try {
     const reply = await node.request(id, TOPIC_OPERATIONS.writers, pattern, { timeoutMs: WRITERS_MS });
@@ -75,7 +90,10 @@ async function writerTypesAt(node: MeshNode, { id }: DirectoryEntry, pattern: st
   }
 }
 
-/** Returns the names of the topics that the members keep or have, and of those on which they serve MQTT clients. */
+/**
+ * Asks the members for their topics. `names` lists the topics that they keep or have events of. `withHub` lists the
+ * topics on which they serve MQTT clients.
+ */
 export async function topicsAt(node: MeshNode, members: readonly DirectoryEntry[]) {
   const names = new Set(members.flatMap(({ record }) => record.keeps ?? []));
   const withHub = new Set<string>();

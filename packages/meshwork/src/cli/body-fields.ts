@@ -2,8 +2,8 @@
 import { isUtf8 } from "node:buffer";
 
 /**
- * Returns the body as `text`. Decoding loses invalid UTF-8 and a byte order mark, so such a body is also returned as
- * `base64`.
+ * Returns the body as `text`. If the body has invalid UTF-8 or a byte order mark, decoding loses bytes, so the body is
+ * also returned as `base64`.
  */
 export function bodyFields(event: { readonly body: Uint8Array; text(): string }) {
   const { body } = event;

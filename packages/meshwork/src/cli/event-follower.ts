@@ -1,9 +1,10 @@
 /**
- * Follows the console's events, also when the console restarts. Passes on each event once, in order.
+ * Follows the console's events for `mesh events --follow`, even across restarts of the console. Each event is delivered
+ * once, in order.
  *
- * A message of the stream holds at most the newest 100 events. The follower fetches those that are missing between two messages, and
- * reports how many the console no longer stores. After a restart the console counts its events from 1 again, in a new `run`.
- * Owner: one `mesh events --follow`.
+ * A message of the stream holds at most the newest 100 events. If events are missing between two messages, the follower
+ * fetches them separately. If the console no longer stores them, the follower reports how many were missed. After a
+ * restart, the console has a new `run` id and numbers its events from 1 again.
  */
 import type { EventView } from "@meshwork/console/api-types";
 import { streamEvents } from "@meshwork/console/client";
@@ -17,10 +18,10 @@ const MAX_EVENTS = 1_000;
 const SILENT_MS = 10_000;
 
 export interface FollowerOptions {
-  /** Selects the past events that are passed on first. */
+  /** Selects the past events that `onEvent` receives before any new events. */
   readonly past: EventQuery;
   readonly onEvent: (event: EventView) => void;
-  /** Receives notes for the user, such as a restart of the console. */
+  /** Receives status messages for the user, for example that the console has restarted. */
   readonly onNote: (note: string) => void;
 }
 

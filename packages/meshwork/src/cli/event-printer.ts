@@ -7,7 +7,7 @@
  * 2. The last line before the command waits for further events, and the final line.
  * 3. Occasional lines in between, so that positions make up about a tenth of the output.
  *
- * Owner: the command, which calls `end` when it finishes. Bound: one buffered event.
+ * The printer buffers at most one event, so the command must call `end` when it finishes.
  */
 
 import type { TopicEvent } from "@meshwork/node";
@@ -51,7 +51,8 @@ export class EventPrinter {
   }
 
   #print(event: TopicEvent, needsPosition: boolean): void {
-    // A command can run in a node of an earlier version, whose events have no mark.
+    // Print the position if the event has no mark. That happens when the command runs inside a node of an earlier
+    // version.
     const mark = needsPosition ? undefined : event.mark;
     const position = mark === undefined ? event.position : undefined;
     const line = `${JSON.stringify({ ...fieldsOf(event), position, mark })}\n`;

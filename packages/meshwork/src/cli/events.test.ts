@@ -80,7 +80,7 @@ class Console {
       response.write(`id: ${this.run}-9\nevent: ping\ndata: ${JSON.stringify({ seq: 9, atMs: 0 })}\n\n`);
   }
 
-  /** Acts like a restarted console: it has a new run and new events, and the old streams are closed. */
+  /** Simulates a restart of the console: changes the run id, replaces the events, and closes the open streams. */
   restart(events: EventView[]): void {
     this.run = "bbbbbbbbbbbb";
     this.events = events;
@@ -228,7 +228,7 @@ test("fetches events that a message leaves out, and counts those that the consol
   console.events = [event(1)];
   const running = follow(console);
   await expect.poll(() => running.ids()).toEqual([1]);
-  // The console stores events from 4 on, but its message contains only the newest.
+  // The console still stores events 4 to 7, but the stream's next message contains only event 7.
   console.events = [4, 5, 6].map((id) => event(id));
   console.add(event(7));
   await expect.poll(() => running.ids()).toEqual([1, 4, 5, 6, 7]);

@@ -3,10 +3,7 @@ import { MAX_EVENT_BYTES } from "@meshwork/log";
 import { TextLines } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
 
-/**
- * Splits a command's input into lines. Owner: one command. Bound: it buffers one chunk of the input and one unfinished
- * line.
- */
+/** Splits a command's input into lines. It buffers at most one chunk of the input and one unfinished line. */
 export class InputLines implements AsyncIterable<string> {
   /** Whether the command was interrupted before the input had ended. */
   wasInterrupted = false;
@@ -24,8 +21,8 @@ export class InputLines implements AsyncIterable<string> {
   }
 
   /**
-   * This iterator is not an async generator, which would need several promises per line and double the time for a large
-   * file.
+   * This iterator is written by hand for speed. An async generator would need several promises per line, and would take
+   * twice as long for a large file.
    */
   [Symbol.asyncIterator](): AsyncIterator<string> {
     const batches = this.#batches();
@@ -42,7 +39,7 @@ export class InputLines implements AsyncIterable<string> {
     return { next };
   }
 
-  /** Yields the complete lines of each part. */
+  /** Yields an array of complete lines for each chunk of the input. */
   async *#batches(): AsyncGenerator<readonly string[]> {
     const lines = this.#lines;
     for await (const part of this.#parts) {

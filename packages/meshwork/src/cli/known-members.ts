@@ -1,6 +1,6 @@
 /**
- * Finds the members that a command can query. A leaf's directory lists only the leaf itself, so a leaf adds the keepers
- * that it has learned of from its home.
+ * Finds the members that a command can query. A leaf's directory lists only the leaf itself. On a leaf, the result
+ * therefore also includes the keepers that the leaf's home has reported.
  */
 import type { DirectoryEntry, MeshNode } from "@meshwork/node";
 import { isLeaf } from "../control/leaf-commands.js";
@@ -10,14 +10,15 @@ import { ReportedError } from "../terminal/failure.js";
 const HOME_MS = 5_000;
 
 /**
- * Returns the members that the node knows, including the node itself. It neither waits for a home nor sends anything.
+ * Returns the members that the node knows, including the node itself. The function sends no request, and does not wait
+ * for a leaf to find its home.
  */
 export async function knownMembers(node: MeshNode, mesh?: string): Promise<readonly DirectoryEntry[]> {
   const listed = node.directory.entries(mesh === undefined ? {} : { mesh });
   return isLeaf(node) ? [...(await node.joined({ timeoutMs: 1 }).catch(() => [])), ...listed] : listed;
 }
 
-/** Throws MESH_E_UNREACHABLE if the node is a leaf that finds no home. */
+/** If the node is a leaf, waits until it has a home. Throws MESH_E_UNREACHABLE after `HOME_MS`. */
 export async function untilHome(node: MeshNode): Promise<void> {
   if (!isLeaf(node)) return;
   await node.joined({ timeoutMs: HOME_MS }).catch(() => {

@@ -1,4 +1,6 @@
-/** The flags of `mesh node` that are settings. Each one has a variable in ../settings/flag-table.ts. */
+/**
+ * Defines the flags that configure `mesh node`. ../settings/flag-table.ts maps each flag to an environment variable.
+ */
 import type { Command } from "commander";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { DEFAULT_MAX_BYTES } from "../inbox/inbox.js";
@@ -6,7 +8,10 @@ import { VALUE_OF_SWITCH, VARIABLE_OF_FLAG, type Values } from "../settings/flag
 import { collect, collectPaths, quantity } from "../terminal/command.js";
 import { withLog } from "./server-options.js";
 
-/** Returns the flags on the command line as the values of their variables. */
+/**
+ * Converts the flags on the command line to their equivalent variables. For example, `--mesh shop` becomes `{ MESH_ID:
+ * "shop" }`.
+ */
 export function givenFlags(command: Command): Values {
   const variables: Values = VARIABLE_OF_FLAG;
   const entries = command.options.flatMap((option) => {

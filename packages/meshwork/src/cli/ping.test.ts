@@ -11,7 +11,7 @@ const reply = (roundTripMs: number, path: object | null) => [200, { to: NAME, ro
 let console: FakeConsole;
 afterEach(() => console.close());
 
-/** Pings a console that gives these answers, one after another. */
+/** Runs `mesh ping` against a fake console that returns these answers, one after another. */
 async function ping(answers: readonly unknown[], ...args: string[]) {
   const left = [...answers] as [number, object][];
   const answer = (response: ServerResponse) => {

@@ -67,7 +67,7 @@ function createProgram(context: CommandContext): Command {
     .configureOutput({
       writeOut: (text) => context.io.out(ownLines(text)),
       writeErr: (text) => context.io.err(ownLines(text)),
-      // runCommand prints the error with its code and hint.
+      // Suppress commander's own error output, because `runCommand` prints the error with its code and hint.
       outputError: () => {},
       getOutHelpWidth: () => context.io.columns ?? 100,
       getErrHelpWidth: () => context.io.columns ?? 100,
@@ -186,8 +186,8 @@ const withHelp = (args: readonly string[]): string[] =>
   args[0] === "help" && args.length > 2 ? [...args.slice(1), "--help"] : [...args];
 
 /**
- * Reports an internal error as MESH_E_REPLACED. After an upgrade, the new command code may need something that the old,
- * still running node lacks.
+ * Converts an internal error to MESH_E_REPLACED. After an upgrade, the new version's command runs inside a node of the
+ * old version, and may call a function that the node lacks.
  */
 function asReplaced(error: unknown): unknown {
   const { code, message } = describeFailure(error);

@@ -4,7 +4,10 @@ import { type ClientOptions, clientOf } from "../console-client/console-client.j
 import { isLeaf } from "../control/leaf-commands.js";
 import type { CommandContext } from "../terminal/command.js";
 
-/** The command waits this much longer than the request may take, so that the request's own timeout is reported. */
+/**
+ * The command waits this much longer than the request's timeout. The user then sees the request's own timeout error
+ * instead of a timeout of the console.
+ */
 const MARGIN_MS = 5_000;
 
 type Sender = (request: SendRequest & { timeoutMs: number; oneWay: boolean }) => Promise<SendResult>;

@@ -1,4 +1,4 @@
-/** Options that commands share if they run a console's HTTP server or nodes. */
+/** The options that are shared by commands that start a console's HTTP server or start nodes. */
 import { readSwitch } from "@meshwork/node";
 import { type Command, Option } from "commander";
 import { DEFAULT_PORT } from "../console-server/listen-address.js";

@@ -42,7 +42,8 @@ export async function keeperAppears(node: MeshNode, mesh: string, topic: string)
   if (parseKeptName(topic) === undefined) throw new MeshError("MESH_E_BAD_OPERATION", `the topic ${inspect(topic)}`);
   if (await hasKeeper(node, mesh, topic)) return true;
   if (!isLeaf(node)) return until(() => keeps(node.directory.entries({ mesh }), topic), LISTED_MS);
-  // A leaf knows only some keepers of a large mesh. An empty read makes it ask its home for the keepers of this topic.
+  // A leaf knows only some keepers of a large mesh. A read of zero events makes the leaf ask its home for the keepers
+  // of this topic.
   const empty = node.read(topic, { live: false, looks: true, last: 0, signal: AbortSignal.timeout(LISTED_MS) });
   await empty[Symbol.asyncIterator]()
     .next()
@@ -86,8 +87,8 @@ export async function appendAtKeeper(
       refusal = error;
     }
   }
-  // Fall back to appending on this node. The largest events do not fit into a request, and a rule can forbid a keeper
-  // to append.
+  // Append on this node instead if no keeper can append the event. For example, the event may be too large for a
+  // request, or a rule may forbid keepers to write.
   const isOther =
     refusal === undefined ||
     ["MESH_E_NO_SUCH_OPERATION", "MESH_E_BODY_TOO_LARGE", "MESH_E_REFUSED"].includes((refusal as MeshError).code);
@@ -96,8 +97,8 @@ export async function appendAtKeeper(
 }
 
 /**
- * Returns whether the directory lists a keeper of the topic now. A node has no directory of a linked mesh, so such a
- * mesh is assumed to have a keeper.
+ * Returns whether the directory lists a keeper of the topic now. For a linked mesh, it always returns true, because the
+ * node has no directory of that mesh to check.
  */
 export async function hasKeeper(node: MeshNode, mesh: string, topic: string): Promise<boolean> {
   const isLinked = mesh !== node.mesh && !node.observes.includes(mesh);
@@ -119,8 +120,8 @@ export async function whyNoKeeper(node: MeshNode, mesh: string, topic: string): 
 }
 
 /**
- * Returns the members to ask about a topic. A leaf asks only itself and the topic's keepers, because each connection
- * costs it about 16 kB.
+ * Returns the members to ask about a topic. A leaf asks only itself and the topic's keepers, because opening a
+ * connection uses about 16 kB of its traffic.
  */
 export async function membersToAsk(node: MeshNode, mesh: string, topic: string): Promise<readonly DirectoryEntry[]> {
   const members = await knownMembers(node, mesh);

@@ -56,7 +56,8 @@ export function drawBar(
   endMs: number,
   cells: number,
 ): { blank: string; filled: string; rest: number } {
-  // Divides before it multiplies: cells per millisecond would be infinite for an extremely short trace.
+  // Divide `ms` by `endMs` first. The alternative, `cells / endMs`, would overflow to infinity for an extremely short
+  // trace.
   const cellsUntil = (ms: number) => (endMs > 0 ? (ms / endMs) * cells : 0);
   const start = Math.min(cells - 1, Math.floor(cellsUntil(offsetMs)));
   const end = Math.round(cellsUntil(offsetMs + durationMs) * 8);

@@ -64,7 +64,7 @@ export function findConsole(
   return { url: file.url, token: token ?? file[wanted] ?? file.token };
 }
 
-/** Like `findConsole`, but undefined if nothing names a console. */
+/** Like `findConsole`, but returns undefined if no console is configured. */
 export function findConsoleIfAny(...args: Parameters<typeof findConsole>): ConsoleAddress | undefined {
   try {
     return findConsole(...args);

@@ -1,6 +1,7 @@
 /**
- * `<data-dir>/console.json` contains the URL and tokens of the console. Only its owner can read it, and it is written atomically.
- * The launcher removes it when the cluster stops. If the launcher crashes, the supervisor's watchdog removes it.
+ * `<data-dir>/console.json` contains the URL and tokens of the console. The file is written atomically, and only its
+ * owner can read it. The launcher removes the file when the cluster stops. If the launcher crashes, its watchdog
+ * process removes the file.
  */
 import { readFileSync, rmSync } from "node:fs";
 import { writePrivateFile } from "@meshwork/node";
@@ -13,7 +14,7 @@ export interface ConsoleFile extends ProcessMark {
   /** The console's URL, such as `http://127.0.0.1:<port>`. */
   readonly url: string;
   readonly token: string;
-  /** Files of earlier versions lack this token. */
+  /** The token for read-only access. Files of earlier versions lack this field. */
   readonly readToken?: string;
   readonly telemetryToken?: string;
 }

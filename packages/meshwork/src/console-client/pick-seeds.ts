@@ -1,10 +1,10 @@
-/** Chooses the nodes through which others join, among those that a console shows. */
+/** Chooses seeds from the console's list of nodes. */
 import type { NodeView } from "@meshwork/console/api-types";
 import { MeshError } from "@meshwork/protocol";
 
 /**
- * Returns up to `count` nodes as seeds. It prefers the nodes known for the longest time, which are likely to stay. The
- * console comes last, because it may restart on its own.
+ * Returns up to `count` nodes as seeds. It prefers the nodes that the console has known longest, because they are
+ * likely to stay. The console's own node comes last, because it may restart independently of the cluster.
  */
 export function pickSeeds(nodes: readonly NodeView[], mesh: string, count: number): NodeView[] {
   const candidates = nodes

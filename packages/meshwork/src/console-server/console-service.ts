@@ -110,8 +110,8 @@ export class ConsoleService {
       authorities: authorityFiles(env.MESH_AUTHORITY),
       ...defined({ synthetic: synthetic?.view, chaos, tests, jaegerUrl }),
       ...(webhook === undefined ? {} : { alertWebhook: { url: webhook } }),
-      // The console's built web page is next to this package, both in a checkout and in an installation. If the web
-      // page is missing, the console serves only its API.
+      // The built files of the console's web page are next to this package, both in a checkout and in an installation.
+      // If the files are missing, the console serves only its API.
       ...(existsSync(staticDir) && { staticDir }),
     });
     this.#running = running;
@@ -157,7 +157,7 @@ export class ConsoleService {
   }
 }
 
-/** Imports the chaos code only if it is enabled, because it contains all faults. */
+/** Creates the chaos controller. Its code is large, so it is imported only if chaos is enabled. */
 async function chaosOf(launcher: Link<SupervisorOperations & ChaosOperations>, telemetry: Telemetry) {
   const { openChaosController } = await import("../process/chaos-processes.js");
   return openChaosController(launcher, telemetry);
@@ -175,7 +175,10 @@ async function testsOf(bundleUrl: string) {
   return new TestController(startTestsIn(bundleUrl));
 }
 
-/** Imports the synthetic meshes only if they are used, because they contain the simulator. */
+/**
+ * Creates the synthetic meshes if MESH_SYNTHETIC_NODES is set. Their code is imported on demand, because it includes
+ * the whole simulator.
+ */
 async function syntheticOf(env: NodeJS.ProcessEnv) {
   const nodes = readCommandVariable(env, "MESH_SYNTHETIC_NODES");
   if (nodes === undefined) return undefined;

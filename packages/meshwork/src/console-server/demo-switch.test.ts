@@ -4,7 +4,7 @@ import { behave } from "../demo/index.js";
 import { FakeMesh } from "../testing/fake-node.js";
 import { createDemoSwitch, type SwitchOperations } from "./demo-switch.js";
 
-/** A launcher that remembers the state of the switch. */
+/** A fake launcher that remembers whether the demo traffic is switched on. */
 function memory(running = false) {
   const launcher = {
     stored: running,

@@ -1,8 +1,9 @@
 /**
- * The demo switch starts and stops the traffic of all nodes in the console's directory, over the mesh. While it is on, it also starts the
- * traffic of nodes that join. The launcher remembers its state, so that a restarted console can restore it.
+ * The demo switch starts and stops the demo traffic by sending a request to each node in the console's directory. While
+ * the switch is on, it also starts the traffic of nodes that join. The launcher remembers whether the switch is on, so
+ * that a restarted console can restore that state.
  *
- * Owner: the console's process. The switch ends with its node.
+ * The switch runs in the console's process, and ends when the console's node closes.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DemoSwitch } from "@meshwork/console";
@@ -29,7 +30,10 @@ export async function createDemoSwitch(node: MeshNode, launcher: Link<SwitchOper
       () => true,
       () => false,
     );
-  /** Retries, because a node is listed shortly before it registers its handlers. */
+  /**
+   * Starts the traffic of a node that has just joined. The request is retried, because a node is listed shortly before
+   * it registers its handlers.
+   */
   const tellNewcomer = async (id: string): Promise<void> => {
     for (const waitMs of NEWCOMER_RETRIES_MS) {
       if (!running || (await tell(id))) return;

@@ -1,10 +1,10 @@
 /**
- * Connects the console to its meshes. The console starts before their nodes, so it has no seeds. While it has no neighbour in a mesh, it
- * asks the launcher for ready nodes of that mesh and joins through them.
+ * Connects the console to its meshes. The console starts before all other nodes, so it has no seeds. While it has no
+ * neighbour in a mesh, it keeps asking the launcher for running nodes of that mesh, and joins through them.
  *
- * Once it has neighbours in all meshes, it checks ten times less often. Each check wakes an idle process, which costs a third of a
- * millisecond of CPU time.
- * Owner: the console's process. The returned function stops the checks.
+ * Once the console has neighbours in all meshes, it checks ten times less often. Each check wakes an idle process,
+ * which costs a third of a millisecond of CPU time. The checks run in the console's process until the returned function
+ * is called.
  */
 import type { MeshNode } from "@meshwork/node";
 
@@ -24,7 +24,7 @@ export function findMeshes(
     try {
       node.join(await seedsOf(mesh, SEEDS));
     } catch {
-      // The launcher is busy or stopping. The next check asks again.
+      // Ignore the failure, because the next check asks again. The launcher may just be busy or stopping.
     } finally {
       asking.delete(mesh);
     }

@@ -1,9 +1,10 @@
 /**
- * The address on which the console listens, and the host names that it accepts. It refuses requests for other names, which prevents DNS
- * rebinding.
+ * Determines the address on which the console listens, and the host names that it accepts. The console refuses requests
+ * for other names, which prevents DNS rebinding.
  *
- * By default only this machine can reach the console. On other addresses the token travels over plain HTTP, so the user has to allow this
- * and name the hosts. Or the console stays on loopback behind a TLS proxy, and the user gives the proxy's origin.
+ * By default, only this machine can reach the console. If it listens on a network address, the token travels over plain
+ * HTTP. The user must therefore opt in by listing the host names with `--allow-remote`. Alternatively, the console can
+ * stay on loopback behind a TLS proxy, and `--allow-remote` then gives the proxy's origin.
  */
 import { isIP } from "node:net";
 import { MeshError, withLoopback } from "@meshwork/protocol";
@@ -60,7 +61,7 @@ export function consoleAddress(given = "127.0.0.1", allowRemote?: string) {
   return { host, localHost, remoteNames: [...new Set([...allowed, inUrl(localHost)])] };
 }
 
-/** Returns the name in the form in which browsers send it. */
+/** Normalises a host name or origin from `--allow-remote` to the form that browsers send in their headers. */
 function remoteName(text: string): string {
   const name = text.trim();
   const url = ORIGIN.test(name) && URL.canParse(name) ? new URL(name) : undefined;

@@ -1,10 +1,10 @@
 /**
- * Caches the tickets for the nodes that the launcher of `mesh up --closed` starts. Nodes of the same type share a
- * ticket, because each ticket costs the issuer a file.
+ * Caches the tickets for the nodes of `mesh up --closed`. Nodes of the same type share a ticket, because the issuer has
+ * to store a file for each ticket.
  *
- * Owner: the console's process. There is one ticket for each mesh, type and role. A ticket is replaced after half of
- * its lifetime. It is also replaced when the mesh's charter changes, because revoking a node invalidates the ticket
- * with which that node joined.
+ * The console's process owns the cache, which holds one ticket for each mesh, type and role. A ticket is replaced after
+ * half of its lifetime. It is also replaced when the mesh's charter changes, because revoking a node invalidates the
+ * ticket with which that node joined.
  */
 import { type AdmissionControl, MAX_USES } from "@meshwork/node";
 

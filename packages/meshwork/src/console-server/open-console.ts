@@ -20,7 +20,7 @@ import { readAccess, saveAccess, type Tokens, tokensFor } from "./saved-access.j
 interface Surroundings {
   readonly env: NodeJS.ProcessEnv;
   readonly bundleUrl: string;
-  /** A running node, which the console only uses. Without it, the console starts one of its own. */
+  /** A running node for the console to use. If this is omitted, the console starts its own node. */
   readonly node?: MeshNode | undefined;
   /** Receives the function that closes the console, before the console serves requests. */
   readonly onOpening?: (close: (reason: string) => Promise<void>) => void;
@@ -62,12 +62,12 @@ export async function openConsole(options: OpenOptions, { env, bundleUrl, node: 
   }
 }
 
-/** Waits until the directory is free, because its previous console may still be closing. */
+/** Waits until no process uses the data directory. The previous console may still be shutting down. */
 async function untilFree(nodeDir: string, { dataDir }: OpenOptions, consoleFile: string): Promise<void> {
   try {
     await awaitHandover(nodeDir, { untilExit: true });
   } catch (error) {
-    // If another console still runs, this throws a better error that names it.
+    // If another console is still running, `claimDataDir` throws a more helpful error, with that console's pid and URL.
     claimDataDir(dataDir, consoleFile);
     throw error;
   }

@@ -39,7 +39,10 @@ export function resolveOpenOptions(flags: ConsoleFlags, { env, cwd }: Place, nod
     meshes,
     /** The seeds, separated by commas. */
     seeds,
-    /** Files and keys of authorities, comma-separated. With a file, the console admits itself to a closed mesh. */
+    /**
+     * A comma-separated list of authority files and public keys. If the console has a closed mesh's authority file, it
+     * issues its own pass.
+     */
     authorities: env.MESH_AUTHORITY ?? meshes.flatMap((mesh) => authorityHere(cwd, mesh) ?? []).join(","),
     bind,
   };
@@ -47,7 +50,7 @@ export function resolveOpenOptions(flags: ConsoleFlags, { env, cwd }: Place, nod
 
 function serverOptions(flags: ConsoleFlags, { env, cwd }: Place) {
   return {
-    /** 0 means the same port as last time, or any free one. */
+    /** Port 0 means that the console reuses its last port if possible, and otherwise picks a free port. */
     port: flags.port,
     address: consoleAddress(flags.host, flags.allowRemote),
     maxRate: flags.maxRate,
@@ -60,7 +63,7 @@ function serverOptions(flags: ConsoleFlags, { env, cwd }: Place) {
   };
 }
 
-/** Returns the seeds of the nodes of these closed meshes that run on this machine. */
+/** Returns the seeds of the local running nodes that belong to these closed meshes. */
 function localMembers(meshes: readonly string[], place: Place): string {
   const nodes = dataDirectories(place).flatMap((root) => nodesNear(root, place));
   return meshes.flatMap((mesh) => localSeeds(nodes, mesh)).join(",");

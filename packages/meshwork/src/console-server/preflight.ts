@@ -1,4 +1,7 @@
-/** Checks that the port is free and that no other cluster uses the data directory, so that a cluster never starts only partly. */
+/**
+ * Checks that the console's port is free and that no other cluster uses the data directory. The checks run first, so
+ * that these problems cannot leave a cluster half started.
+ */
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { makeDirectory } from "@meshwork/node";
@@ -43,7 +46,7 @@ export function claimDataDir(dataDir: string, consoleFile: string): void {
   } catch (error) {
     throw new MeshError("MESH_E_DATA_DIR", `${dataDir}: ${(error as Error).message}`, { cause: error });
   }
-  // A damaged file does not belong to a running cluster and will be overwritten.
+  // Ignore a damaged console.json. It cannot belong to a running cluster, and it will be overwritten.
   const file = attempt(() => readConsoleFile(consoleFile));
   if (file === undefined) return;
   if (isRunning(file)) {

@@ -44,8 +44,8 @@ export function readAccess(directory: string): (Partial<Access> & Pick<Access, "
 }
 
 /**
- * Returns each token as given, or else from the last start, or else newly generated. Giving a new main token discards
- * the other saved tokens too.
+ * Chooses the console's three tokens. A token from the user has priority, followed by the saved token of the last
+ * start. Missing tokens are generated. If the user gives a new main token, all saved tokens are discarded.
  */
 export function tokensFor(given: Given, saved: Given | undefined): Tokens {
   const last = given.token === undefined || given.token === saved?.token ? saved : undefined;

@@ -1,4 +1,7 @@
-/** Runs the tests that a user starts in the console. They run in a separate process, which reports over its process channel. */
+/**
+ * Runs the mesh tests that a user starts in the console. The tests run in a child process, which reports its results
+ * over IPC.
+ */
 import { fork } from "node:child_process";
 import type { StartTests, TestMessage } from "@meshwork/chaos";
 import { programPath } from "../process/program-path.js";
@@ -8,7 +11,7 @@ const STOP_MS = 20_000;
 
 export function startTestsIn(bundleUrl: string): StartTests {
   return ({ tests, seed }, onMessage) => {
-    // The settings of this console and its node must not reach the nodes of the tests.
+    // Remove the `MESH_` variables, so that the test nodes do not inherit this console's settings.
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("MESH_")));
     const child = fork(programPath(bundleUrl, "test-process"), [String(seed), ...tests], {
       stdio: ["ignore", "ignore", "ignore", "ipc"],

@@ -39,7 +39,7 @@ export async function askNode(
   try {
     return await converse(conversation, args, io, { mayRepeat, stopInput });
   } finally {
-    // An open standard input would keep this process alive.
+    // Stop reading standard input, which would otherwise keep this process alive.
     stopInput.abort();
   }
 }
@@ -89,7 +89,8 @@ async function converse(
         break;
       case "input-part":
         inputParts ??= io.readInputParts!(stopInput.signal)[Symbol.asyncIterator]();
-        // The input may stay silent for hours, and the node can fail meanwhile. So this loop does not wait for it.
+        // Do not await the input. It may take hours to arrive, and this loop must still notice if the node fails
+        // meanwhile.
         void nextPartOf(inputParts).then((part) => write(socket, part));
         break;
       case "interruptible":

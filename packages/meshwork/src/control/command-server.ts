@@ -1,7 +1,7 @@
 /**
- * Runs the commands of the node's own user inside the node's process, so that they need no seed, ticket or console, and
- * always match the node's version. Until the first command arrives, the only cost is a socket, because the commands'
- * code is loaded on demand.
+ * Runs `mesh` commands inside the node's process, on behalf of the user who runs the node. The commands thus need no
+ * seed, ticket or console, and always match the node's version. Their code is loaded on demand, so until the first
+ * command arrives, the only cost is a socket.
  */
 import type { Socket } from "node:net";
 import { type MeshNode, VERSION } from "@meshwork/node";
@@ -55,7 +55,8 @@ async function answer(
 ): Promise<void> {
   const messages = read<Order | FromCommand>(socket);
   const first = await messages.next().catch(() => undefined);
-  // The client only wanted the greeting, or does not speak this protocol.
+  // No command has arrived, so there is nothing to run. The caller only wanted the node's `Greeting`, or does not speak
+  // this protocol.
   if (first === undefined || first.done) return;
   const order = first.value as Order;
   const io = remoteIo(socket, order, messages as AsyncGenerator<FromCommand>);

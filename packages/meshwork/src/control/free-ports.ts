@@ -1,4 +1,4 @@
-/** Checks that the ports that a node is about to open are free. */
+/** Checks that a node's ports are free before the node starts. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";

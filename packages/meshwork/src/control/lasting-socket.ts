@@ -41,7 +41,7 @@ export async function listenForCommands(
       server = await listen(path, onConnection);
       if (isClosed) close();
     } catch {
-      // The directory has gone, or the disk is full. The next check tries again.
+      // The socket cannot be created while the directory is missing or the disk is full. The next check tries again.
     } finally {
       isBusy = false;
     }

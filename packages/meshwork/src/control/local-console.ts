@@ -1,6 +1,6 @@
 /**
  * Serves the console's API inside a node, for the commands that run in that node. The server listens on loopback with a
- * random token. It starts when a command first needs it, and stops a minute after the last such command has ended.
+ * random token. It starts when a command first needs it, and stops when no command has used it for a minute.
  */
 import { randomBytes } from "node:crypto";
 import type { RunningConsole } from "@meshwork/console";
@@ -8,7 +8,7 @@ import type { DirectoryChange, MeshNode } from "@meshwork/node";
 import type { ConsoleAddress, StartConsole } from "../terminal/command.js";
 
 const IDLE_MS = 60_000;
-/** The fraction of a normal console's memory for traces and history that this console may use. */
+/** This console's memory limits for traces and history, as a fraction of a normal console's limits. */
 const KEEP = 0.1;
 /** The maximum number of directory changes that are kept for `mesh events`. */
 const MAX_CHANGES = 256;

@@ -19,7 +19,7 @@ export interface Greeting extends Pick<MeshNode, "name" | "mesh" | "observes" | 
 
 export interface Order extends Pick<Io, "pid" | "cwd" | "env" | "interactive" | "columns" | "colour" | "goesToFile"> {
   readonly args: readonly string[];
-  /** Whether somebody can answer a yes/no question. */
+  /** Whether the command has a terminal on which the user can answer a yes/no question. */
   readonly answers: boolean;
   /** Whether the terminal's process can stream standard input in `input-part` messages. Earlier versions cannot. */
   readonly sendsInputParts?: boolean;
@@ -28,15 +28,15 @@ export interface Order extends Pick<Io, "pid" | "cwd" | "env" | "interactive" | 
 export type FromNode =
   | { readonly kind: "out" | "err"; readonly text: string }
   | { readonly kind: "confirm"; readonly question: string }
-  /** The command reads standard input. */
+  /** Asks the terminal's process for all of standard input. */
   | { readonly kind: "input" }
-  /** The command reads the next part of standard input. */
+  /** Asks the terminal's process for the next chunk of standard input. */
   | { readonly kind: "input-part" }
   /**
    * The command has begun to handle interruptions. The terminal's process must now forward Ctrl+C instead of exiting.
    */
   | { readonly kind: "interruptible" }
-  /** The command still runs, but has nothing to print. */
+  /** A heartbeat, which shows that the command is still running. */
   | { readonly kind: "alive" }
   | { readonly kind: "exit"; readonly code: number };
 

@@ -1,4 +1,4 @@
-/** Data directories of the nodes on this machine. */
+/** Finds the data directories of the nodes on this machine. */
 import { type Dirent, existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { lockOwner } from "@meshwork/node";

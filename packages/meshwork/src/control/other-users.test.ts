@@ -1,6 +1,6 @@
 /**
- * Commands must ignore files that another user puts in their default search locations. The tests act as that user, so
- * they need root.
+ * Tests that commands ignore files that another user has put in the default search locations. The tests need root in
+ * order to act as that other user.
  */
 import { once } from "node:events";
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,7 +1,7 @@
 /**
- * Decides where a command runs. A console answers if the options or variables name one, or if one runs here, because a
- * console has the mesh's history. Otherwise a node of this user answers. Commands that use topics or streams always run
- * in a node.
+ * Decides where a command runs. A console is preferred, because it has the mesh's history. The command uses the console
+ * given in its options or variables, or else a console that runs here. Without a console, one of the user's nodes runs
+ * the command. Commands that use topics or streams always run in a node.
  */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -24,7 +24,10 @@ import { socketOf } from "./socket.js";
 /** The timeout for checking whether a console listens. It is short, because that console is on this machine. */
 const CONNECT_MS = 2_000;
 
-/** Read-only commands, which another node can run again if the first node stops, as during an upgrade. */
+/**
+ * The read-only commands. If a node stops while it runs one of them, for example during an upgrade, another node can
+ * repeat the command.
+ */
 const ONLY_READS = ["members", "meshes", "events", "describe", "status", "seed", "trace", "topics", "read"];
 const CHANGING = ["append", "publish"];
 /** Flags with which `mesh table` and `mesh topics` change data. */
@@ -33,9 +36,9 @@ const CHANGING_FLAGS = ["set", "delete", "retry", "discard", "rewind", "forget"]
 const OF_TOPICS = ["read", "append", "table", "sink"];
 
 /**
- * Returns whether a command changes a single node, the whole mesh, or nothing. A command that changes something must
- * not run on a guessed node. `mesh cp` and `mesh send` count as changing nothing: they name their receiver, so it does
- * not matter which node runs them.
+ * Returns whether a command changes a single node, the whole mesh, or nothing. A command that changes something may run
+ * only if it is clear which node or mesh the user means. `mesh cp` and `mesh send` count as changing nothing: they name
+ * their receiver, so it does not matter which node runs them.
  */
 function changesOf(command: Command): NodeChoice["changes"] {
   if (command.parent?.name() === "client") return command.name() === "list" ? undefined : "node";
@@ -72,8 +75,8 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
   const node = chosenNode(command) ?? directoryOfNode(io, flags.dataDir);
   if (node === undefined) {
     const console = answerer === "console" ? findConsoleIfAny(io, flags) : undefined;
-    // Always use a console that the user has named. A console that was found automatically may be restarting, so use
-    // that one only if it accepts connections, and otherwise try a node. If no node answers either, the command reports
+    // Always use a console that the user has specified. Use an automatically found console only if it accepts
+    // connections, because it may be restarting. Otherwise try a node. If no node answers either, the command reports
     // the console's error.
     const isNamed = [flags.url, flags.dataDir, readCommandVariable(io.env, "MESH_CONSOLE_URL")].some(
       (name) => name !== undefined,
@@ -104,7 +107,8 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
     const found = mayBeLinked ? await findNode(io, { ...choice, except: ended, isLinked: true }) : member;
     if (found === undefined && failure !== undefined) throw failure;
     if (found === undefined) return;
-    // The node prints a new token, but only this process can protect the file to which its output is redirected.
+    // `mesh client add` prints a secret token. If the output is redirected to a file, make that file private here,
+    // because the node's process cannot do so.
     if (command.parent?.name() === "client" && command.name() === "add") io.keepPrivate?.();
     const exitCode = await askNode(found, args, io, mayRepeat).catch((error: unknown) => {
       if (!(error instanceof NodeEnded)) throw error;
@@ -130,9 +134,9 @@ async function isListening(url: string): Promise<boolean> {
 }
 
 /**
- * Returns `dataDir` if it contains a node's command socket, which the directory of `mesh up` does not. Some commands
- * default `--data-dir` to `.mesh`. The user has not chosen that directory, so it is ignored if another user controls
- * it.
+ * Returns `dataDir` if it is a node's data directory, which is recognised by its command socket. The directory of `mesh
+ * up` has no such socket. The default value `.mesh` is ignored if another user controls it, because the user has not
+ * chosen that directory explicitly.
  */
 function directoryOfNode({ cwd }: Io, dataDir: string | undefined): string | undefined {
   if (dataDir === undefined) return undefined;
@@ -160,8 +164,8 @@ export async function prepareBeside(context: CommandContext, command: Command, b
 }
 
 /**
- * Starts a console on behalf of a node of an earlier version. Such a node would load the console's code from its own
- * package, which an upgrade may have replaced.
+ * Starts a console on behalf of a node of an earlier version. The old node would otherwise load the console from its
+ * own package files, which an upgrade may have replaced.
  */
 async function consoleOfOldNode(node: MeshNode, load: () => Promise<StartConsole>) {
   const token = randomBytes(32).toString("hex");

@@ -30,11 +30,13 @@ export function listNode(dataDir: string, env: Env): void {
   if (list === undefined || existsSync(entryOf(list, dataDir))) return;
   try {
     mkdirSync(list, { recursive: true, mode: 0o700 });
-    // Remove the entries that killed nodes have left. Commands do that too, but the user may never run one.
+    // If the list is full, remove the stale entries of killed nodes. `mesh` commands also remove stale entries, but the
+    // user may never run a command.
     if (readdirSync(list).length >= MAX_LISTED) listedDirectories(env);
     writeFileSync(entryOf(list, dataDir), resolve(dataDir), { mode: 0o600 });
   } catch {
-    // The home directory is read-only.
+    // Leave the node unlisted, for example if the home directory is read-only. Commands can still find the node by its
+    // data directory.
   }
 }
 
@@ -43,13 +45,14 @@ export function unlistNode(dataDir: string, env: Env): void {
   try {
     if (list !== undefined) rmSync(entryOf(list, dataDir), { force: true });
   } catch {
-    // Node's permission model can forbid the removal.
+    // Leave the entry if it cannot be removed, for example under the permission model of Node.js. Commands skip entries
+    // whose node is not running.
   }
 }
 
 /**
- * Returns the data directories of the user's nodes. A killed node leaves its entry behind, which is removed here once
- * its directory no longer exists.
+ * Returns the data directories of the user's nodes. A killed node leaves its entry in the list. This function removes
+ * the entry once that node's data directory no longer exists.
  */
 export function listedDirectories(env: Env): string[] {
   const list = listOf(env);
@@ -63,7 +66,7 @@ export function listedDirectories(env: Env): string[] {
         if (!existsSync(socketOf(dataDir))) rmSync(file, { force: true });
         return dataDir;
       } catch {
-        // A command with `sudo` can leave a file that this user cannot read.
+        // Skip an unreadable entry. A command that ran with `sudo` can leave a file that belongs to root.
         return [];
       }
     });

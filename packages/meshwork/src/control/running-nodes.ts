@@ -6,15 +6,15 @@
  * 3. the nodes below `./.mesh`
  * 4. the user's other nodes on this machine
  *
- * The user has not named locations 3 and 4, so nodes of other users are ignored there (console-client/file-owner.ts).
- * If `mesh.env` names a mesh and the command names none, only the members of that mesh, or of the target's mesh, are
- * considered there.
+ * Locations 3 and 4 are defaults, so nodes of other users are ignored there (console-client/file-owner.ts). If the
+ * command specifies no mesh, the mesh in `mesh.env` also restricts these two locations. A node must then belong to that
+ * mesh, or to the mesh of the command's target.
  *
- * Among several nodes, a member of the wanted mesh answers, or else an observer of that mesh. If no mesh is wanted, a
- * member of the target's mesh answers. Suspended nodes are reported and skipped.
+ * Among several nodes, a member of the requested mesh is preferred, and then an observer of that mesh. If no mesh is
+ * requested, a member of the target's mesh is preferred. Suspended nodes are reported and skipped.
  *
- * A command that changes something never guesses its node. It does not skip a location that has a node, even a stopped
- * one, and it does not choose between meshes in location 4. Instead, it asks the user to name a node or the mesh.
+ * A command that changes something never guesses its node. It asks the user to specify a node or mesh if an earlier
+ * location has a stopped node, or if location 4 is ambiguous.
  */
 import { setMaxListeners } from "node:events";
 import { connect, type Socket } from "node:net";
@@ -57,7 +57,7 @@ export interface NodeChoice {
   readonly targetMesh?: string | undefined;
   /** If true, the command is answered by a node whose mesh is linked with `mesh`. */
   readonly isLinked?: boolean;
-  /** Names of nodes that have ended meanwhile. */
+  /** The names of nodes to skip, because they ended while they were running this command. */
   readonly except?: ReadonlySet<string>;
   /**
    * Whether the command changes one node or the whole mesh. Undefined for a read-only command. A change to the mesh can
@@ -160,7 +160,7 @@ async function greetNamed(io: Io, given: string): Promise<Conversation> {
   );
 }
 
-/** Names each running node with its directory. */
+/** Returns the name and data directory of each running node, for use in a message. */
 async function runningNodes(io: Io): Promise<string[]> {
   const directories = new Set([...placesOf(io)].flatMap((place) => place.directories));
   const { answered } = await greetAll([...directories].slice(0, MAX_ASKED), () => true);
@@ -209,7 +209,10 @@ function* placesOf({ env, cwd }: Io) {
   yield { directories: listed.filter((one) => !isOfOtherUser(socketOf(one), one)), kind: "elsewhere" } as const;
 }
 
-/** Connects to the nodes in all directories. Once a suitable node has answered, it waits only briefly for the rest. */
+/**
+ * Connects to the nodes in all directories. Once a suitable node has answered, the other nodes get only `FURTHER_MS` to
+ * answer.
+ */
 async function greetAll(directories: readonly string[], isFitting: (one: Conversation) => boolean) {
   /**
    * A node is `silent` if a process holds its socket but sends nothing, and `closed` if this user may not open the
@@ -256,7 +259,7 @@ async function greet(directory: string, signal: AbortSignal): Promise<Conversati
     socket.destroy();
     const { code } = (error ?? {}) as NodeJS.ErrnoException;
     if (code === "EACCES" || code === "EPERM") return "closed";
-    // The socket's backlog is full, because many commands are waiting for a suspended node.
+    // EAGAIN means that the socket's backlog is full. That happens when many commands are waiting for a suspended node.
     if (code === "EAGAIN") return "silent";
   } finally {
     signal.removeEventListener("abort", giveUp);

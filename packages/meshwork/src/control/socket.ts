@@ -26,26 +26,29 @@ export function socketOf(dataDir: string): string {
 export const isTooLong = (path: string) => process.platform !== "win32" && Buffer.byteLength(path) > MAX_SOCKET_BYTES;
 
 /**
- * Returns the name prefix of the temporary directory that holds the socket if `path` is too long. The prefix contains a
- * hash of the data directory's path. A copied data directory has another hash, so commands do not follow its symbolic
- * link to the original node's socket.
+ * If `path` is too long, the socket is placed in a temporary directory. This function returns the prefix of that
+ * directory's name, which contains a hash of the data directory's path. A copy of the data directory has a different
+ * hash. Commands therefore do not follow the copied symbolic link to the original node's socket.
  */
 const prefixOf = (path: string) => `meshwork-${hashOf(realpathSync(dirname(path))).slice(0, 8)}-`;
 
-/** Creates a private directory for the socket of a path that is too long. */
+/** Creates a private temporary directory, and returns a short socket path in it as a substitute for `path`. */
 export function shortPathFor(path: string): string {
   const parent = isTooLong(join(tmpdir(), prefixOf(path), "123456", SOCKET)) ? "/tmp" : tmpdir();
   return join(mkdtempSync(join(parent, prefixOf(path))), SOCKET);
 }
 
-/** Returns the address to connect to. Undefined if the path is too long and no node has left a link there. */
+/**
+ * Returns the address to connect to. If `path` is too long for a socket, the address is the target of the symbolic link
+ * at `path`. Returns undefined if that link is missing or belongs to another data directory.
+ */
 export function addressOf(path: string): string | undefined {
   if (!isTooLong(path)) return path;
   const target = attempt(() => readlinkSync(path));
   return target && basename(dirname(target)).startsWith(prefixOf(path)) ? target : undefined;
 }
 
-/** Removes the socket at the path, or the link together with its target. */
+/** Removes the socket at `path`. If `path` is a symbolic link, the link and its target are both removed. */
 export function removeSocket(path: string): void {
   const address = addressOf(path);
   rmSync(path, { force: true });
@@ -54,6 +57,6 @@ export function removeSocket(path: string): void {
     rmSync(address, { force: true });
     rmdirSync(dirname(address));
   } catch {
-    // Another program has already removed the directory.
+    // Ignore the error. Another program, such as a cleanup job, may already have removed the temporary directory.
   }
 }

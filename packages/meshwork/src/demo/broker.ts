@@ -1,7 +1,8 @@
 /**
- * The demo's broker. `produce` appends the body to a bounded in-memory log and replies with the record's offset as decimal text.
- * `fetch` takes an offset, or an empty body for the newest record, and replies with the record.
- * It also stores the messages of the topic `prices`. Each `produce` asks a registry of its own mesh for the schema. If no registry answers, the broker stores the record anyway.
+ * The demo's broker. `produce` appends the body to a bounded in-memory log and replies with the record's offset as
+ * decimal text. `fetch` takes an offset, or an empty body for the newest record, and replies with the record. The
+ * broker also stores the messages of the topic `prices`. For each `produce`, it asks a registry of its own mesh for the
+ * schema. If no registry answers, the broker stores the record anyway.
  */
 import type { MeshNode } from "@meshwork/node";
 import { type Behaviour, INNER_TIMEOUT_MS, requestAny } from "./behaviour.js";

@@ -1,7 +1,8 @@
 /**
- * The demo's compute node. `run` takes an offset, or an empty body for the newest record. It fetches the record from a broker of its own
- * mesh and replies with the SHA-256 in hex. `revenue` replies with the number of orders that it has read and what they are worth. Its own traffic
- * fetches the newest record, reads new orders, and sends a report to a broker over a byte stream.
+ * The demo's compute node. `run` takes an offset, or an empty body for the newest record. It fetches the record from a
+ * broker of its own mesh and replies with the SHA-256 in hex. `revenue` replies with the number and total value of the
+ * orders that the node has read. As demo traffic, the node fetches the newest record, reads new orders, and streams a
+ * report to a broker.
  */
 import { createHash } from "node:crypto";
 import type { MeshNode } from "@meshwork/node";

@@ -103,7 +103,7 @@ test("on real nodes, a broker stores the prices and orders of a gateway, and a c
   };
   try {
     const broker = await start("broker");
-    // Anybody can append to the topic.
+    // Any member can append to the topic, so readers must cope with an event that is not an order.
     await broker.append(ORDERS_TOPIC, "not an order");
     await start("gateway");
     const compute = await start("compute");

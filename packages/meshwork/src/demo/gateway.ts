@@ -1,6 +1,10 @@
 /**
- * The demo's gateway, which only sends. In turn it publishes a price to the brokers that subscribe, and sends a `produce` to a broker of another mesh, a
- * `produce` to a broker of its own mesh, and a `run` to a compute node of its own mesh. In between, it appends orders.
+ * The demo's gateway, which sends requests but has no handlers of its own. It cycles through these operations, and
+ * appends orders in between:
+ * - publish a price to the brokers that subscribe
+ * - send `produce` to a broker of another mesh
+ * - send `produce` to a broker of its own mesh
+ * - send `run` to a compute node of its own mesh
  */
 import type { MeshNode } from "@meshwork/node";
 import { type Behaviour, requestAny } from "./behaviour.js";
@@ -21,7 +25,9 @@ export function gateway(node: MeshNode): Behaviour {
   const produce: Operation = async (signal) =>
     (await requestAny(node, node.mesh, "broker", "produce", nextBody(), { timeoutMs: TIMEOUT_MS, signal })) !==
     undefined;
-  /** Calls the other meshes in turn. They may change while the node runs. */
+  /**
+   * Calls the other meshes in turn. The list of meshes is read each time, because it may change while the node runs.
+   */
   const produceElsewhere: Operation = async (signal) => {
     const others = node.meshes().filter(({ mesh }) => mesh !== node.mesh);
     const other = others[crossings++ % others.length];

@@ -1,8 +1,10 @@
 /**
- * The demo as a library: `behave(node)` gives a node the demo's behaviour for its type (broker, gateway, compute or registry).
+ * Provides the demo as a library. `behave(node)` gives a node the demo's behaviour for its type (broker, gateway,
+ * compute or registry).
  *
- * A node of any type answers `ping` with the body that it received, and `demo.start`, `demo.stop` and `demo.status` with
- * `{"running":…}`. It reads the demo's reports and forgets them. Nodes of other types do nothing else.
+ * A node of any type answers `ping` with the body that it received. It answers `demo.start`, `demo.stop` and
+ * `demo.status` with `{"running":…}`. It also accepts the demo's reports, and discards them. If its type is not one of
+ * the four above, the node does nothing else.
  */
 import type { MeshNode, StreamHandler } from "@meshwork/node";
 import type { Behaviour } from "./behaviour.js";

@@ -1,7 +1,8 @@
 /**
- * The broker's log, which keeps records in memory by offset. It limits their number and their total size, and drops the oldest first.
+ * The log of a demo broker, which keeps records in memory by offset. The log limits the number and the total size of
+ * its records, and drops the oldest first.
  *
- * Owner: one broker's behaviour. Offsets count up from 0 while the process runs, and none is used twice.
+ * Each broker owns one log. Offsets count up from 0, and are never reused while the process runs.
  */
 export interface RecordLogLimits {
   readonly maxRecords: number;
@@ -55,7 +56,7 @@ export class RecordLog {
     return offset;
   }
 
-  /** Throws a RangeError that names the available offsets if there is no record at this offset. */
+  /** Returns the record at this offset. If there is none, throws a RangeError that lists the available offsets. */
   read(offset: number): Uint8Array {
     const record = this.#held(offset);
     if (record === undefined) {

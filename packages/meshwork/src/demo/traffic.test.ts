@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { expect, test } from "vitest";
 import { type Operation, Traffic } from "./traffic.js";
 
-/** Pauses of less than a millisecond. */
+/** These arguments make `Traffic` pause for less than a millisecond between operations. */
 const options = [1, () => 0] as const;
 
 /** Creates an operation that counts its calls. `done` resolves after `count` calls. */

@@ -1,11 +1,12 @@
 /**
- * Demo traffic: runs the operations of a list in turn, one every few seconds and one at a time. A failure is counted, and the next
- * operation follows as usual.
+ * Generates demo traffic by cycling through a list of operations. One operation runs every few seconds, and operations
+ * never overlap. A failure is counted, and the next operation follows as usual.
  *
- * Each operation starts a new trace. The timer therefore runs outside the async context of the caller. Otherwise the request
- * `demo.start` would be the parent of all later operations.
+ * Each operation should start a new trace, so the timer runs outside the caller's async context. Otherwise the span of
+ * the request `demo.start` would be the parent of all later operations.
  *
- * Owner: a node's behaviour (index.ts). Ends with `stop()`, which cancels the current operation, or with the node.
+ * `behave` (index.ts) owns the traffic. The traffic ends when the node closes or `stop()` is called, which also cancels
+ * the current operation.
  */
 import { AsyncResource } from "node:async_hooks";
 
@@ -13,8 +14,8 @@ import { AsyncResource } from "node:async_hooks";
 export type Operation = (signal: AbortSignal) => Promise<boolean>;
 
 /**
- * The mean pause between operations, which gives pauses of 2 to 4 s. 18 nodes then send about three requests a second,
- * which is enough to see and causes no real load.
+ * The mean pause between two operations. Actual pauses last 2 to 4 s. The demo's 18 nodes then send about three
+ * requests a second, which is visible in the console but causes no real load.
  */
 export const TRAFFIC_INTERVAL_MS = 3_000;
 

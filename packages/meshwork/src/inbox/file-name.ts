@@ -4,8 +4,8 @@
  */
 
 /**
- * The maximum length of a name. Most file systems allow 255 bytes, and the rest is reserved for a number that makes the
- * name unique.
+ * The maximum length of a file name. Most file systems allow 255 bytes; the other 15 are reserved for a suffix such as
+ * ` (2)`.
  */
 const MAX_BYTES = 240;
 /** Control characters, characters that reverse the reading direction, and those that Windows does not allow. */

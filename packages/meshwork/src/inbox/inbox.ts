@@ -1,6 +1,6 @@
 /**
- * Stores the files that members send with `mesh cp`. A file appears in the directory when all of it is on the disk, or not at all. An existing file
- * stays, and the new one gets a number.
+ * Stores the files that members send with `mesh cp`. A file appears in the directory only once it has been written
+ * completely. If its name is already taken, a number is added to the new file's name.
  */
 import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
@@ -63,8 +63,8 @@ export function inbox(
 }
 
 /**
- * Removes the partial files that a killed node has left. Recent ones stay, because another node may be using the same
- * directory.
+ * Removes the partial files that a killed node has left. Files from the last 24 hours are kept, because another node
+ * that shares the directory may still be writing them.
  */
 async function removeAbandoned(directory: string): Promise<void> {
   for (const name of await readdir(directory)) {
@@ -91,7 +91,7 @@ async function receive(stream: Duplex, path: string, size: number): Promise<void
   }
 }
 
-/** Gives the complete file its name, without replacing another one. */
+/** Gives a fully received file its final name. If that name is taken, a number is added. */
 async function publish(partial: string, directory: string, name: string): Promise<string> {
   for (let number = 1; number <= MAX_SAME_NAME; number++) {
     const path = join(directory, numbered(name, number));

@@ -1,10 +1,9 @@
 /**
- * Tracks the files that an inbox has stored and that are still there. Their total size is limited to ten times the
- * maximum file size, and one sender may use half of that. No member can therefore fill the disk or occupy the whole
- * inbox.
+ * Tracks the received files that are still in the inbox. Their total size is limited to ten times the maximum file
+ * size, and one sender may use half of that total. So no member can fill the disk or occupy the whole inbox.
  *
- * Owner: the inbox. A file leaves the list when somebody moves or deletes it. The list survives restarts in the node's
- * data directory.
+ * The inbox owns this list, and saves it in the node's data directory so that it survives restarts. A file leaves the
+ * list when somebody moves or deletes it.
  */
 import { appendFile, readFile, stat, writeFile } from "node:fs/promises";
 import { MeshError } from "@meshwork/protocol";
@@ -30,7 +29,7 @@ export class StoredFiles {
     this.#maxBytes = maxBytes;
   }
 
-  /** Bytes of files that have not arrived yet. */
+  /** The total size of the files that are still being received. */
   get arrivingBytes(): number {
     return bytesOf([...this.#arriving]);
   }

@@ -2,8 +2,8 @@
 import { type NodeOptions, startNode } from "@meshwork/node";
 
 /**
- * Starts the node briefly, and returns its id. The environment is ignored, because the node's settings will come from
- * its file.
+ * Starts the node briefly, and returns its id. Environment variables are ignored, because the node will later be
+ * configured by its settings file.
  */
 export async function admitNode(options: NodeOptions): Promise<string> {
   const node = await startNode({ ...options, drainMs: 0 }, { env: {} });

@@ -1,4 +1,7 @@
-/** `mesh init --ticket-file FILE`: sets up a further node. It redeems the ticket at once, so no file has to keep the ticket. */
+/**
+ * `mesh init --ticket-file FILE`: sets up a node that joins an existing mesh. The command redeems the ticket at once,
+ * so the ticket does not have to be stored.
+ */
 import { realpathSync } from "node:fs";
 import { readMembership, Verifier } from "@meshwork/node";
 import { isRedeemed, REMOVED_NODE, readStoredRules, replacePass, resolveOptions } from "@meshwork/node/parts";

@@ -36,8 +36,8 @@ export function createFile(path: string, content: string, mode: number): Written
 }
 
 /**
- * Gives the file its final name with a hard link, which unlike a rename fails if the name exists. It copies the file on
- * file systems without links, such as FAT.
+ * Gives the file its final name by creating a hard link. Unlike a rename, this fails if the name exists. On file
+ * systems without hard links, such as FAT, the file is copied instead.
  */
 function publish(temporary: string, path: string): void {
   try {

@@ -47,8 +47,8 @@ export async function initOffice(site: Site, { bind, consolePort, values }: Offi
   ];
   removeTemporaryFiles(new RulesFile(authority).path);
   const id = admittedId(dataDir, mesh) ?? (await admitNode({ mesh, type, dataDir, authority: path }));
-  // A systemd service runs without the authority's file. The service cannot read the current directory, and its node is
-  // already an issuer, which can invite nodes without the authority's key.
+  // A systemd service runs without the authority's file, because it cannot read the current directory. It does not need
+  // the file: its node is already an issuer, and can invite nodes by itself.
   const MESH_AUTHORITY = serviceRoot === undefined ? undefined : "off";
   files.push(...writeSettings(site, { ...values, MESH_BIND_ADDR: bind, MESH_KEEP: "*", MESH_AUTHORITY }));
   if (serviceRoot === undefined) return { files, isReplacement };
@@ -65,7 +65,10 @@ export async function initOffice(site: Site, { bind, consolePort, values }: Offi
   return { files: [...files, writeVariables(paths.config, "The settings of the console.", settings)], isReplacement };
 }
 
-/** Returns the authority that an earlier run has created. Throws MESH_E_USAGE rather than change a mesh that was set up in another way. */
+/**
+ * Returns the authority that an earlier `mesh init` has created, if any. If the mesh was set up in another way, throws
+ * MESH_E_USAGE and leaves the mesh unchanged.
+ */
 function earlierAuthority(path: string, site: Site): Authority | undefined {
   const { dataDir } = pathsOf(site);
   const authority = existsSync(path) ? Authority.open(path) : undefined;

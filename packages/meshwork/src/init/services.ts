@@ -17,12 +17,15 @@ const HIDDEN = ["/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/"];
 /** Throws MESH_E_USAGE if this process cannot install a service. */
 export function checkSystemd(): void {
   const hint = "leave out --service, and the command prints how to start the node";
-  // sd_booted(3) describes this test.
+  // This directory exists only if systemd is running; see sd_booted(3).
   if (!existsSync("/run/systemd/system")) throw undecided("--service needs systemd, which does not run here", hint);
   if (process.getuid?.() !== 0) throw undecided("--service needs root", "run the same command with sudo");
 }
 
-/** Returns the PATH with which a service finds `node` and `mesh`, or undefined if systemd's own PATH will do. Throws MESH_E_USAGE. */
+/**
+ * Returns a PATH in which a service finds `node` and `mesh`, or undefined if systemd's default PATH is sufficient.
+ * Throws MESH_E_USAGE if either program is missing or hidden from services.
+ */
 export function servicePath(env: Place["env"], hidden: readonly string[] = HIDDEN): string | undefined {
   const directories = ["node", "mesh"].map((program) => {
     const paths = (env.PATH ?? "").split(delimiter).map((directory) => join(directory, program));

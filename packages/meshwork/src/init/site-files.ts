@@ -38,7 +38,7 @@ export const consolePathsOf = (mesh: string, serviceRoot: string) => ({
   dataDir: join(serviceRoot, "var/lib/meshwork", `${mesh}.console`),
 });
 
-/** Returns the values in the node's file that are not empty. Undefined if the file does not exist yet. */
+/** Returns the non-empty values in the node's settings file, or undefined if the file does not exist yet. */
 export function readSettings(site: Site): Values | undefined {
   const { config } = pathsOf(site);
   if (!existsSync(config)) return undefined;

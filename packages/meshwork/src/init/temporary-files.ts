@@ -5,8 +5,8 @@ import { isRunning } from "@meshwork/telemetry/process";
 import { entriesOf } from "../control/node-directories.js";
 
 /**
- * Removes the files `PATH.PID.tmp`, which a process writes before it gives a file its final name. The file of another
- * running process is kept.
+ * Removes the temporary files named `PATH.PID.tmp`. A process first writes under that name, and then moves the file to
+ * `path`. A temporary file is kept if it belongs to another running process.
  */
 export function removeTemporaryFiles(path: string): void {
   for (const { name } of entriesOf(dirname(path))) {

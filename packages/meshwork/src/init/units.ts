@@ -1,4 +1,4 @@
-/** The systemd units that `mesh init --service` installs. A test keeps them equal to the files in `deploy/`. */
+/** The systemd units that `mesh init --service` installs. A test checks that they match the files in `deploy/`. */
 
 export const UNITS = {
   meshwork: `# One node for each instance (docs/how-to/deploy.md#systemd). Its options are in /etc/meshwork/INSTANCE.env. With a ticket in it, only root may read the file.

@@ -85,8 +85,8 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
 }
 
 /**
- * Checks the settings file for lines that systemd would misread, and returns true if there are none. If the file is
- * known to be for systemd, such a line is an error. If the file only might be for systemd, the line causes a warning.
+ * Checks the settings file for lines that systemd would misread, and returns true if there are none. If systemd is
+ * known to read the file, a bad line is an error. If it is unclear who reads the file, a bad line causes a warning.
  */
 function checkForSystemd({ file, io }: Plan): boolean {
   if (file === undefined || readerOf(file) === "mesh node") return true;

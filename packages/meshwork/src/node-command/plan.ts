@@ -1,4 +1,7 @@
-/** Works out how `mesh node` will start: which node it is, and with which settings. A start and `--check` share this plan. */
+/**
+ * Works out which node `mesh node` will start, and with which settings. `mesh node --check` uses the same plan as a
+ * real start.
+ */
 import { readEnvironment } from "@meshwork/node";
 import { listItems } from "@meshwork/protocol";
 import { findSeeds } from "../authority/find-seeds.js";
@@ -60,8 +63,8 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
   return { ...plan, file, start, notes: file === undefined ? plan.notes : [`using ${file.name}`, ...plan.notes] };
 
   /**
-   * Chooses the node again, now with the remembered flags. They are stored in the data directory, so the first choice
-   * had to be made without them.
+   * Repeats the choice of node and settings, now including the flags of the last start. The first choice could not
+   * include these flags, because they are stored in the data directory that it had to find.
    */
   async function again(before: Chosen, directory: string, remembered: Values): Promise<Chosen> {
     const used = mergeSettings({ ...sources, remembered }).filter(({ source }) => source === "remembered");
@@ -78,7 +81,7 @@ type Chosen = Omit<Plan, "file" | "start">;
 
 /**
  * Returns the mesh and type from the last start of a node in an open mesh. A start with new flags normally discards all
- * remembered flags. These two must be kept, because such a node stores its mesh and type nowhere else.
+ * remembered flags. The mesh and type must be kept, because a node without a pass stores them nowhere else.
  */
 function namesOfOpenNode({ mesh, type, dataDir }: Choice, last: LastStart | undefined): Values {
   if (dataDir === undefined || (mesh ?? type) !== undefined || readLocalNode(dataDir) !== undefined) return {};

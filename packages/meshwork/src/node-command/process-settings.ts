@@ -1,4 +1,4 @@
-/** Reads the settings of `mesh node` that concern its process, and that `startNode` therefore does not know. */
+/** Reads the settings of `mesh node` that `startNode` does not handle, such as the inbox and the demo traffic. */
 import type { NodeOptions } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
 import { findConsoleIfAny } from "../console-client/console-client.js";
@@ -11,7 +11,7 @@ import type { Plan } from "./plan.js";
 import { backboneTicketOf } from "./tickets.js";
 
 export interface ProcessSettings {
-  /** The options for `startNode`. All other settings reach it as variables. */
+  /** The options for `startNode`. All other settings are passed to `startNode` as environment variables. */
   readonly options: NodeOptions;
   readonly inbox: { readonly directory: string; readonly maxBytes: number } | undefined;
   readonly hasDemo: boolean;
@@ -26,7 +26,7 @@ export function processSettings({ io, choice, settings }: Plan): ProcessSettings
     throw new MeshError("MESH_E_LEAF", "it runs no demo, because the demo needs gossip and sends all the time");
   if (isLeaf && settings.some(({ origin }) => origin === "--url"))
     throw new MeshError("MESH_E_LEAF", "it sends no telemetry to a console; remove --url");
-  // A node can run without a console.
+  // Send telemetry to a console if one is found. The node also runs without a console.
   const telemetry =
     !isLeaf && env.MESH_TELEMETRY_URL === undefined ? findConsoleIfAny(io, {}, "telemetryToken") : undefined;
   const directory = readCommandVariable(env, "MESH_INBOX");

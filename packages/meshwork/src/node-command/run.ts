@@ -20,7 +20,7 @@ import type { Plan } from "./plan.js";
 import { type ProcessSettings, processSettings } from "./process-settings.js";
 import { prepareSinks } from "./sinks.js";
 
-/** The transport reads these variables from the process, because they apply to all nodes in it. */
+/** The transport reads these variables directly from `process.env`, because they apply to all nodes in the process. */
 const OF_PROCESS = ["MESH_IROH_BINDING", "MESH_QUICK_MESSAGES"];
 
 export async function runNode(context: CommandContext, plan: Plan, isJson: boolean): Promise<void> {
@@ -29,8 +29,8 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   const startSinks = await prepareSinks(io);
   for (const { variable, value } of plan.settings) if (OF_PROCESS.includes(variable)) process.env[variable] = value;
   startLog({}, io.env, io.err);
-  // Wait until the node's previous process has exited. It is not enough that the data directory is free, because that
-  // process still holds the port for health probes.
+  // Wait until the node's previous process has exited. That process still holds the port for health probes after it has
+  // released the data directory.
   if (choice.dataDir !== undefined) await awaitHandover(choice.dataDir, { untilExit: true });
   const watchers = await watchOver(io);
   const node = await startNodeWith(settings.options, io.env).catch((error: unknown) => {

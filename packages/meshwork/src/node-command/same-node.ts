@@ -9,9 +9,9 @@ import type { Io } from "../terminal/io.js";
 import { attempt } from "../terminal/optional.js";
 
 /**
- * Throws MESH_E_USAGE if the merged settings would start a different node than the settings file describes. A file that
- * names a data directory describes one node. A node of another mesh or type would take over that node's key, ports and
- * events.
+ * Throws MESH_E_USAGE if flags or variables would start a different node than the settings file describes. A settings
+ * file with MESH_DATA_DIR belongs to one specific node. If a node of another mesh or type used the file, it would take
+ * over the first node's key, ports and events.
  */
 export function checkSameNode(file: ConfigFile | undefined, settings: readonly Setting[]): void {
   const inFile = (variable: string) => file?.lines.find(({ name }) => name === variable)?.value || undefined;
@@ -41,12 +41,12 @@ export function checkSameNode(file: ConfigFile | undefined, settings: readonly S
 }
 
 /**
- * Throws MESH_E_DATA_DIR if MESH_REQUIRE_PASS is set and the node has no pass. A node of a closed mesh that has lost
- * its data directory would otherwise start alone, in an open mesh of the same name.
+ * Throws MESH_E_DATA_DIR if MESH_REQUIRE_PASS is set and the node has no pass. This detects a lost data directory.
+ * Without the check, a member of a closed mesh would then start alone, in an open mesh of the same name.
  */
 export function checkPass({ env }: Io, { mesh, dataDir, ticket }: Choice): void {
   const isRequired = commandSwitch(env, "MESH_REQUIRE_PASS") ?? false;
-  // `startNode` reports a missing mesh or type.
+  // `dataDir` is undefined if the mesh or type is missing. Skip the check then, because `startNode` reports that error.
   if (!isRequired || ticket !== undefined || dataDir === undefined) return;
   const stored = readMembership(dataDir);
   const name = mesh ?? stored?.mesh;

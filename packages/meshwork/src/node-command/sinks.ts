@@ -1,4 +1,4 @@
-/** Loads the code of sinks only for a node whose settings ask for one. */
+/** Prepares the sinks of `mesh node`. Their code is loaded only if a sink is configured. */
 import type { MeshNode } from "@meshwork/node";
 import type { Io } from "../terminal/io.js";
 import { readCommandVariable } from "../terminal/variables.js";

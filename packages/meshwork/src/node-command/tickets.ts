@@ -1,4 +1,4 @@
-/** Reads the tickets that the settings of `mesh node` name. */
+/** Reads the tickets for `mesh node` from its settings, or from the files that the settings point to. */
 import { pathList } from "@meshwork/node";
 import { listItems } from "@meshwork/protocol";
 import { ticketInFile, ticketOf } from "../authority/ticket-source.js";

@@ -46,8 +46,8 @@ export function defaultBudgets() {
 }
 
 /**
- * Adds the default budget to a spawn request from the console, which the supervisor has not validated yet. Budgets in
- * the request take precedence.
+ * Adds the default budget to a spawn request from the console. Budgets in the request take precedence. The request may
+ * be malformed, because the supervisor validates it only afterwards.
  */
 export function withBudget<Request extends { readonly type: string }>(request: Request): Request & Partial<Budget> {
   return { ...budgetOf(`${request?.type}`), ...request };

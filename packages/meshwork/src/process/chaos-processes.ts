@@ -1,6 +1,6 @@
 /**
- * Gives the console's chaos controller, and a soak, access to the cluster's processes, hosts and services. The supervisor lists the processes.
- * The launcher injects the faults (up/chaos-handlers.ts).
+ * Lets the console's chaos controller and soak tests control the cluster's processes, hosts and services. Each call
+ * goes to the launcher, which lists the processes and injects the faults (up/chaos-handlers.ts).
  */
 import {
   type Abilities,
@@ -16,13 +16,13 @@ import {
 import type { Link, SupervisorOperations } from "@meshwork/supervisor";
 import type { Telemetry } from "@meshwork/telemetry";
 
-/** What only the launcher of `mesh up --chaos` can do. */
+/** The chaos operations that must run in the launcher of `mesh up --chaos`. */
 export interface LauncherChaos
   extends Omit<Processes, "list">,
     Pick<ChaosEnvironment, "setCollector" | "spawn" | "dismiss" | "destroy" | "settle" | "release"> {
   /**
-   * If the console exits during a fault, the launcher undoes the fault. Returns the names of the nodes for which that
-   * has happened since the last call.
+   * Returns the names of the nodes whose faults the launcher has reverted since the last call. The launcher reverts a
+   * fault if the console exits while the fault is active.
    */
   undone(): Promise<readonly string[]>;
   /**
@@ -50,8 +50,8 @@ export type ChaosOperations = {
 type ChaosLink = Link<SupervisorOperations & ChaosOperations>;
 
 /**
- * The timeout of a call to the launcher. The slowest call delays all links of a node, for which the lab first creates a
- * network device on each host. Starting a node is faster, even on a busy machine.
+ * The timeout of a call to the launcher. The slowest call is the one that delays all network links of a node, because
+ * it creates a network device on each host. Even on a busy machine, starting a node takes less time than that.
  */
 const TIMEOUT_MS = 60_000;
 
@@ -107,7 +107,8 @@ function chaosSpans(telemetry: Pick<Telemetry, "startSpan" | "inject" | "extract
   let headers: ReturnType<Telemetry["inject"]> = {};
   return async (name, { fault, targets }, work) => {
     const attributes = { "mesh.chaos.fault": fault, "mesh.chaos.targets": [...targets] };
-    // The first span starts a new trace, because the request that started the run has ended.
+    // The `injected` span starts a new trace. The HTTP request that started the chaos run cannot be its parent, because
+    // that request has already ended.
     const parent = telemetry.extract(name === "injected" ? {} : headers);
     const span = telemetry.startSpan(`mesh.chaos.${name}`, { attributes }, parent);
     if (name === "injected") headers = telemetry.inject(span);

@@ -1,12 +1,12 @@
 /**
  * Answers the probes of Kubernetes and load balancers.
  *
- * - `GET /livez` is 200 as long as the event loop answers.
- * - `GET /readyz` is 200 when the node is ready, otherwise 503 with the reason.
+ * - `GET /livez` returns 200 as long as the event loop is responsive.
+ * - `GET /readyz` returns 200 when the node is ready, otherwise 503 with the reason.
  *
- * Answers contain no secrets, so there is no token. The server accepts 16 connections at once, and closes each after
- * its answer or after 5 s. At that limit, a new connection replaces the oldest one, so that idle connections cannot
- * block the probes. Owner: the process. The server does not keep the process alive.
+ * Answers contain no secrets, so no token is needed. The server closes each connection after its answer or after 5 s.
+ * If 16 connections are open, a new connection replaces the oldest one, so that idle connections cannot block the
+ * probes. The server runs until the process ends, but does not keep the process alive.
  */
 import { once } from "node:events";
 import { createServer } from "node:http";

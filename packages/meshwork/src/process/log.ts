@@ -1,6 +1,6 @@
 /**
- * Prints the log of a node's process to standard error, in lines of text or JSON. Without a level and a format, there is no log, and Node.js
- * prints the warnings.
+ * Prints the log of a node's process to standard error, as text or JSON lines. If neither a level nor a format is set,
+ * logging is off, and only process warnings are printed.
  */
 
 import { subscribe } from "node:diagnostics_channel";

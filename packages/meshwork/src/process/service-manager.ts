@@ -1,10 +1,10 @@
 /**
  * Reports the process's state to systemd (`sd_notify`), if the unit has `Type=notify`.
  *
- * NOTIFY_SOCKET is a Unix datagram socket, which Node.js cannot open, so each message is sent by `systemd-notify`. That
- * command waits until systemd has read the message. The unit also needs `NotifyAccess=all`, because the message comes
- * from another process. Owner: the process. `stopping` ends the watchdog's messages. Nothing here keeps the process
- * alive.
+ * NOTIFY_SOCKET is a Unix datagram socket, which Node.js cannot open, so each message is sent by running
+ * `systemd-notify`. That command waits until systemd has read the message. The unit also needs `NotifyAccess=all`,
+ * because the message comes from a child process. The periodic watchdog messages continue until `stopping` is called,
+ * but do not keep the process alive.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 
@@ -26,7 +26,7 @@ export function serviceManager(
     try {
       child = spawn("systemd-notify", args, { env, stdio: "ignore", timeout: SEND_LIMIT_MS });
     } catch (error) {
-      // Node's permission model allows no child processes.
+      // Only warn if `spawn` throws, which it does when the permission model of Node.js forbids child processes.
       return fail((error as Error).message);
     }
     child.once("error", (error) => fail(error.message));

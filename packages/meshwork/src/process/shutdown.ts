@@ -1,9 +1,10 @@
 /**
- * How a node's process ends. The first request (a stop message or a stop signal) closes the node and exits with 0.
- * A second signal exits at once. An uncaught error is printed with its code, and the process exits with 1.
+ * Handles the shutdown of a node's process. On the first stop message or stop signal, the process closes the node and
+ * exits with 0. On a second signal, it exits at once. An uncaught error is printed with its code, and the process exits
+ * with 1.
  *
- * If a child does not react to its stop message, the supervisor also sends SIGTERM. The first signal after a stop message therefore does
- * not count as a second request.
+ * If a child does not react to its stop message, the supervisor also sends SIGTERM. The first signal after a stop
+ * message therefore does not force an immediate exit.
  */
 
 import type { connectParent } from "@meshwork/supervisor";
@@ -13,8 +14,8 @@ import { describeFailure } from "../terminal/failure.js";
 import { ownLines, plainStack } from "../terminal/plain-text.js";
 
 /**
- * Installs the shutdown handlers. If `launcher` is given, it has started this process, and this process ends when the
- * launcher ends.
+ * Installs the shutdown handlers. Pass `launcher` if a launcher has started this process; the process then ends when
+ * the launcher ends.
  */
 export function onShutdown(close: (reason: string) => Promise<void>, launcher?: ReturnType<typeof connectParent>) {
   let requested = false;
@@ -43,7 +44,10 @@ export function onShutdown(close: (reason: string) => Promise<void>, launcher?: 
   };
 }
 
-/** If the node closes with an error, for example because another process uses its identity, prints the error and exits with 1. */
+/**
+ * Prints the error and exits with 1 if the node closes because of a failure. One example is another process that uses
+ * the node's identity.
+ */
 export async function exitOnNodeFailure(node: { readonly closed: Promise<void>; readonly failure: Error | undefined }) {
   await node.closed;
   if (node.failure !== undefined) fail(node.failure);

@@ -24,8 +24,8 @@ export async function watchOver(io: Io) {
 }
 
 /**
- * Decides whether a node is ready to be used: it has booted and, if it has seeds, has had a neighbour. A node that loses all its neighbours later
- * stays ready, because it can still serve its clients and finds the mesh again by itself.
+ * Decides whether a node is ready to be used. The node must have booted. If it has seeds, it must also have found a
+ * neighbour. It stays ready if it later loses all neighbours, because it can still serve clients and rejoins by itself.
  */
 export class Readiness {
   #obstacle: () => string | undefined = () => "the node is booting";

@@ -14,7 +14,7 @@ const mqtt = () => import("@meshwork/mqtt");
 const clients = () => import("@meshwork/clients");
 
 export function repairsOf(node: MeshNode): Repairs {
-  // Returns whether the node serves clients. Only such a node has these counters.
+  // Returns whether the node serves HTTP or MQTT clients. These two counters exist only on nodes that do.
   const serves = () => ["httpClients", "mqttClients"].some((name) => name in node.stats().sizes);
   return {
     forEachFailed: (ref, onEvent) => forEachFailed(node, targetOf(node, ref), onEvent),

@@ -9,7 +9,10 @@ export interface GroupRef {
   readonly group: string;
 }
 
-/** Returns how many copies a change must wait for to reach a keeper: one, or none if this node is a keeper. */
+/**
+ * Returns the value of the option `copies` that ensures that a change reaches a keeper. It is 0 if this node is a
+ * keeper itself, and otherwise 1.
+ */
 export function copiesFor(node: MeshNode, mesh: string, topic: string): number {
   return keepsTopic(node.directory.entries({ mesh }).find(({ id }) => id === node.id)?.record.keeps, topic) ? 0 : 1;
 }
@@ -27,7 +30,7 @@ export const targetOf = (node: MeshNode, { mesh, topic, group }: GroupRef) => ({
  */
 export function changeGroup(node: MeshNode, ref: GroupRef, change: Parameters<typeof changeConsumer>[3]) {
   const { mesh, topic } = ref;
-  // A command can run in a node of an earlier version, which knows no rules.
+  // `rulesOf` may be missing, because this command can run inside a node of an earlier version that has no rules.
   const hasRule = rightsRuleFor(node.admission.rulesOf?.(mesh)?.rules ?? [], topic) !== undefined;
   return changeConsumer(node, hasRule ? node.directory.entries({ mesh }) : [], targetOf(node, ref), change);
 }

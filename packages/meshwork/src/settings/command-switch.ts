@@ -1,4 +1,4 @@
-/** Reads a variable of the `mesh` command that is on or off. */
+/** Reads a boolean environment variable of the `mesh` command. */
 import { MeshError, readSwitch } from "@meshwork/protocol";
 import type { Place } from "../terminal/io.js";
 import { type CommandVariable, readCommandVariable } from "../terminal/variables.js";

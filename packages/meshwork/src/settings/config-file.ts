@@ -15,7 +15,7 @@ export interface ConfigFile {
   readonly path: string;
   /** Relative paths in the file are resolved against this directory. */
   readonly directory: string;
-  /** Each variable appears once. */
+  /** The file's assignments, with at most one entry per variable. */
   readonly lines: readonly EnvLine[];
 }
 
@@ -81,8 +81,8 @@ function knownLine(given: EnvLine, file: string, warn: (text: string) => void): 
 }
 
 /**
- * Drops repeated lines, and throws if a variable has two different values. The second value could be meant either to
- * extend or to replace the first.
+ * Drops repeated lines, and throws if a variable has two different values. That case is ambiguous: the user may want
+ * the second value to extend the first, or to replace it.
  */
 function withoutRepeats(lines: readonly EnvLine[], file: string): EnvLine[] {
   return lines.filter(({ name, value, line }) => {

@@ -1,8 +1,9 @@
 /**
  * Reads and writes the lines of a file such as `mesh.env`.
  *
- * `util.parseEnv` of Node.js is not used: it skips lines that it cannot read, knows no line numbers, and cuts
- * `cmnd/#=10s` at the `#`. Here a line either has one clear meaning or causes an error.
+ * This parser rejects any line whose meaning is unclear. `util.parseEnv` of Node.js is unsuitable, because it silently
+ * skips invalid lines and reports no line numbers. It would also treat the `#` in a value such as `cmnd/#=10s` as the
+ * start of a comment.
  */
 import { ReportedError } from "../terminal/failure.js";
 

@@ -1,13 +1,13 @@
 /**
- * The variable behind each flag of `mesh node`. The command turns its flags into these variables, so that flags, the
- * environment, `mesh.env` and the remembered flags all use the same names.
+ * Maps each flag of `mesh node` to an environment variable. The command converts its flags to these variables. Flags,
+ * the environment, `mesh.env` and the remembered flags can then be merged by name.
  */
 import type { NodeVariable } from "@meshwork/node";
 import type { CommandVariable } from "../terminal/variables.js";
 
 export type Variable = NodeVariable | CommandVariable;
 
-/** Values by the name of their variable. */
+/** Maps variable names to values. */
 export type Values = Readonly<Partial<Record<string, string>>>;
 
 export const VARIABLE_OF_FLAG = {

@@ -1,7 +1,7 @@
 /**
- * Saves the settings of a node's last start in `last-start.json` in its data directory. The file has the flags, which
- * are reused if the next start has no flags. It also has the kept topics and the ports, wherever they were set, so that
- * a later start can warn if one is missing. The file never contains a secret.
+ * Saves the settings of a node's last start in `last-start.json` in its data directory. The file stores the flags,
+ * which are reused if the next start has no flags. It also stores the kept topics and the ports, even if they were not
+ * set by flags. A later start can thus warn if it omits a topic or port. The file never contains a secret.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -48,15 +48,17 @@ export function readLastStart(dataDir: string): LastStart | undefined {
 export const saysLeaf = (values: Values | undefined): boolean => readSwitch(values?.MESH_LEAF ?? "0") === true;
 
 /**
- * Whether the node last ran as a leaf. A node that a program has started has no `last-start.json`, so this then checks
- * for `homes.json`, which only a leaf writes.
+ * Whether the node last ran as a leaf. If the node was started by a program instead of `mesh node`, it has no
+ * `last-start.json`. The function then looks for `homes.json`, which only a leaf writes.
  */
 export function wasLeaf(dataDir: string): boolean {
   const last = attempt(() => readLastStart(dataDir));
   return last === undefined ? existsSync(join(dataDir, "homes.json")) : saysLeaf(last.served);
 }
 
-/** Skips the variables that only a later version knows. */
+/**
+ * Reads a map of variables from the file. Unknown variables are skipped, because a later version may have written them.
+ */
 function valuesField(json: Record<string, unknown>, name: string): Values {
   const entries = Object.entries(json[name] ?? {});
   if (entries.some(([, value]) => typeof value !== "string"))
@@ -83,7 +85,8 @@ export function startOf(settings: readonly Setting[], taken: LastStart | undefin
     ({ variable, source }) =>
       (source === "flag" || source === "remembered") && !OF_ONE_RUN.includes(variable) && !USED_ONCE.includes(variable),
   );
-  // If the console's token is withheld, withhold its URL too, because the URL is useless without the token.
+  // The console's token is a secret and is not saved. If a token was given, do not save the console's URL either,
+  // because the URL is useless without it.
   const hasToken = given.some(({ variable }) => variable === "MESH_CONSOLE_TOKEN");
   const secrets = given.filter(
     ({ variable, value }) => isSecret(variable, value) || (hasToken && variable === "MESH_CONSOLE_URL"),
@@ -95,14 +98,17 @@ export function startOf(settings: readonly Setting[], taken: LastStart | undefin
 const valuesOf = (settings: readonly Setting[]): Values =>
   Object.fromEntries(settings.map(({ variable, value }) => [variable, value]));
 
-/** Writes only if something has changed, because a restart must not need room on the disk. */
+/** Writes `last-start.json`, but only if its content has changed, so that a restart works on a full disk. */
 export function saveLastStart(dataDir: string, start: LastStart): void {
   if (JSON.stringify(attempt(() => readLastStart(dataDir))) === JSON.stringify(start)) return;
   const { flags, withheld, served } = start;
   writePrivateFile(join(dataDir, LAST_START_FILE), { version: 1, flags, withheld, served });
 }
 
-/** Returns warnings for topics that the node no longer keeps or keeps less of, and for ports that it no longer opens. */
+/**
+ * Compares this start with the last start. Returns warnings for topics that are no longer kept, for reduced retention,
+ * and for ports that are no longer opened.
+ */
 export function dropWarnings({ served: before }: LastStart, { served: now }: LastStart): string[] {
   const kept = listItems(now.MESH_KEEP).map(topicOf);
   const dropped = listItems(before.MESH_KEEP).filter((item) => !kept.some((name) => covers(name, topicOf(item))));
@@ -158,10 +164,13 @@ function retentionWarnings(before: string | undefined, now: string | undefined):
   return warnings;
 }
 
-/** Returns the topic of an item of MESH_KEEP, without a limit such as the one in `sales=30d`. */
+/** Returns the topic of an item in MESH_KEEP, for example `sales` for `sales=30d`. */
 const topicOf = (item: string): string => item.replace(/\s*=.*/s, "").toLowerCase();
 
-/** `*` covers the topics of the node's mesh, and `@acme/*` those of a linked mesh. */
+/**
+ * Whether the name or pattern `name` matches `topic`. `*` matches all topics of the node's own mesh, and `@acme/*`
+ * matches all topics of the linked mesh acme.
+ */
 const covers = (name: string, topic: string): boolean =>
   name === topic || (name === "*" ? !topic.includes("/") : name.endsWith("*") && topic.startsWith(name.slice(0, -1)));
 

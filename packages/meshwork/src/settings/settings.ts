@@ -1,7 +1,7 @@
 /**
  * Merges the settings of `mesh node`. The order of precedence is: flags, environment, settings file, remembered flags.
- * Values from different sources are never combined. An empty value also overrides the later sources, and so restores
- * the default.
+ * Each setting takes its whole value from one source, even if it is a list. An empty value also overrides the later
+ * sources, and so restores the default.
  */
 import { isAbsolute, resolve } from "node:path";
 import { NODE_VARIABLES, pathList, userPath } from "@meshwork/node";
@@ -51,7 +51,7 @@ export function mergeSettings({ flags, env, cwd, file, remembered = {} }: Source
   return merged;
 }
 
-/** Returns the environment with these settings in place of its own. */
+/** Returns a copy of `env` in which `settings` replace all of meshwork's variables. */
 export function withSettings(env: Place["env"], settings: readonly Setting[]): Place["env"] {
   const others = Object.entries(env).filter(([name]) => !VARIABLES.includes(name));
   // Drop empty values, except for MESH_OBSERVE. An empty MESH_OBSERVE makes the node observe no mesh, while an unset

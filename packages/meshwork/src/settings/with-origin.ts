@@ -5,7 +5,7 @@ import { describeFailure, ReportedError } from "../terminal/failure.js";
 import { flagsOf, type Values } from "./flag-table.js";
 import type { Setting } from "./settings.js";
 
-/** The variable behind each error whose message does not name it. */
+/** Maps an error code to the variable that causes it, for errors whose messages do not mention the variable. */
 const VARIABLE_OF_CODE: Values = {
   MESH_E_BAD_MESH: "MESH_ID",
   MESH_E_BAD_TYPE: "MESH_NODE_TYPE",

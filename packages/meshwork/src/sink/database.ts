@@ -1,4 +1,7 @@
-/** Reads the URL of a database, and the files that belong to it. No message repeats the URL, which may have a password. */
+/**
+ * Parses a database's URL, and reads its password and certificate files. Error messages never quote the URL, because it
+ * may contain a password.
+ */
 import { userInfo } from "node:os";
 import { resolve } from "node:path";
 import type { ConnectionOptions } from "node:tls";
@@ -15,7 +18,7 @@ export interface Database {
   readonly port: number;
   readonly name: string;
   readonly user: string;
-  /** Names the database in messages. */
+  /** The name under which the database appears in messages. */
   readonly label: string;
   readonly sslMode: (typeof SSL_MODES)[number];
   /** Returns the password and the TLS options, reading their files on each call. Throws MESH_E_BAD_OPTION. */
@@ -65,8 +68,8 @@ function partsOf(text: string, source: string) {
   const form = `${source} must have the form postgres://USER@HOST:PORT/DATABASE, with special characters written as in %2F`;
   const url = attempt(() => new URL(text));
   if (url === undefined || !/^postgres(ql)?:$/.test(url.protocol)) throw badSetting(form);
-  // Refuse a password with an unescaped `/`, `?` or `#`. Part of it would otherwise be parsed as a name, and be
-  // printed.
+  // Refuse a password with an unescaped `/`, `?` or `#`. Part of the password would otherwise be parsed as the host or
+  // database name, and appear in messages.
   if (url.hash !== "" || `${url.pathname}${url.search}`.includes("@")) throw badSetting(form);
   if ([...url.searchParams.keys()].some((name) => !PARAMETERS.includes(name)))
     throw badSetting(`${source} may have only the parameters ${PARAMETERS.join(", ")}`);

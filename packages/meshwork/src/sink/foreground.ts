@@ -1,6 +1,6 @@
 /**
- * Runs the sink of `mesh sink`. A user watches the command start, so a wrong setting ends the command instead of being
- * retried.
+ * Runs the sink of `mesh sink`. A wrong setting at the start ends the command without retries, because the user is
+ * there to correct it.
  */
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";

@@ -15,7 +15,8 @@ const LONG_EXPONENT = /\d[eE][+-]?\d{4}/;
 
 export function suitsJsonb(body: Uint8Array): boolean {
   if (body.length === 0 || !isUtf8(body)) return false;
-  // In valid UTF-8, only ASCII characters matter for the syntax, and Latin-1 is faster to decode.
+  // Decode as Latin-1, which is faster than UTF-8. That is safe here, because JSON's syntax depends only on ASCII
+  // characters.
   const text = Buffer.from(body.buffer, body.byteOffset, body.length).toString("latin1");
   if (!isJson(text)) return false;
   if (text.length <= 2 * MAX_DEPTH && !LONG_EXPONENT.test(text)) return true;

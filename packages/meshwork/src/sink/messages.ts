@@ -1,12 +1,12 @@
-/** Puts the reports of a sink into words, and leaves out those that would flood a log. */
+/** Formats a sink's reports as log messages, and limits how often a message is repeated. */
 import type { SinkReport } from "@meshwork/events/sink";
 import { describeFailure } from "../terminal/failure.js";
 
-/** A lasting failure, or a series of gaps, is mentioned again after this time. */
+/** If a failure persists, or the sink keeps missing events, the message is repeated at this interval. */
 const REPEAT_MS = 60_000;
 /**
- * The errors that mean that no keeper answers. The sink prints its own message for them, because the original messages
- * recommend an option of `read` that a sink does not have.
+ * These error codes mean that no keeper answers. The sink prints its own message for them, because the original
+ * messages recommend a `read` option that sinks do not have.
  */
 const NO_ANSWER = ["MESH_E_NO_CANDIDATE", "MESH_E_UNREACHABLE", "MESH_E_TIMEOUT"];
 

@@ -1,7 +1,8 @@
 /**
- * The sinks that run in one node, for its configuration and for commands.
+ * Tracks the sinks that run in one node, whether its settings or a `mesh sink` command started them.
  *
- * Owner: the node, which ends all sinks when it closes. Bound: the configured sinks, and the node's limit on commands.
+ * All sinks end when the node closes. A node has at most its configured sinks, plus one sink for each command that it
+ * may run.
  */
 import { Sink, type SinkOptions } from "@meshwork/events/sink";
 import type { MeshNode } from "@meshwork/node";

@@ -1,4 +1,4 @@
-/** A table of PostgreSQL as the target of a sink. */
+/** Implements a sink's target, which stores events in a PostgreSQL table. */
 import type { Checkpoint, ConnectToTarget, SinkBatch, SinkConnection } from "@meshwork/events/sink";
 import { insertAll, insertEach, isRowFault } from "./rows.js";
 import { codeOf, explained, openSession, type Session } from "./session.js";

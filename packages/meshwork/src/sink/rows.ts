@@ -1,4 +1,7 @@
-/** Inserts events as rows. Events travel only as parameters, and `table` is always a quoted name. */
+/**
+ * Inserts events as rows. To prevent SQL injection, event data is sent only as query parameters, and `table` is always
+ * a quoted name.
+ */
 import type { ReadEvent } from "@meshwork/events";
 import pg from "pg";
 import { binaryArray } from "./binary-array.js";
@@ -31,8 +34,8 @@ const ROW_FAULTS = ["22", "23", "54", "0A", "42601"];
 export const isRowFault = (error: unknown): boolean => ROW_FAULTS.some((fault) => codeOf(error).startsWith(fault));
 
 /**
- * The columns that PostgreSQL accepts for any event `e`. Even the times always fit, because its timestamps reach beyond
- * 2^53 ms.
+ * The columns whose values PostgreSQL never refuses. In `PLAIN_VALUES`, `e` is the event. Even an extreme event time
+ * fits, because PostgreSQL's timestamps reach beyond 2^53 ms.
  */
 const PLAIN_COLUMNS = "id, writer, n, time, expires, is_deletion, missed";
 const PLAIN_VALUES = `e.id, split_part(e.id, '/', 1), e.n, to_timestamp(e.time / 1000), to_timestamp(e.expires / 1000),
@@ -101,11 +104,15 @@ export async function insertEach(query: Query, table: string, events: readonly R
   // Check constraints at once, because a deferred constraint would fail at the commit, where the loop cannot catch its
   // error.
   await query("SET CONSTRAINTS ALL IMMEDIATE");
-  // Forbid sequential scans, because a plan that was made while the table was small would scan the table for each row.
+  // Forbid sequential scans. PostgreSQL may plan the loop's query while the table is still small, and would then scan
+  // the growing table for each row.
   await query(`SET LOCAL enable_seqscan = off; SET LOCAL jit = off; DO ${pg.escapeLiteral(loopFor(table))}`);
 }
 
-/** The bits of `as_bytes` say which values an attempt stores as bytes: 1 the body, 2 the key, and 4 the headers. */
+/**
+ * Returns the PL/pgSQL loop of `insertEach`. Its variable `as_bytes` is a bit mask of the values that an attempt stores
+ * as raw bytes: 1 for the body, 2 for the key, and 4 for the headers.
+ */
 function loopFor(table: string): string {
   const textAndBytes = (name: string, type: string, bit: number) =>
     `convert_from(CASE WHEN as_bytes & ${bit} = 0 THEN decode(e.${name}, 'base64') END, 'UTF8')::${type},

@@ -1,4 +1,7 @@
-/** Runs the sinks of a node's configuration. They retry after every error, so that no database can stop the node. */
+/**
+ * Runs the sinks that a node's settings configure. These sinks retry after every error, so a database problem never
+ * stops the node.
+ */
 import { channel } from "node:diagnostics_channel";
 import { LOG_CHANNEL, type LogEntry, type MeshNode } from "@meshwork/node";
 import type { Io } from "../terminal/io.js";

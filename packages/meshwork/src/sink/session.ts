@@ -2,7 +2,7 @@
  * Manages one connection to PostgreSQL. It keeps no session state between transactions, so a connection pooler may run
  * each transaction on a different server connection.
  *
- * Owner: the signal of `openSession`, which closes the socket.
+ * To close the connection, abort the signal that was passed to `openSession`.
  */
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -20,7 +20,7 @@ export interface Session {
 const UNKNOWN_LOGIN = "Unknown authenticationOk message type";
 const NO_TLS = "The server does not support SSL connections";
 /**
- * Matches PgBouncer's messages for a refused login. It gives all its errors the code 08P01, so only the message
+ * Matches PgBouncer's messages for a refused login. PgBouncer gives all its errors the code 08P01, so only the message
  * distinguishes a refusal from an outage.
  */
 const POOLER_REFUSAL = /authentication failed|^no such (user|database)|^database ".*" does not exist/;
@@ -114,7 +114,7 @@ function catchParserErrors(stream: Duplex): void {
   };
 }
 
-/** Returns the SQLSTATE of an error of the server, or the code of an error of Node. */
+/** Returns an error's code: the SQLSTATE for a PostgreSQL error, or a code such as ECONNREFUSED for a Node.js error. */
 export const codeOf = (error: unknown): string => String((error as { code?: unknown }).code ?? "");
 
 const REMEDIES: readonly (readonly [code: RegExp, hint: string])[] = [
@@ -128,18 +128,20 @@ const REMEDIES: readonly (readonly [code: RegExp, hint: string])[] = [
   [/CERT|UNABLE_TO_VERIFY|^ERR_O?SSL/, "check the host's name, and the files of sslrootcert, sslcert and sslkey"],
 ];
 
-/** These errors come from a running server, and can end without a change of the setup. */
+/** Hints for server errors that may go away by themselves, such as lock timeouts. */
 const TRANSIENT_REMEDIES: typeof REMEDIES = [
   [/^(40|55P03|57014)/, "if this lasts, check the server's load, and who locks the table or mesh_sinks"],
   [/^53/, "check the server's disk, its memory, and its limits on connections"],
-  // Extensions such as hstore report bad data as an internal error, but so does a server with a fault of its own.
+  // XX000 (internal error) may be a temporary fault of the server. It may also be bad data, which extensions such as
+  // hstore report with this code.
   [/^XX000/, "check the server's log, and the table's generated columns, indexes, constraints and triggers"],
 ];
 
-/** Adds the remedy to an error of the server or of the network. */
+/** Converts a server or network error to a `MeshError`, with a hint on how to fix it if one is known. */
 export function explained(error: unknown): MeshError {
   if (error instanceof MeshError) return error;
-  // A name with several addresses fails with an AggregateError, which has no message.
+  // If a host name has several addresses, a failed connection throws an AggregateError without a message. Use the first
+  // inner error instead.
   const { message } = (error instanceof AggregateError ? error.errors[0] : error) as Error;
   if (codeOf(error) === "08P01" && POOLER_REFUSAL.test(message))
     return new SetupError(message, "check the password, the user and the database, also in the pooler's settings");
@@ -149,10 +151,12 @@ export function explained(error: unknown): MeshError {
       "the server asks for a login method that the sink lacks, such as gss or sspi",
       "check the port, and allow scram-sha-256 or cert for this user in pg_hba.conf",
     );
-  // A missing partition has the same SQLSTATE as a violated CHECK.
+  // Recognise a missing partition by the server routine that reports it, because a violated CHECK has the same
+  // SQLSTATE.
   if ((error as pg.DatabaseError).routine === "ExecFindPartition")
     return new SetupError(message, "create a partition for the row, or a DEFAULT partition");
-  // A violated policy has the same SQLSTATE as a missing right.
+  // Recognise a violated row-level security policy by the server routine that reports it, because a missing privilege
+  // has the same SQLSTATE.
   if ((error as pg.DatabaseError).routine === "ExecWithCheckOptions")
     return new SetupError(message, "create a policy that lets the sink's user read and write all rows of that table");
   const [hint, transientHint] = [REMEDIES, TRANSIENT_REMEDIES].map(

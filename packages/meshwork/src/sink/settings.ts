@@ -20,11 +20,14 @@ export interface SinkSettings {
   readonly topic: string;
   readonly database: Database;
   readonly table: TableName;
-  /** Names the database and the table in messages. */
+  /** The database and the table, as they appear in messages. */
   readonly label: string;
 }
 
-/** `source` names the setting in messages. Throws MESH_E_BAD_OPTION. */
+/**
+ * Validates a sink's topic and table name, and throws MESH_E_BAD_OPTION if either is invalid. `source` is the setting's
+ * name for the error message.
+ */
 export function sinkSettings(source: string, database: Database, topic: string, table?: string): SinkSettings {
   // The message leaves the value out, because the user may have put a URL with a password in place of the topic.
   if (topic.includes("*") || parseKeptName(topic) === undefined)

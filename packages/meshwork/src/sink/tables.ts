@@ -38,7 +38,7 @@ export class Tables {
   readonly #name: string;
   readonly #topic: string;
 
-  /** Finds the schema in which the table is, or in which PostgreSQL would create it. */
+  /** Finds the table's schema. If the table does not exist yet, uses the schema in which PostgreSQL would create it. */
   static async locate(query: Query, { schema, name }: TableName, topic: string): Promise<Tables> {
     if (schema !== undefined) return new Tables(schema, name, topic);
     const { rows } = await query<{ schema: string }>(
@@ -154,8 +154,8 @@ export class Tables {
   }
 
   /**
-   * Refuses to start over in a table that has rows but no unique index on `id`. Only such an index tells the sink which
-   * events the table already has.
+   * Refuses to copy the topic again into a table that has rows but no unique index on `id`. Without that index, the
+   * sink cannot detect which events the table already has.
    */
   async #checkRefill(query: Query): Promise<void> {
     // The unique index must detect an event that is inserted twice, so it may cover only `id`, `writer`, `n` and

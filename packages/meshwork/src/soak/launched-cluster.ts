@@ -1,7 +1,8 @@
 /**
- * The cluster of a soak: `mesh up` in a separate process. The soak injects its faults through that process, like the console of `mesh up --chaos`.
+ * Starts the cluster of a soak test by running `mesh up` in a separate process. The soak asks that launcher to inject
+ * its faults, just as the console of `mesh up --chaos` does.
  *
- * Ended by `close`. The launcher also stops the cluster if the process of the soak disappears.
+ * `close` stops the cluster. The launcher also stops the cluster if the soak's process dies.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -37,7 +38,7 @@ const CONSOLE_KEEP = "0.05";
 const METRICS_TIMEOUT_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 15_000;
 
-/** Resolves when all nodes know each other. Throws MESH_E_NOT_CONVERGED. */
+/** Starts the cluster, and resolves when all nodes know each other. Throws MESH_E_NOT_CONVERGED if they fail to. */
 export async function launchCluster(options: {
   /** URL of a module in the directory of the bundled programs. */
   readonly bundleUrl: string;
@@ -72,7 +73,7 @@ export async function launchCluster(options: {
     const timer = setTimeout(() => launcher.kill("SIGKILL"), CLOSE_TIMEOUT_MS);
     await ended;
     clearTimeout(timer);
-    // A launcher that was killed could not remove its lab.
+    // If the launcher was killed, it could not remove its lab, so remove the lab here.
     if (lab) await removeLeftOvers();
     rmSync(dataDir, { recursive: true, force: true });
   };
@@ -110,8 +111,8 @@ async function attach(launcher: ChildProcess, { consolePid, url, token }: Starte
 }
 
 /**
- * The lab creates a host's tunnel device when it first delays a link to that host. This function triggers that before
- * the soak measures anything, so that the new file descriptors do not look like a leak.
+ * Briefly delays the network links to all hosts, which makes the lab create their tunnel devices. If a fault created
+ * the devices later, during the measurement, their file descriptors would look like a leak.
  */
 async function createDelayDevices(nodes: Cluster, { lab }: ChaosEnvironment): Promise<void> {
   const [first] = nodes.nodes;

@@ -178,7 +178,7 @@ export function printProgress({ io }: CommandContext, { json }: Output, text: st
   else io.err(`${text}\n`);
 }
 
-/** Prints the checks, or `text`, which contains them. Returns the exit code. */
+/** Prints the results of the checks, and returns the exit code. `text` is the output to use without `--json`. */
 export function printChecks(
   { io }: CommandContext,
   report: Pick<SoakReport, "checks" | "counts">,

@@ -1,8 +1,8 @@
 /**
- * A made-up member. It signs records with its own key. Its endpoint on the in-memory network answers pings and statistics subscriptions
- * like a real node. Only its CPU and memory use are invented.
+ * A simulated member of a synthetic mesh. It signs records with its own key. Like a real node, it answers pings and
+ * statistics subscriptions, but over the in-memory network. Only its CPU and memory figures are invented.
  *
- * Owner: SyntheticMesh. The endpoint ends when the member stops or the mesh is closed.
+ * `SyntheticMesh` owns the member. The member's endpoint closes when the member stops or the mesh is closed.
  */
 import { randomBytes } from "node:crypto";
 import { type NodeStats, VERSION } from "@meshwork/node";
@@ -86,7 +86,7 @@ export class SyntheticMember {
     this.#stats = stats;
   }
 
-  /** `silently` ends the member without closing its connections, like SIGKILL. */
+  /** Stops the member. With `silently`, the member disappears without closing its connections, as after SIGKILL. */
   async end(how: "silently" | "closing"): Promise<void> {
     const transport = this.#transport;
     this.#stats?.stop();
@@ -129,7 +129,7 @@ export class SyntheticMember {
     );
   }
 
-  /** Returns an obituary of this member that the issuer and the witness have signed. */
+  /** Returns an obituary that declares this member dead, signed by the members `issuer` and `witness`. */
   obituary(issuer: SyntheticMember, witness: SyntheticMember): Uint8Array {
     const accusation: Accusation = {
       mesh: this.#options.mesh.mesh,

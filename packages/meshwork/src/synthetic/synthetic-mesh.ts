@@ -1,18 +1,21 @@
 /**
- * One synthetic mesh: its made-up members, their changes, and the signed messages that tell of these.
+ * Simulates one mesh of made-up members, and publishes their changes as signed records and obituaries.
  *
- * The members form a simulated overlay: HyParView on a simulated network, with the real failure detector. A share of them changes every second. A seed
- * determines all changes. `advance` moves the virtual time forward.
+ * The members run HyParView and the real failure detector on a simulated network. Every second, a fraction of the
+ * members changes. A random seed determines all changes, and `advance` moves the virtual time forward.
  *
- * 1. Most changes affect the load of a member. Some members crash, leave or restart. A departed member returns with a new generation.
- * 2. A crash is published only when a neighbour finds the member silent. This neighbour accuses it, with another neighbour as witness.
+ * 1. Most changes affect the load of a member. Some members crash, leave or restart. A departed member returns with a
+ * new generation.
+ * 2. A crash is published only when a neighbour notices that the member is silent. That neighbour and a second member
+ * then sign an obituary.
  * 3. At most a tenth of the members are away at the same time.
  *
- * The console hears of the made-up members through a few real nodes, the carriers. They run on an in-memory network. They gossip with each other and
- * with the console, verify what they pass on, and answer syncs and probes. The records and obituaries of the made-up members reach them as gossip from
- * `#publisher`. This peer is neither a member of the mesh nor a neighbour of any node.
+ * The console learns of the made-up members through a few real nodes, called carriers, which run on an in-memory
+ * network. The carriers gossip with each other and with the console, verify what they forward, and answer syncs and
+ * probes. The endpoint `#publisher` sends the records and obituaries of the made-up members to the carriers.
+ * `#publisher` is neither a member of the mesh nor a neighbour of any node.
  *
- * Owner: Synthetic. Ended by `close`. The number of members limits all collections.
+ * `Synthetic` owns this object, and ends it with `close`. The number of members limits the size of all its collections.
  */
 import { randomBytes } from "node:crypto";
 import { rmSync } from "node:fs";
@@ -25,8 +28,8 @@ import { createMemoryTransport, type MemoryNetwork, type Transport } from "@mesh
 import { SyntheticMember } from "./member.js";
 
 /**
- * The number of carriers, which are the real nodes that gossip on behalf of the made-up members. It is one more than an
- * active view holds, so that the carriers and the console fill each other's views.
+ * The number of carriers, which are the real nodes that gossip on behalf of the made-up members. A node has up to five
+ * neighbours, so with six carriers, every carrier and the console can have a full set.
  */
 const CARRIERS = 6;
 const MIN_REFRESH_MS = 30_000;
@@ -35,7 +38,7 @@ const REFRESH_MS_PER_MEMBER = 4_000;
 const INTRODUCED_AT_ONCE = 50;
 
 const BOOT_SPACING_MS = 2;
-/** Virtual time until the overlay is stable. */
+/** How much virtual time the members get at the start to form a stable gossip overlay. */
 const SETTLE_MS = 20_000;
 /** The fractions of all changes that are crashes, leaves and restarts. The remaining changes affect the load. */
 const CRASHES = 0.08;
@@ -126,7 +129,10 @@ export class SyntheticMesh {
     return this.#carriers.map(({ seed }) => seed);
   }
 
-  /** Publishes the first records of more members. Returns true when all members have published theirs. */
+  /**
+   * Publishes the first record of up to `INTRODUCED_AT_ONCE` further members. Returns true once every member has
+   * published a record.
+   */
   introduce(): boolean {
     const next = this.#members.slice(this.#introduced, this.#introduced + INTRODUCED_AT_ONCE);
     this.#introduced += next.length;

@@ -1,11 +1,13 @@
 /**
- * `mesh up --synthetic N`: meshes of made-up members, for load tests of the console. They run on an in-memory network in the console's
- * process. The console receives the same messages as from real nodes: hellos, gossip, signed records, obituaries, syncs and statistics.
+ * `mesh up --synthetic N` creates meshes of made-up members, for load tests of the console. The members run on an
+ * in-memory network in the console's process. The console receives the same messages as from real nodes: handshakes,
+ * gossip, signed records, obituaries, syncs and statistics.
  *
- * The simulator decides from a seed how the members are linked and when they change. Their CPU and memory use are invented. Such a run
- * measures the console and its page, but neither the transport on a real network nor node processes nor traces.
+ * A random seed determines which members are neighbours and when they change. Their CPU and memory figures are
+ * invented. A synthetic run measures only the console and its page. It says nothing about real networks, node processes
+ * or traces.
  *
- * Owner: the console's process. Ended by `close`.
+ * The console's process owns the synthetic meshes, and ends them with `close`.
  */
 import { join } from "node:path";
 import type { SyntheticView } from "@meshwork/console";
@@ -20,8 +22,8 @@ import { SyntheticMesh } from "./synthetic-mesh.js";
 const TICK_MS = 50;
 const LATENCY_MS = 1;
 /**
- * The most simulated time that one tick advances. If the process stalls for longer, the members skip the rest of that
- * time.
+ * The most simulated time that one tick may advance. If the process stalls for longer, the simulation does not catch
+ * up.
  */
 const MAX_STEP_MS = 1_000;
 const POPULATE_TIMEOUT_MS = 60_000;
@@ -44,7 +46,10 @@ export interface SyntheticOptions {
 
 export class Synthetic {
   readonly #options: SyntheticOptions;
-  /** Uses timers for deliveries. With microtasks, a thousand hellos would block the event loop until all of them are delivered. */
+  /**
+   * The latency makes this network deliver messages by timers instead of microtasks. With microtasks, a thousand
+   * handshakes would block the event loop until all of them were delivered.
+   */
   readonly #network = new MemoryNetwork({ latencyMs: () => LATENCY_MS });
   readonly #meshes: SyntheticMesh[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -57,7 +62,10 @@ export class Synthetic {
     this.#options = options;
   }
 
-  /** Creates the console's endpoint on this network, instead of the one that its boot would bind. */
+  /**
+   * Creates the console's endpoint on the in-memory network. The console's node uses it instead of binding a real
+   * socket.
+   */
   readonly bindEndpoint = (id: string): LinkEndpoint => this.#network.bind({ id, alpns: [] });
 
   readonly view = (): SyntheticView => {

@@ -1,4 +1,4 @@
-/** The one place through which commands and the processes of nodes print. It applies `plain-text.ts` to everything. */
+/** All output of commands and node processes passes through this module, which sanitises it with `plain-text.ts`. */
 import pc from "picocolors";
 import { ownCodes, ownLines, plainStack, plainText, printable } from "./plain-text.js";
 
@@ -25,7 +25,7 @@ export function cleanIo<Io extends Output>(io: Io, isJson: boolean): Io {
   };
 }
 
-/** Returns colours that `cleanIo` lets through. */
+/** Returns colour functions whose escape codes are marked as trusted, so that `cleanIo` does not remove them. */
 export function ownColours(isEnabled: boolean): Colours {
   const entries = Object.entries(pc.createColors(isEnabled)).map(([name, paint]) => {
     if (typeof paint !== "function") return [name, paint];
@@ -35,7 +35,10 @@ export function ownColours(isEnabled: boolean): Colours {
   return Object.fromEntries(entries);
 }
 
-/** Keeps the lines and colours of a command that has run in a node, where `cleanIo` has already cleaned its output. */
+/**
+ * Marks the line breaks and colours in a node's command output as trusted. That is safe, because `cleanIo` has already
+ * sanitised the output inside the node.
+ */
 export const relayed = (text: string): string => ownCodes(ownLines(text));
 
 /** Prints to standard error in a process that has no `Io`. */

@@ -30,23 +30,26 @@ export interface Beside {
   ): Promise<{ readonly address: ConsoleAddress; readonly release: () => void }>;
 }
 
-/** Resolves with the exit code and never rejects. */
+/** Runs a command line inside a node. Resolves with the exit code and never rejects. */
 export type RunCommand = (args: readonly string[], io: Io, beside: Beside) => Promise<number>;
 
 export interface CommandContext {
   readonly io: Io;
   /** The node in which the command runs. Undefined if the command runs in its own process. */
   readonly node: MeshNode | undefined;
-  /** The console that answers, if the options do not name one. */
+  /** The console that the command calls unless its options specify another one. */
   console: ConsoleAddress | undefined;
   readonly colours: ReturnType<typeof pc.createColors>;
   /** URL of a module in the directory of the bundled programs. */
   readonly bundleUrl: string;
-  /** The exit code of a command that did not throw. */
+  /** Sets the exit code. It applies only if the command ends without throwing. */
   setExitCode(code: number): void;
 }
 
-/** What answers a command: a console, or a node of this user. Absent for commands that need neither. */
+/**
+ * Says whether a command gets its data from a console or from one of the user's nodes. Some commands need neither, and
+ * have no `Answerer`.
+ */
 export type Answerer = "console" | "node";
 const answerers = new WeakMap<Command, Answerer>();
 

@@ -1,8 +1,10 @@
-/** A command fails with a stable error code, a message, a hint and an exit code. */
+/**
+ * Describes and prints a command's failure. Each failure has a stable error code, a message, a hint and an exit code.
+ */
 import { MeshError } from "@meshwork/protocol";
 import { ownLines, plainStack, plainText, unmarked } from "./plain-text.js";
 
-/** `mesh --help` lists these codes for scripts. */
+/** The exit codes of all commands. `mesh --help` lists them, so scripts may rely on them. */
 export const EXIT = { ok: 0, failed: 1, usage: 2, unreachable: 3, timeout: 4 } as const;
 
 /** An error that the console's API or another process reported, with its original code and hint. */
@@ -83,7 +85,10 @@ export function undecided(message: string, hint: string): ReportedError {
   return new ReportedError("MESH_E_USAGE", message, hint);
 }
 
-/** Checks the arguments before they are parsed, so that parsing errors are printed as JSON too. */
+/**
+ * Returns whether the raw arguments contain `--json`. It is called before parsing, so that parsing errors are printed
+ * as JSON too.
+ */
 export function asksForJson(args: readonly string[]): boolean {
   const end = args.indexOf("--");
   return args.slice(0, end < 0 ? undefined : end).includes("--json");

@@ -1,9 +1,9 @@
-/** Reads a pipe, a terminal or a file part by part, for commands whose input may never end. */
+/** Reads a pipe, a terminal or a file in chunks, for commands whose input may never end. */
 import type { Readable } from "node:stream";
 
 /**
- * Yields the bytes of a stream as they arrive. When `stop` aborts, it closes the stream, yields the bytes that the
- * stream has already read, and ends. The stream's own iterator would drop these bytes.
+ * Yields the bytes of a stream as they arrive. When `stop` aborts, the generator closes the stream and yields the bytes
+ * that are still in the stream's buffer. The stream's own iterator would drop these bytes.
  */
 export async function* partsOf(input: Readable, stop: AbortSignal): AsyncGenerator<Uint8Array, undefined> {
   let rest: Uint8Array | null = null;

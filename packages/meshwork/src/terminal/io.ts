@@ -1,4 +1,7 @@
-/** A command's access to its environment. Tests pass their own `Io` and so run commands without a process. */
+/**
+ * `Io` gives a command its input, output and environment variables. Tests pass their own `Io`, which lets them run
+ * commands without spawning a process.
+ */
 import { fchmodSync, fstatSync, readFileSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
@@ -22,20 +25,21 @@ export interface Io extends Place {
   /** Like `out`, for progress, errors and hints. */
   err(text: string): void;
   /**
-   * Resolves when the reader of standard output has caught up. Commands need it if they print more than fits into
-   * memory.
+   * Resolves when the reader of standard output has caught up. A command with large output must await this, or the
+   * unread output would pile up in memory.
    */
   flushed(): Promise<void>;
   /**
-   * If standard output is a file, makes it unreadable for other users. Call it before printing a secret. Undefined if
-   * the output goes to another process.
+   * If standard output is a file, makes it unreadable for other users. Call it before printing a secret. This method is
+   * missing if the command runs inside a node, which relays the output to another process.
    */
   keepPrivate?(): void;
   /** Reads standard input to its end. */
   readInput(): Promise<Uint8Array>;
   /**
-   * Yields standard input as it arrives. `stop` must abort when the command is interrupted or ends. The loop then gets
-   * the bytes that were already read, and ends. Undefined if the node or the terminal is of an earlier version.
+   * Yields standard input as it arrives. `stop` must abort when the command is interrupted or ends. The iterator then
+   * yields any buffered bytes, and ends. This method is missing if the node or the terminal's process has an earlier
+   * version.
    */
   readInputParts?(stop: AbortSignal): AsyncIterable<Uint8Array>;
   /**
@@ -53,8 +57,8 @@ export interface Io extends Place {
   /** Asks a yes/no question. Undefined if nobody can answer, because standard input or standard error is not a terminal. */
   readonly confirm?: (question: string) => Promise<boolean>;
   /**
-   * Returns a signal that aborts on Ctrl+C or SIGTERM, or when the terminal is closed or standard output fails. After this call these signals
-   * no longer end the process: the caller must stop its work and return.
+   * Returns an `AbortSignal` that aborts on Ctrl+C or SIGTERM, or when the terminal is closed or standard output fails.
+   * After this call, Ctrl+C and SIGTERM no longer end the process, so the caller must stop its work and return.
    */
   untilInterrupted(): AbortSignal;
 }
@@ -73,7 +77,7 @@ export function processIo(args: readonly string[] = []): Io {
   const out = writerOf(process.stdout, (error) => {
     if (broken.signal.aborted) return;
     broken.abort();
-    // A reader may end early (`mesh members | head -1`), and a terminal may be closed. Neither is a failure.
+    // Do not report a closed pipe (as in `mesh members | head -1`) or a closed terminal as a failure.
     if (error.code === "EPIPE" || error.code === "EIO") return;
     const isJson = asksForJson(args);
     printFailure(cleanIo(io, isJson), new MeshError("MESH_E_OUTPUT", error.message, { cause: error }), isJson);
@@ -93,7 +97,8 @@ export function processIo(args: readonly string[] = []): Io {
         const output = fstatSync(1);
         if (output.isFile() && (output.mode & 0o077) !== 0) fchmodSync(1, output.mode & 0o700);
       } catch {
-        // The file belongs to another user, or the output is closed.
+        // Carry on if the file's mode cannot be changed, which happens if another user owns the file or the output is
+        // closed.
       }
     },
     readInput: async () => readFileSync(0),
@@ -165,7 +170,7 @@ function writerOf(
   stream: NodeJS.WriteStream & { readonly fd: number },
   onError: (error: NodeJS.ErrnoException) => void,
 ): (text: string) => void {
-  // Without a listener, a closed pipe would end the process, but `mesh up` still has to stop its nodes.
+  // Without an error listener, a closed pipe would crash the process before `mesh up` could stop its nodes.
   stream.on("error", onError);
   if (!isFile(stream.fd)) return (text) => void stream.write(text);
   return (text) => {

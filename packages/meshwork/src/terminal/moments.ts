@@ -13,7 +13,7 @@ export class Moments {
   readonly #format: Intl.DateTimeFormat;
   readonly #nowMs: number;
 
-  /** Without a valid `TZ`, the zone is that of the machine. */
+  /** Uses the time zone in `env.TZ`. If that variable is missing or invalid, the machine's time zone applies. */
   constructor(env: Place["env"], nowMs: number) {
     this.#nowMs = nowMs;
     try {
@@ -67,14 +67,17 @@ export class Moments {
     return `${this.#format.format(atMs)} (${this.#format.resolvedOptions().timeZone})`;
   }
 
-  /** Returns what the zone's clocks show, as if it were a time in UTC. */
+  /**
+   * Returns the local wall-clock time at `atMs`, encoded as a UTC timestamp. For example, 14:00 in Berlin is returned
+   * as 14:00 UTC.
+   */
   #localOf(atMs: number): number {
     return Date.parse(`${this.#format.format(atMs).replace(" ", "T")}Z`);
   }
 
   /**
-   * Converts a local time to an instant. When the clocks go back, a local time occurs twice. The later instant is
-   * chosen, so that a range up to that time includes both.
+   * Converts a local time to an instant. When daylight saving time ends, a local time can occur twice. The later
+   * instant is chosen, so that a range up to that time includes both occurrences.
    */
   #instantOf(localMs: number): number {
     const candidates = [localMs - DAY_MS, localMs + DAY_MS].map((near) => localMs - (this.#localOf(near) - near));
@@ -96,7 +99,10 @@ function midnightOf(date: string): number | undefined {
   return !Number.isNaN(ms) && new Date(ms).toISOString().startsWith(date) ? ms : undefined;
 }
 
-/** Returns `40 s`, `14 h` or `3 d`, rounded down to the largest unit that fits twice. */
+/**
+ * Formats a duration roughly, such as `40 s`, `14 h` or `3 d`. It picks the largest unit that gives a value of at least
+ * 2, and rounds down.
+ */
 export function roughly(ms: number): string {
   const units = [
     [DAY_MS, "d"],

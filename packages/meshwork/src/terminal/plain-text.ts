@@ -9,8 +9,8 @@
 import { randomInt } from "node:crypto";
 
 /**
- * Matches the characters that could control the terminal, or change the layout or direction of the text. The characters
- * that join emojis and letters are allowed.
+ * Matches the characters that could control the terminal, or change the layout or direction of the text. Zero-width
+ * joiners do not match, because emojis and some scripts need them.
  */
 const CONTROL = /\r\n|[\p{Cc}\u061C\u200E\u200F\u2028-\u202E\u2066-\u2069]/gu;
 /** `JSON.stringify` leaves these control characters as they are. */
@@ -21,14 +21,16 @@ const CSI = "\u001b[";
 const SECRET = Array.from({ length: 4 }, () => randomInt(10_000)).join(";");
 const MARK = `${CSI}${SECRET};`;
 const MARK_PATTERN = `\u001b\\[${SECRET};`;
-/** Matches a marked colour, a marked line break or tab, or the mark that erases the line. */
+/** Matches the sequences that are marked as trusted: a colour code, a line break, a tab, or the erase-line code. */
 const MARKED = new RegExp(`(${MARK_PATTERN}(?:\\d+m|m[\\n\\t]?|K))`);
 const LAYOUT = new RegExp(`(?:${MARK_PATTERN}m)?([\\n\\t])`, "g");
-/** The product uses bold, dim and the eight colours of text. None of these codes can hide text. */
+/**
+ * Matches the style codes that meshwork uses: bold, dim and the eight text colours. None of these codes can hide text.
+ */
 const COLOUR = new RegExp(`${CSI.replace("[", "\\[")}([012]|22|3[0-79])m`, "g");
 const ERASE = `\r${CSI}2K`;
 
-/** Erases the line of the cursor. */
+/** The code that erases the terminal's current line. */
 export const ERASE_LINE = `${MARK}K`;
 
 /**
@@ -40,7 +42,9 @@ export const ownLines = (text: string): string => text.replace(LAYOUT, `${MARK}m
 /** Marks the colour codes and the erase-line code in a string as trusted, so that they are printed unchanged. */
 export const ownCodes = (text: string): string => text.replace(COLOUR, `${MARK}$1m`).replaceAll(ERASE, ERASE_LINE);
 
-/** Applies one function to the marked parts of a string, and another function to the parts between them. */
+/**
+ * Applies `ofMarked` to the sequences in `text` that are marked as trusted, and `ofOthers` to the text between them.
+ */
 function mapParts(text: string, ofMarked: (part: string) => string, ofOthers: (part: string) => string): string {
   if (!text.includes(MARK)) return ofOthers(text);
   return text
@@ -65,8 +69,8 @@ function codeOf(marked: string): string {
 export const plainText = (text: string): string => mapParts(text, same, replaced);
 
 /**
- * Like `plainText`, for any column but the last. It also replaces runs of spaces, which would look like the end of the
- * column.
+ * Like `plainText`, for a table cell in any column except the last. It also replaces runs of spaces, which would look
+ * like the end of the column.
  */
 export const plainColumn = (text: string): string =>
   plainText(text).replace(/\p{Zs}{2,}/gu, (gap, at: number, all: string) =>
@@ -85,12 +89,14 @@ export const plainJson = (json: string): string =>
   json.replace(CONTROL_IN_JSON, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 /**
- * Restores the control characters that `ownLines` and `ownCodes` have marked, without sanitising the rest. Use it for
+ * Removes the trust markers that `ownLines` and `ownCodes` have added, and leaves all other text unchanged. Use it for
  * files and JSON values.
  */
 export const unmarked = (text: string): string => mapParts(text, codeOf, same);
 
-/** Returns what the terminal gets for one call of `out` or `err`. The text may begin and end with a line break. */
+/**
+ * Sanitises the text of one call of `out` or `err` for the terminal. One leading and one trailing line break are kept.
+ */
 export function printable(text: string, isJson = false): string {
   const before = text.startsWith("\n") ? "\n" : "";
   const after = text.length > before.length && text.endsWith("\n") ? "\n" : "";

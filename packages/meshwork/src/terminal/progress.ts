@@ -1,6 +1,6 @@
 /**
- * Shows progress on a line of standard error that it overwrites. If standard error is not a terminal, it prints only permanent lines.
- * Owner: one command, which clears it at the end.
+ * Shows progress on standard error, in a single line that each update overwrites. If standard error is not a terminal,
+ * only the permanent lines from `line` are printed. The command must call `clear` when it ends.
  */
 import type { Io } from "./io.js";
 import { ERASE_LINE } from "./plain-text.js";

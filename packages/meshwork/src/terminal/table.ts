@@ -13,7 +13,10 @@ export interface Column<Row> {
   readonly align?: "left" | "right";
 }
 
-/** Returns a line of titles and a line for each row, cut to `width` characters if given. Cells may contain the product's colours. */
+/**
+ * Formats a table with a title line and one line per row. If `width` is given, lines are cut to that many characters.
+ * Cells may contain colours from `ownColours`.
+ */
 export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[], width?: number): string {
   const cells = [
     columns.map(({ title }) => title),

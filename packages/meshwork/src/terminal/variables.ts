@@ -167,7 +167,10 @@ export function readCommandVariable(
   return value === undefined || value === "" || isServiceLink(name, value) ? undefined : value;
 }
 
-/** Undefined if the variable is unset. Throws MESH_E_USAGE. */
+/**
+ * Parses a variable as a number, time or size. Returns undefined if the variable is unset, and throws MESH_E_USAGE if
+ * its value is invalid.
+ */
 export function readCommandQuantity(
   env: Readonly<Record<string, string | undefined>>,
   name: CommandVariable,

@@ -17,7 +17,10 @@ export interface CommandRun {
   readonly err: string;
 }
 
-/** With `node`, the command runs in that node, which has no console. */
+/**
+ * Runs a `mesh` command in this process, and returns its output and exit code. If `node` is given, the command runs
+ * inside that node, but cannot use a console.
+ */
 export async function mesh(args: readonly string[], overrides: Partial<Io> = {}, node?: MeshNode): Promise<CommandRun> {
   let out = "";
   let err = "";
@@ -53,10 +56,16 @@ export interface FakeConsole {
   close(): Promise<void>;
 }
 
-/** Writes the response itself. If it writes nothing, the request stays unanswered. */
+/**
+ * A handler of the fake console that writes the HTTP response itself. If it writes nothing, the request stays
+ * unanswered.
+ */
 export type Answerer = (response: ServerResponse, path: string) => void;
 
-/** `answers` maps `METHOD path`, without the query, to a body, to `[status, body]` or to an `Answerer`. */
+/**
+ * Starts a fake console. The keys of `answers` have the form `METHOD path`, without the query. Each value is a body, a
+ * pair `[status, body]`, or an `Answerer`.
+ */
 export async function fakeConsole(answers: Readonly<Record<string, unknown>>): Promise<FakeConsole> {
   const token = "t".repeat(32);
   const requests: { method: string; path: string; body: unknown }[] = [];

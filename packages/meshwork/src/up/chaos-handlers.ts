@@ -1,10 +1,11 @@
 /**
- * The launcher's part of chaos. On request of the console's chaos controller, it injects faults into the nodes, their hosts and services,
- * and undoes them. If the console's process ends, the launcher undoes the remaining faults. Only nodes can be targets, because the
- * supervisor lists neither the console nor the launcher.
+ * Injects and reverts faults in the launcher of `mesh up --chaos`, at the request of the console's chaos controller.
+ * Faults can affect nodes, their hosts and their services. If the console's process ends, the launcher reverts the
+ * remaining faults. The console and the launcher cannot be targets, because they are not in the supervisor's list of
+ * nodes.
  *
- * Owner: `mesh up --chaos`. `pendingUndos` has one entry for each node that is killed, frozen or added by chaos. The entry is removed when
- * the console undoes the fault or when the console's process ends.
+ * `pendingUndos` has one entry for each node that a fault has killed, frozen or added. The entry is removed when the
+ * console reverts the fault or when the console's process ends.
  */
 import { type ChaosResources, callFaultInjector } from "@meshwork/chaos";
 import { MeshError } from "@meshwork/protocol";
@@ -37,7 +38,9 @@ export function createLauncherChaos(
     log(`chaos: the console ended, so its faults are undone: ${name} ${what}`);
   };
 
-  /** Stops a node that chaos has added. Its events stay on disk, and the next node of its type takes them over. */
+  /**
+   * Stops a node that a chaos run has added. Its events stay on disk, and the next node of the same type inherits them.
+   */
   const dismiss = async (slot: string): Promise<void> => {
     await supervisor.stop(slot, "chaos");
     supervisor.release(slot);
@@ -115,7 +118,7 @@ export function createLauncherChaos(
     inject: async (call, args) => {
       const { injector } = stand;
       if (injector === undefined) throw badOption("this cluster has no lab");
-      // The memory limit ends the node, so undoing it means to restart the node.
+      // A memory limit makes the kernel kill the node, so reverting that fault includes restarting the node.
       const slot = call === "limitMemory" && Array.isArray(args) ? stand.slotOn(args[0]) : undefined;
       if (slot !== undefined) pendingUndos.set(slot, "restart");
       const done = lastInjection.catch(() => {}).then(() => callFaultInjector(injector, call, args));
@@ -129,7 +132,8 @@ export function createLauncherChaos(
     spawn: async (mesh, type) => {
       const before = endedConsoles;
       const { slot } = await supervisor.spawn({ mesh, type, ...budgetOf(type) });
-      // If the console ended in the meantime, nobody else would stop the new node.
+      // If the console has ended while the node was starting, stop the node now. The cleanup after the console's exit
+      // has already run, and has missed this node.
       if (endedConsoles === before) pendingUndos.set(slot, "dismiss");
       else await dismiss(slot);
       return slot;
@@ -185,7 +189,7 @@ export function chaosHandlers(launcher: LauncherChaos) {
       const { call, args } = (params ?? {}) as Partial<ChaosOperations["chaos"]["params"]>;
       if (call === undefined || !Object.hasOwn(launcher, call) || !Array.isArray(args))
         throw badOption(`${JSON.stringify(call)} is not a chaos operation`);
-      // Return null instead of undefined, because the process channel needs a value.
+      // Return null instead of undefined, because an IPC reply must contain a value.
       return (
         (await (launcher[call as keyof LauncherChaos] as (...args: unknown[]) => Promise<unknown>)(...args)) ?? null
       );

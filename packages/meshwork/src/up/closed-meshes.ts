@@ -1,12 +1,10 @@
 /**
- * Sets up the closed meshes of `mesh up --closed`. Each mesh has an authority, whose file stays in the data directory.
- * The console's node opens these files, becomes an issuer, and issues the tickets for all other nodes. The meshes are
- * linked, so that gateways can call the brokers of the other meshes.
+ * Sets up the closed meshes for the launcher of `mesh up --closed`. Each mesh has an authority, whose file stays in the
+ * data directory. The console's node opens these files, becomes an issuer, and issues the tickets for all other nodes.
+ * The meshes are linked, so that gateways can call the brokers of the other meshes.
  *
- * The console's key is stored too, so the next `mesh up` has the same issuer. Nodes that outlive the cluster, such as
- * those of `mesh node`, therefore keep valid passes, and old issuers do not pile up in the charter.
- *
- * Owner: the launcher.
+ * The console's key is stored too, so the next `mesh up` has the same issuer. Old issuers therefore do not pile up in
+ * the charter. Passes also stay valid for nodes that outlive the cluster, such as those of `mesh node`.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -56,8 +54,8 @@ function closedMesh(path: string, mesh: string): Authority {
 }
 
 /**
- * Links each mesh with every other mesh, and keeps the links that the user has added. The supervisor tells the gateways
- * where the other meshes are.
+ * Links each mesh with every other mesh, and keeps the links that the user has added. The new links need no seeds,
+ * because the supervisor gives the gateways the addresses of the other meshes.
  */
 function linkAll(authorities: readonly Authority[]): void {
   for (const own of authorities) {

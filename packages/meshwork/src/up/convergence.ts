@@ -1,6 +1,6 @@
 /**
- * Waits until the cluster has converged: every node answers, and its own directory lists exactly the members that it should. The console
- * asks the nodes over the mesh, and this file polls the console.
+ * Waits until the cluster has converged, which means that every node answers and no directory has a missing or stale
+ * entry. This module polls the console, which asks the nodes over the mesh.
  */
 import type { Convergence } from "@meshwork/console/api-types";
 
@@ -27,7 +27,7 @@ export async function awaitConvergence(options: {
       missing = missingNodeNames(answer, expected);
       if (!isStopping()) onWaiting?.(answer.live, missing.length);
     } catch (error) {
-      // The console may be restarting, so only the deadline ends the wait.
+      // Keep polling after an error, because the console may just be restarting.
       missing = [`the console: ${error instanceof Error ? error.message : String(error)}`];
     }
     if (now() >= deadline) return { kind: "timeout", missing } as const;
@@ -36,7 +36,10 @@ export async function awaitConvergence(options: {
   return { kind: "stopped" } as const;
 }
 
-/** Names the nodes that do not answer, that another node does not list, or that list a node that they should not. */
+/**
+ * Returns the names of the nodes that prevent convergence. Each of them does not answer, is missing from some
+ * directory, or has a stale entry in its own directory.
+ */
 export function missingNodeNames({ unanswered, missing, unexpected, live }: Convergence, expected: number): string[] {
   const names = new Set([
     ...unanswered.map(({ name }) => name),

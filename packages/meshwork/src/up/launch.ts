@@ -1,9 +1,11 @@
 /**
- * `mesh up`: starts the console and the nodes and waits until they have converged. Then it runs until it receives a stop signal or one of
- * its ancestor processes ends. Resolves with the exit code when all its processes have ended.
+ * `mesh up` starts the console and the nodes, and waits until they have converged. It then runs until it receives a
+ * stop signal or one of its ancestor processes ends. `launch` resolves with the exit code when all child processes have
+ * ended.
  *
- * Before it starts a process, it checks that the port is free and that no other cluster uses the data directory. Later it always ends
- * through `supervisor.close()`. After a SIGKILL, the watchdog ends the processes.
+ * Before starting any process, the launcher checks that the port is free and that no other cluster uses the data
+ * directory. From then on, every exit path calls `supervisor.close()`. If the launcher gets a SIGKILL, a watchdog
+ * process ends the children.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { ChaosResources, chaosDirectory, makeChaosDirectory, serveProcessAgent } from "@meshwork/chaos";
@@ -84,7 +86,8 @@ export async function launch(input: LaunchInput): Promise<number> {
       chaosHandlers,
       isStopping: () => stoppingSinceMs !== undefined,
     });
-    // If the cluster is stopped while it starts, the start fails because of the stop, which is not an error.
+    // Avoid an unhandled rejection. If the user stops the cluster during startup, `starting` rejects after the race
+    // below has ended.
     starting.catch(() => {});
     const asked = stopRequest.asked.then((reason) => ({ reason, exitCode: EXIT.ok as number }));
     const ended = starting.then((exitCode) => {
@@ -136,8 +139,8 @@ function supervise(
     telemetry,
     env: { ...env, MESH_DEMO_SHOP: hasShop ? "1" : undefined },
     log: (line) => reporter.log(line),
-    // Nodes use different directories with and without `--closed`. Events of a closed mesh must not end up in an open
-    // mesh, and a node with a stored pass could not join an open mesh.
+    // Nodes use different data directories with and without `--closed`. This keeps the events of a closed mesh out of
+    // an open mesh. A pass left in the directory would also prevent the node from joining an open mesh.
     directoryName: ({ mesh, type }) => `${mesh}.${type}${options.closed ? ".closed" : ""}`,
     // Keep the directories of nodes that store events. Keep the console's directory as well, because it holds the
     // mesh's history of the last day.
@@ -148,7 +151,10 @@ function supervise(
   });
 }
 
-/** Resolves with an exit code if the cluster should end now, or with undefined if it runs until it is stopped. */
+/**
+ * Starts the console and the nodes. Resolves with an exit code if `mesh up` should end now, or with undefined if the
+ * cluster should keep running.
+ */
 async function start(launch: Launch): Promise<number | undefined> {
   const { supervisor, options, reporter, access, startedAtMs, isStopping } = launch;
   if (options.synthetic !== undefined) return showSynthetic(await startConsole(launch), options.synthetic, launch);
@@ -179,8 +185,9 @@ async function start(launch: Launch): Promise<number | undefined> {
 }
 
 /**
- * `mesh up --synthetic`: reports when the console lists all its made-up members. It never reports convergence, because no nodes run. Resolves with
- * undefined if the console runs until it is stopped, or with an exit code after a timeout.
+ * For `mesh up --synthetic`, waits until the console lists all made-up members, and tells the user. Convergence is not
+ * checked, because no node processes run. Resolves with undefined if the console should keep running, or with an exit
+ * code after a timeout.
  */
 async function showSynthetic(
   client: ConsoleClient,
@@ -188,7 +195,7 @@ async function showSynthetic(
   { reporter, access, startedAtMs, isStopping }: Launch,
 ): Promise<number | undefined> {
   while (!isStopping()) {
-    // The console may be restarting, so only the deadline ends the wait.
+    // Keep polling after an error, because the console may just be restarting.
     const { live, synthetic } = await client.call("GET /api/cluster").catch(() => ({ live: 1, synthetic: null }));
     const elapsedMs = performance.now() - startedAtMs;
     if (synthetic?.populated) {
@@ -216,9 +223,9 @@ function jobsOf({ meshes, types }: UpOptions) {
 }
 
 /**
- * Returns the commands that `mesh up` suggests to the user, limited to those that work in this cluster. The console
- * belongs to the first mesh, so the example node is taken from the last mesh if possible, to show a call between
- * meshes.
+ * Returns the commands that `mesh up` suggests to the user, limited to those that work in this cluster. The example
+ * node is taken from the last mesh if possible. The console belongs to the first mesh, so the example then shows a call
+ * between meshes.
  */
 export function commandsToTry(
   nodes: readonly Pick<ReadyNode, "name" | "mesh" | "type">[],

@@ -8,7 +8,7 @@ import { usage } from "../terminal/failure.js";
 
 export type UpOptions = ReturnType<typeof resolveUpOptions>;
 
-/** Room for nodes that are added while the cluster runs. */
+/** How many nodes may be added to a running cluster by default. */
 const SPARE_NODES = 46;
 /** The maximum number of nodes. Each node is a process, so a larger number is probably a typing error. */
 const MAX_NODES = 1_000;
@@ -53,9 +53,15 @@ export function resolveUpOptions(flags: UpFlags, cwd: string) {
     maxNodes: flags.maxNodes ?? total + SPARE_NODES,
     inline: flags.inline ?? false,
     traffic: flags.traffic,
-    /** Whether the console refuses all actions. Made-up members have no processes on which it could act. */
+    /**
+     * Whether the console refuses all actions. `--synthetic` implies this, because made-up members have no processes to
+     * act on.
+     */
     readOnly: (flags.readOnly ?? false) || flags.synthetic !== undefined,
-    /** Requests per second that the console accepts from one client. 0 means no limit, undefined the console's default. */
+    /**
+     * How many requests per second the console accepts from one client. 0 means no limit. If undefined, the console's
+     * default applies.
+     */
     maxRate: flags.maxRate,
     exitWhenConverged: flags.exitWhenConverged ?? false,
     /** Whether only nodes with a pass may join. */

@@ -18,7 +18,7 @@ export interface Reporter {
   waiting(live: number, missing: number): void;
   converged(live: number, elapsedMs: number): void;
   timeout(missing: readonly string[]): void;
-  /** The console lists all its made-up members. */
+  /** Called with `--synthetic`, once the console lists all made-up members. */
   synthetic(nodes: number, live: number, changedPerSecond: number, elapsedMs: number): void;
   /** Suggests commands to the user, without `mesh` in front. */
   tryNext(url: string, token: string, commands: readonly string[]): void;
@@ -33,7 +33,8 @@ export function jsonReporter(io: Io): Reporter {
   return {
     starting: () => {},
     started: ({ pid, consolePid, url, token }) => {
-      // The JSON contains the token, which programs need, so make an output file private first.
+      // This event contains the console's token, because programs need it. If the output is a file, make that file
+      // private first.
       io.keepPrivate?.();
       emit("started", { pid, consolePid, url, token });
     },
@@ -51,7 +52,8 @@ export function jsonReporter(io: Io): Reporter {
 }
 
 /**
- * `dataDirFlag` is the option with which the suggested commands find this cluster. It is empty for the default directory. `consoleFile` has the token.
+ * Creates the reporter that prints text for people. `dataDirFlag` is appended to suggested commands so that they find
+ * this cluster; it is empty for the default directory. `consoleFile` is the path of the file with the console's token.
  */
 export function textReporter(
   io: Io,
@@ -95,7 +97,8 @@ export function textReporter(
       say(ownLines(`\n${colours.bold(pageAddress(io, url, token, consoleFile))}\n`));
       say("Try next:");
       say("  open this page in a browser; it shows all meshes live");
-      // `mesh read` looks for the cluster only in the default directory.
+      // With a custom data directory, do not suggest `mesh read`, because that command finds a cluster only in the
+      // default directory.
       for (const command of commands.filter((command) => dataDirFlag === "" || !command.startsWith("read ")))
         say(`  npx --no-install mesh ${command}${dataDirFlag}`);
       say(ownLines("Ctrl+C stops everything.\n"));

@@ -22,9 +22,9 @@ import type { UpOptions } from "./options.js";
 import type { Reporter } from "./reporter.js";
 
 /**
- * Limits V8's space for new objects to 8 MB, which is twice this value. By default it grows to 32 MB under traffic and never shrinks.
- * The limit saves the console 30 MB of RSS. With 1,000 members it costs a tenth more CPU.
- * It is not used with `--synthetic`, because made-up members create many objects in the console's process.
+ * Limits V8's space for new objects in the console to 8 MB (two semi-spaces of 4 MB). By default, that space grows to
+ * 32 MB under traffic and never shrinks. The limit saves the console 30 MB of RSS, and costs 10 % more CPU with 1,000
+ * members. It is not applied with `--synthetic`, because made-up members create many objects in the console's process.
  */
 const SMALL_YOUNG_SPACE = ["--max-semi-space-size=4"];
 
@@ -47,7 +47,7 @@ export interface Launch extends LaunchInput {
   /** The hosts and services for chaos runs. Undefined without `--chaos`. */
   readonly stand: ChaosResources | undefined;
   readonly chaosHandlers: ReturnType<typeof chaosHandlers> | undefined;
-  /** Whether the cluster is stopping, so that ended processes are not reported. */
+  /** Returns whether the cluster is stopping. Process exits are then expected, and are not reported. */
   readonly isStopping: () => boolean;
 }
 
@@ -98,14 +98,14 @@ export async function startConsole(launch: Launch): Promise<ConsoleClient> {
   return new ConsoleClient({ url, token }, true);
 }
 
-/** The user's settings for the console. */
+/** Returns the user's environment variables that are passed on to the console's process. */
 function passedOn(): Record<string, string> {
   const names = ["MESH_JAEGER_URL", "MESH_ALERT_WEBHOOK", "MESH_CONSOLE_KEEP", "MESH_CONSOLE_JOURNAL_BYTES"] as const;
   const given = names.map((name) => [name, readCommandVariable(process.env, name)]);
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 }
 
-/** Remembers for the console whether the demo traffic is on, so that a restart does not change it. */
+/** Stores in the launcher whether the demo traffic is on, so that the setting survives a restart of the console. */
 function demoMemory(initially: boolean) {
   let running = initially;
   return {
@@ -127,11 +127,11 @@ function report(event: SupervisorEvent, reporter: Reporter): void {
 }
 
 /**
- * Makes the console reachable in the machine's own network while it runs on a virtual host of a lab. The launcher accepts the connections
- * and passes each socket to the console's process. A socket stays in the network in which it was accepted, so no route between the two
- * networks is needed.
+ * With `mesh up --chaos --lab`, the console runs on a virtual host. This function makes it reachable from the machine's
+ * own network. The launcher accepts the connections and passes each socket to the console's process. A socket stays in
+ * the network namespace in which it was accepted, so no route between the two networks is needed.
  *
- * Owner: `mesh up --chaos --lab`. The listener ends with the launcher and does not keep it running. Throws MESH_E_PORT_TAKEN.
+ * The listener ends with the launcher and does not keep it running. Throws MESH_E_PORT_TAKEN.
  */
 async function listenForConsole(
   { host }: ListenAddress,

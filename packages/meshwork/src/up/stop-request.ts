@@ -29,7 +29,7 @@ export function watchForStop() {
   // the cluster must keep running.
   process.once("SIGHUP", onHangup);
   return {
-    /** Resolves with the reason. */
+    /** Resolves with the reason for stopping, such as the name of a signal. */
     asked,
     remove: () => {
       removeSignals();

@@ -147,7 +147,7 @@ test("a data directory is refused while its cluster runs, and reused after the c
   const path = join(dataDir, "console.json");
   writeConsoleFile(path, { url: "http://127.0.0.1:1", token: "t", pid: process.ppid });
   expect(() => claimDataDir(dataDir, path)).toThrow(expect.objectContaining({ code: "MESH_E_CLUSTER_RUNNING" }));
-  // After a reboot, another program has the launcher's pid.
+  // Simulate a reboot, after which another program has the launcher's old pid.
   writeConsoleFile(path, { url: "http://127.0.0.1:1", token: "t", pid: process.ppid, start: "1@another boot" });
   claimDataDir(dataDir, path);
   expect(readConsoleFile(path)).toBeUndefined();

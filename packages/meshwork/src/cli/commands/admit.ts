@@ -81,7 +81,7 @@ ${examples([
     });
 }
 
-/** Prints the link code with which the other mesh links to this mesh as its backbone. */
+/** Admits another mesh to this backbone, and prints the link code that the other mesh needs in order to connect. */
 async function admitMesh(context: CommandContext, text: string, flags: AdmitFlags): Promise<void> {
   const { io } = context;
   const other = parseLinkLine(text);

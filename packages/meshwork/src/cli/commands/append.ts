@@ -37,7 +37,7 @@ export function addAppend(program: Command, context: CommandContext): void {
       checkBodyFlags(flags);
       if (flags.charset !== undefined && !flags.lines) throw usage("--charset goes with --lines");
       const body = flags.lines ? undefined : await bodyOf(context.io, flags);
-      // A missing body is an error and not an empty event, because a stored event cannot be taken back.
+      // Reject a missing body instead of storing an empty event, because a stored event cannot be taken back.
       if (body === undefined && !flags.lines) throw usage("give the event with --data, or with --file");
       await useNode(context, flags, async (node, mesh) => {
         const target = { node, mesh, topic, flags, isTemporary: context.node === undefined };
@@ -53,7 +53,7 @@ interface Target {
   readonly mesh: string;
   readonly topic: string;
   readonly flags: AppendFlags;
-  /** Whether the node exists only for this command. Its disk is then deleted afterwards. */
+  /** Whether the node exists only for this command. If so, its data directory is deleted when the command ends. */
   readonly isTemporary: boolean;
 }
 
@@ -66,8 +66,8 @@ interface Outcome {
 /** Stores each line as it arrives. After Ctrl+C or SIGTERM, it reads no further, and stores the lines that it has read. */
 async function storeLines(io: Io, target: Target): Promise<Outcome> {
   const { data, file = "-" } = target.flags;
-  // Ctrl+C can interrupt the reading only if the input is streamed. Earlier versions of the command and the node read
-  // all of standard input at once, which stops only when the process ends.
+  // Handle Ctrl+C only if the input is streamed. If the command or the node has an earlier version, standard input is
+  // read in one piece. Only ending the process can interrupt that read.
   const canStop = data === undefined && (file !== "-" || io.readInputParts !== undefined);
   const stop = new AbortController();
   if (canStop) io.untilInterrupted().addEventListener("abort", () => stop.abort());
@@ -80,7 +80,10 @@ async function storeLines(io: Io, target: Target): Promise<Outcome> {
   }
 }
 
-/** Resolves with the number of events. An error says how many events are stored. */
+/**
+ * Stores the events, and resolves with their number. If it fails, the error says how many events were stored before the
+ * failure.
+ */
 async function store(
   { node, mesh, topic, flags, isTemporary }: Target,
   events: readonly (string | Uint8Array)[] | AsyncIterable<string>,
@@ -117,8 +120,8 @@ async function report(context: CommandContext, { node, mesh, topic, flags }: Tar
 }
 
 /**
- * Returns the `labels` option only if a key or an expiry is given, because events without labels are stored many times
- * faster.
+ * Returns the `labels` option of `appendAll`, which sets each event's key and expiry. The option is omitted if neither
+ * is given, because `appendAll` is many times faster without it.
  */
 function labelsOf({ key, expires: expiresMs }: EventFlags): Pick<AppendAllOptions, "labels"> {
   return key === undefined && expiresMs === undefined ? {} : { labels: () => ({ key, expiresMs }) };

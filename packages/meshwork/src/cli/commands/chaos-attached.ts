@@ -21,16 +21,17 @@ export interface AttachFlags {
 
 const POLL_MS = 400;
 /**
- * How long to wait for a console that does not answer. A crashed console restarts within 5 s. By then its faults are
- * undone, but its run is lost.
+ * How long to wait for a console that does not answer. A crashed console restarts within 5 s. By then the launcher has
+ * reverted the injected faults, but the chaos run is lost.
  */
 const CONSOLE_BACK_MS = 8_000;
 /** The timeout for stopping a run, which includes restarting its killed nodes. */
 const STOP_TIMEOUT_MS = 60_000;
 
 /**
- * Connects to the console that `--attach` names by its URL or its data directory. If a URL comes without a token, the
- * token is read from the default data directory, provided that this directory belongs to the same console.
+ * Connects to the console whose URL or data directory is given with `--attach`. If a URL comes without a token, the
+ * token is read from `console.json` in the default data directory. That token is used only if the file has the same
+ * URL.
  */
 export function attachedClient({ io }: CommandContext, { attach = "", token }: AttachFlags): ConsoleClient {
   const given = token === undefined ? {} : { token };
@@ -55,8 +56,8 @@ export async function listAttached(context: CommandContext, client: ConsoleClien
 }
 
 /**
- * An interrupt stops the run and undoes its active fault. Throws MESH_E_BAD_OPTION or MESH_E_NO_SUCH_FAULT before it sends anything to
- * the console.
+ * Performs a chaos run through the console. Ctrl+C stops the run and reverts its active fault. For an invalid spec,
+ * throws MESH_E_BAD_OPTION or MESH_E_NO_SUCH_FAULT before anything is sent to the console.
  */
 export async function runAttached(
   context: CommandContext,

@@ -27,7 +27,10 @@ export interface OrderFlags {
   readonly attach?: string;
 }
 
-/** Throws MESH_E_USAGE if `--spec` is not a JSON file. The specs themselves are checked when they are planned. */
+/**
+ * Builds a `ChaosOrder` from the command line. Throws MESH_E_USAGE if `--spec` is not a JSON file. `planOf` validates
+ * the specs later.
+ */
 export function orderFromFlags(names: readonly string[], flags: OrderFlags, cwd: string): ChaosOrder {
   const { all, spec, target, for: forMs, seed, blind, lab, attach } = flags;
   const options = { all, spec, target, for: forMs === undefined ? undefined : `${forMs}ms`, seed, blind };
@@ -48,7 +51,10 @@ export function orderFromFlags(names: readonly string[], flags: OrderFlags, cwd:
   };
 }
 
-/** If the report has no specs, the faults come from its verdicts. Throws MESH_E_USAGE if the file is not a report. */
+/**
+ * Builds a `ChaosOrder` that repeats the run in a report. If the report has no specs, the faults are taken from its
+ * verdicts. Throws MESH_E_USAGE if the file is not a report.
+ */
 export function orderFromReport(path: string, { attach }: OrderFlags, cwd: string): ChaosOrder {
   return orUsageError(`${path} is not a report of \`mesh chaos run\``, () => {
     const { seed, verdicts, specs, blind, lab } = JSON.parse(readTextFile(resolve(cwd, path)));

@@ -15,12 +15,15 @@ interface EventsOptions extends ClientOptions {
   readonly node?: string;
 }
 
-/** How many events are printed without `--since`. With it, the limit is what the console stores. */
+/**
+ * How many events are printed by default. With `--since`, the command prints up to `MAX_COUNT` of the events that the
+ * console has stored.
+ */
 const DEFAULT_COUNT = 100;
 const MAX_COUNT = 5_000;
 const DAY_MS = 86_400_000;
 const RETRY_MS = [500, 1_000, 2_000, 4_000, 5_000] as const;
-/** Errors after which `--follow` tries again. Others, such as a wrong token, would not go away. */
+/** The errors after which `--follow` reconnects. Retrying would not fix other errors, such as a wrong token. */
 const TRANSIENT_CODES = new Set(["MESH_E_NO_CONSOLE", "MESH_E_TIMEOUT", "MESH_E_TOO_MANY_STREAMS"]);
 
 export function addEvents(program: Command, context: CommandContext): void {
@@ -99,7 +102,7 @@ async function follow(
   while (!interrupted.aborted) {
     let reason = "it closed the stream";
     try {
-      // Looks up the address again each time, because a new `mesh up` may use another port.
+      // Look up the console's address for each attempt, because a restarted `mesh up` may use another port.
       await follower.follow(clientOf(context, options), interrupted, connected);
     } catch (error) {
       const { code, message } = describeFailure(error);

@@ -1,4 +1,7 @@
-/** `mesh key`: creates a node's secret key before its first start, so that others can already use its id as a seed. */
+/**
+ * `mesh key`: creates a node's secret key before the node first starts. The node's id is then known in advance, and can
+ * be put into the seeds of other nodes.
+ */
 import { resolve } from "node:path";
 import { createSecretKeyFile, secretKeyFileId } from "@meshwork/node";
 import type { Command } from "commander";

@@ -36,7 +36,7 @@ export async function showLeaf(
   );
 }
 
-/** Formats bytes in decimal units, in which data plans are sold. */
+/** Formats bytes in decimal units (1 MB = 1,000,000 bytes), because mobile data plans use those units. */
 function metered(bytes: number): string {
   const [size, unit] = bytes < 1e6 ? [1e3, "kB"] : bytes < 1e9 ? [1e6, "MB"] : [1e9, "GB"];
   return `${(bytes / size).toFixed(1)} ${unit}`;

@@ -79,7 +79,10 @@ function link(context: CommandContext, text: string | undefined, flags: LinkFlag
   );
 }
 
-/** Adds a link, or changes the one with the same authority. */
+/**
+ * Returns `links` with the given link added. If a link to the same authority exists already, that link is updated
+ * instead.
+ */
 function withLink(
   links: readonly Link[],
   own: Authority,
@@ -100,8 +103,8 @@ function withLink(
 }
 
 /**
- * Checks the backbone's pass, and that the mesh has no other backbone. A mesh can have only one, because a node shows
- * only one pass.
+ * Checks that the backbone issued the pass for this mesh, and that the mesh has no other backbone. A mesh can have only
+ * one backbone, because a node presents only one backbone pass.
  */
 function checkBackbone({ mesh, root }: LinkLine, pass: Uint8Array, own: Authority, others: readonly Link[]): void {
   const { verify } = new Verifier();

@@ -20,7 +20,7 @@ export function addManual(program: Command, context: CommandContext): void {
     });
 }
 
-/** Returns names such as `how-to/tables`. */
+/** Returns the names of the manual's pages, such as `how-to/tables`. */
 function pagesIn(directory: string): string[] {
   if (!existsSync(directory))
     throw undecided(`the manual is missing from ${directory}`, "install the package again, or use `mesh help`");

@@ -32,7 +32,7 @@ interface Member {
   readonly observers?: NodeView["observers"];
 }
 
-/** Members that departed longer ago are hidden without `--all`. */
+/** A departed member is listed for this long. After that, only `--all` shows it. */
 const SHOWN_MS = 900_000;
 const GONE = new Set(["left", "dead", "expired", "exited"]);
 
@@ -126,7 +126,10 @@ export function byWhom({ accusedBy, observers = [] }: Pick<Member, "accusedBy" |
   return by === "" ? others : `${by} (${others})`;
 }
 
-/** Hides the statistics of departed nodes, because the console still has their last values. */
+/**
+ * Returns the statistics columns. They show no values for departed nodes, because the console's last values for these
+ * nodes are stale.
+ */
 function figureColumns(): Column<NodeView>[] {
   return ALL_FIGURES.map((column) => ({ ...column, cell: (node) => (node.live ? column.cell(node) : UNKNOWN) }));
 }

@@ -1,4 +1,7 @@
-/** `mesh netcheck`: shows what this machine's network allows, and what to do if it allows too little. */
+/**
+ * `mesh netcheck`: shows which kinds of connection this machine's network allows, and suggests a remedy for any
+ * problem.
+ */
 
 import { join } from "node:path";
 import { parseSeedList, parseTicket, relayUrl, type Seed } from "@meshwork/protocol";

@@ -1,4 +1,4 @@
-/** `mesh read TOPIC`: prints the events that a topic has kept. */
+/** `mesh read TOPIC`: prints the stored events of a topic. */
 
 import type { TopicEvent } from "@meshwork/node";
 import { FAILED_HEADER } from "@meshwork/protocol";
@@ -67,8 +67,8 @@ export function addRead(program: Command, context: CommandContext): void {
           ...(since !== undefined && { since: Date.now() - since }),
           ...(after !== undefined && { after: after.length === 1 ? after[0]! : after }),
         });
-        // Explain a long wait. A node reads nothing until a keeper has stored the node's own events, which can take
-        // long if disks are full.
+        // Print a hint if the wait is long. A read starts only after a keeper has stored this node's own events, and
+        // that can take a long time if disks are full.
         const quiet = setTimeout(
           () =>
             io.err(
@@ -107,7 +107,7 @@ const nameOf = ({ from }: TopicEvent) => from.name ?? from.id.slice(0, 6);
 
 const keyOf = ({ key }: TopicEvent) => (key === undefined ? "" : `${plainColumn(key)}  `);
 
-/** Returns the error for which a group has dead-lettered the event, or an empty string. */
+/** For a dead-lettered event, returns the error that made it fail. For any other event, returns an empty string. */
 function errorOf({ headers }: TopicEvent): string {
   const error = headers[FAILED_HEADER.error];
   return error === undefined ? "" : `  (${error})`;

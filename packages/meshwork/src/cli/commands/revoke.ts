@@ -40,8 +40,8 @@ ${examples(["mesh revoke mesh1.broker.239dc9", "mesh revoke Berlin", "mesh revok
 
 async function revoke(context: CommandContext, given: string, flags: RevokeFlags): Promise<void> {
   const { io } = context;
-  // A colon marks a link code. A site's label can also contain a colon, but a link code is too long to pass
-  // `isSiteLabel`.
+  // Treat an argument with a colon as a link code, unless it is a valid site label. Labels may contain colons too, but
+  // a link code is too long to be a label.
   const line = given.includes(":") && !isSiteLabel(given) ? parseLinkLine(given) : undefined;
   const text = line?.root ?? given;
   const authority = openAuthority(io, { mesh: flags.mesh ?? parseName(text)?.mesh, authority: flags.authority });

@@ -1,4 +1,7 @@
-/** `mesh rules`: shows and signs who may write, read and keep each topic, and for how long its events stay. */
+/**
+ * `mesh rules`: shows or changes the signed rules of a mesh. A rule says who may write, read and keep a topic, and how
+ * long its events are retained.
+ */
 import { type Authority, RulesFile } from "@meshwork/node";
 import {
   DEFAULT_MQTT_TOPIC,
@@ -193,8 +196,8 @@ interface Order {
 }
 
 /**
- * Prints what the change will do, asks for confirmation on a terminal, and signs. Returns the members that lose a
- * right, or undefined if the user declines.
+ * Prints what the change will do, asks for confirmation on a terminal, and signs the new rules. Returns the members
+ * that lose a right, or undefined if the user declines.
  */
 async function sign(context: CommandContext, authority: Authority, order: Order, flags: RulesFlags) {
   const { io } = context;
@@ -230,7 +233,8 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
     if (flags.yes || io.confirm === undefined) io.err(`${consequence}\n`);
     else if (!(await agreed(context, consequence, "Sign the rules?", "add --yes to sign them"))) return undefined;
   }
-  // Another command may have signed rules while this command waited for the user's answer.
+  // Read the file again, because another command may have changed the rules while this command waited for the user's
+  // answer.
   const newest = new RulesFile(authority);
   if (newest.signed?.serial !== file.signed?.serial)
     throw undecided("another command has changed the rules in the meantime", "run this command again");

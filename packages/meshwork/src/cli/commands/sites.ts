@@ -1,6 +1,6 @@
 /**
- * `mesh sites`: shows and edits the roster, which lists a mesh's sites with their labels and the time for which each
- * may be offline (docs/how-to/sites.md).
+ * `mesh sites`: shows and edits the roster of a mesh (docs/how-to/sites.md). The roster lists each site with its label,
+ * and says how long the site may be offline.
  */
 import type { Expectation, ExpectationChange, MeshNode, Site } from "@meshwork/node";
 import { readQuantity } from "@meshwork/protocol";
@@ -108,8 +108,8 @@ export function addSites(program: Command, context: CommandContext): void {
 const titleOf = ({ name, label }: Site): string => (label === undefined ? name : `${label} (${name})`);
 
 /**
- * Returns the message that confirms a site's retirement. A writer may have gone before the roster was created, so the
- * user can also retire an id that the roster does not list. Such a site has an empty `type`.
+ * Returns the message that confirms a site's retirement. The user may also retire an id that is not in the roster, such
+ * as a writer that disappeared before the roster existed. In that case, `site.type` is empty.
  */
 const retirementOf = (site: Site): string =>
   site.type === ""

@@ -98,8 +98,8 @@ export function addSoak(program: Command, context: CommandContext): void {
     .addOption(jsonOption())
     .action(async (dir: string, flags: { readonly json?: boolean; readonly strict?: boolean }) => {
       const { reportCommand } = await import("../../soak/soak-command.js");
-      // If `--json` or `--strict` comes before the directory, commander assigns it to `mesh soak`, which has the same
-      // options.
+      // Merge in the parent's options. `mesh soak` also has `--json` and `--strict`, and commander assigns them to the
+      // parent if they come before the directory.
       context.setExitCode(reportCommand(context, dir, { ...soak.opts<SoakFlags>(), ...flags }));
     });
 }

@@ -1,4 +1,4 @@
-/** `mesh table TOPIC`: prints the newest value of each key, or changes one. */
+/** `mesh table TOPIC`: prints the newest value of each key, or sets or deletes a key. */
 import { textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import type { Command } from "commander";

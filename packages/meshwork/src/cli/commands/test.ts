@@ -1,4 +1,4 @@
-/** `mesh test`: runs tests on temporary meshes. Each test starts its own and removes it at the end. */
+/** `mesh test`: runs tests on temporary meshes. Each test starts its own mesh and removes it at the end. */
 import { accessSync, constants, existsSync, mkdirSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { MESH_TESTS, type MeshTest, runMeshTests, type TestResult } from "@meshwork/chaos";
@@ -95,7 +95,10 @@ function printResult(context: CommandContext, result: TestResult, json: boolean)
   else context.io.out(`FAILED ${name} after ${duration(tookMs)}: ${reasons.join("; ")}\n`);
 }
 
-/** Checks that the report can be written. It runs before the tests, so that their results are not lost. */
+/**
+ * Checks that the report file can be written. The check runs before the tests, because a write error afterwards would
+ * lose their results.
+ */
 function checkWritable({ io }: CommandContext, out: string): void {
   const path = resolve(io.cwd, out);
   orUsageError(`--out ${out}`, () => {

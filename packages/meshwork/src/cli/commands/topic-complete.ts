@@ -50,8 +50,8 @@ export async function showComplete(context: CommandContext, node: MeshNode, mesh
   let shown = "";
   const onProgress = (progress: Completeness) => {
     const [line = ""] = inWords(progress, new Moments(io.env, progress.atMs));
-    // Print progress only when this summary changes. The counts of events and seconds change with each answer, and
-    // would flood the terminal.
+    // Print a progress line only when `gist` changes. The full line includes counts of events and seconds, so printing
+    // each change of that line would flood the terminal.
     const gist = `${progress.complete} ${progress.writers} ${progress.missing.slice(0, IN_ONE_LINE).map(({ reason }) => reason)}`;
     if (gist !== shown && !json) io.err(`${line}\n`);
     shown = gist;

@@ -39,8 +39,8 @@ export function showGroups({ io }: CommandContext, groups: readonly ShownGroup[]
 }
 
 /**
- * Adds the shared subscription as `filter` to each group of MQTT clients, if a session at a hub still has that
- * subscription.
+ * Sets `filter` on each group that implements an MQTT shared subscription. The filter is known only while some session
+ * at a hub still has that subscription.
  */
 export async function withFilters(
   node: MeshNode,

@@ -1,6 +1,6 @@
 /**
- * `mesh topics NAME` shows which events each keeper of a topic lacks and why, which writers have events that no keeper
- * has, and any forks.
+ * `mesh topics NAME`: shows how many events each keeper of a topic lacks, and why. It also lists any forks, and the
+ * writers whose events have not reached a keeper.
  */
 
 import { askForStatus } from "@meshwork/events";

@@ -80,7 +80,7 @@ export function addTopics(program: Command, context: CommandContext): void {
           { title: "kept by", cell: ({ keepers }) => keepers.join(", ") || "nobody" },
           { title: "subscribers", cell: ({ subscribers }) => `${subscribers.length}`, align: "right" },
         ];
-        // A leaf omits the column of subscribers, because they are known only through gossip.
+        // On a leaf, omit the column of subscribers. Subscriptions are announced by gossip, and a leaf does not gossip.
         if (context.node !== undefined && isLeaf(context.node)) columns.pop();
         context.io.out(table(columns, rows, context.io.columns));
       }
@@ -89,7 +89,8 @@ export function addTopics(program: Command, context: CommandContext): void {
 
 async function rowsOf(node: MeshNode, mesh: string): Promise<TopicRow[]> {
   const members = await knownMembers(node, mesh);
-  // Ask the keepers that keep `*` for their topics, because the directory has only their pattern.
+  // If a keeper keeps all topics, the directory shows only the pattern `*`. Ask these keepers for the names of their
+  // topics.
   const byPattern = members.filter(({ record }) => record.keeps?.includes("*"));
   const { names } = await topicsAt(node, byPattern);
   const rows = new Map<string, TopicRow>();

@@ -1,6 +1,6 @@
 /**
- * `mesh trace`: draws a trace as a waterfall. The argument is a trace id of 32 digits, or the name of a node to draw its boot.
- * Without an argument the command lists the newest traces.
+ * `mesh trace`: draws a trace as a waterfall. The argument is a trace id of 32 digits, or a node's name, which selects
+ * that node's boot trace. Without an argument, the command lists the newest traces.
  */
 
 import type { BootTrace, SpanView, TraceSummary, TraceView } from "@meshwork/console/api-types";

@@ -57,7 +57,8 @@ export function addUp(program: Command, context: CommandContext): void {
       ]),
     )
     .action(async (flags: UpFlags & LogFlags & { readonly json?: boolean }) => {
-      // Warn about unknown variables here. The nodes inherit them, but the user does not see the nodes' output.
+      // Warn about unknown environment variables here. The nodes inherit the variables, but the user would not see a
+      // warning in the nodes' output.
       warnOfUnknownVariables(context.io.env);
       const options = resolveUpOptions(flags, context.io.cwd);
       const dataDirFlag = flags.dataDir === DEFAULT_DATA_DIR ? "" : ` --data-dir ${quote(flags.dataDir)}`;

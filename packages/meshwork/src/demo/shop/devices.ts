@@ -1,15 +1,16 @@
 /**
- * The shop's MQTT devices. A broker opens a hub on a free loopback port with its first operation. Three devices connect
- * to it over TCP, and take turns to publish their temperature as a retained message.
+ * Simulates the demo shop's MQTT devices. When a broker's demo traffic begins, the broker opens an MQTT hub on a free
+ * loopback port. Three devices connect to the hub over TCP, and take turns to publish their temperature as a retained
+ * message.
  *
- * Owner: the node's behaviour. The hub ends with the node, and closes the connections.
+ * The devices belong to the broker's `Behaviour`. When the node closes, the hub stops and closes their connections.
  */
 import { connect, type Socket } from "node:net";
 import type { MeshNode } from "@meshwork/node";
 import type { Behaviour } from "../behaviour.js";
 import type { Operation } from "../traffic.js";
 
-/** A hub needs these topics. */
+/** The topics in which the MQTT hub stores its messages, retained messages and sessions. */
 export const DEVICE_TOPICS = {
   devices: { bytes: 16 * 1024 * 1024 },
   "devices.retained": { compact: true },
@@ -19,10 +20,10 @@ export const DEVICE_TOPICS = {
 const HOST = "127.0.0.1";
 const USUAL_CELSIUS = { fridge: 4, freezer: -18, oven: 180 };
 
-/** These are the first bytes of two packets of MQTT 3.1.1 (§3.1 and §3.3). The message has QoS 0. */
+/** The first byte of a CONNECT packet, and of a retained PUBLISH packet with QoS 0 (MQTT 3.1.1, §3.1 and §3.3). */
 const CONNECT = 0x10;
 const PUBLISH_RETAINED = 0x31;
-/** The protocol level 4, a clean session, and no keep-alive. */
+/** These bytes of the CONNECT packet request protocol level 4, a clean session, and no keep-alive. */
 const CONNECT_SETTINGS = Buffer.of(4, 0b10, 0, 0);
 
 export function devices(node: MeshNode): Behaviour {
@@ -46,7 +47,10 @@ export function devices(node: MeshNode): Behaviour {
   return { handlers: [disconnect], operations: Object.entries(USUAL_CELSIUS).map(reportOf) };
 }
 
-/** A device ignores answers and errors. If its connection ends, it connects again at its next turn. */
+/**
+ * Connects a device to the hub. The device ignores answers and errors. If the connection ends, the device reconnects
+ * when it next publishes.
+ */
 function connectDevice(port: number, clientId: string): Socket {
   const socket = connect(port, HOST).unref().resume();
   socket.on("error", () => {});

@@ -17,10 +17,10 @@ import { askForReceipts, printReceipts, RECEIPTS_TOPIC } from "./receipts.js";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The launcher sets this variable for its nodes. */
+/** Whether the node takes part in the demo shop. The launcher of `mesh up` sets MESH_DEMO_SHOP for its nodes. */
 const hasShop = (env: Environment): boolean => env.MESH_DEMO_SHOP === "1";
 
-/** Like `demoOptions`, but with the shop's topics if the launcher wants the shop. */
+/** Like `demoOptions`, but a broker also keeps the shop's topics if MESH_DEMO_SHOP is set. */
 export function launchedOptions(env: Environment): Pick<NodeOptions, "keep"> {
   const options = demoOptions(env.MESH_NODE_TYPE);
   if (!hasShop(env) || env.MESH_NODE_TYPE !== "broker") return options;
@@ -28,7 +28,7 @@ export function launchedOptions(env: Environment): Pick<NodeOptions, "keep"> {
   return { keep: { ...(options.keep as object), ...shop } };
 }
 
-/** Returns undefined if the node has no part in the shop. */
+/** Returns the node's behaviour in the demo shop, or undefined if the node has no role there. */
 export function shopOf(node: MeshNode, env: Environment): Behaviour | undefined {
   if (!hasShop(env)) return undefined;
   if (node.type === "broker") return devices(node);

@@ -11,7 +11,7 @@ export const MENU_TOPIC = "menu";
 const CHANGE_MS = 60_000;
 
 export function changeMenu(node: MeshNode): Operation {
-  /** The table closes with the node. */
+  /** The table needs no cleanup, because it closes when the node closes. */
   let menu: TopicTable | undefined;
   let changes = 0;
   let dueAtMs = 0;

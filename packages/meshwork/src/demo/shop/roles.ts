@@ -1,4 +1,4 @@
-/** Directory queries that a node of the shop makes before it acts. */
+/** Directory queries with which a node of the demo shop decides whether to run an operation. */
 import type { MeshNode } from "@meshwork/node";
 
 export const isKept = ({ mesh, directory }: MeshNode, topic: string): boolean =>
