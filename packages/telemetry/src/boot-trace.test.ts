@@ -7,7 +7,10 @@ import { createTelemetry } from "./create.js";
 import type { IntakeSpan } from "./types.js";
 import { ATTR, BOOT_STEPS, SPAN } from "./vocabulary.js";
 
-/** Rounding error of nanoseconds that were converted to a floating-point number of milliseconds. */
+/**
+ * The tolerance for comparing times. It covers the rounding error of converting nanoseconds to floating-point
+ * milliseconds.
+ */
 const CLOCK_MS = 0.01;
 
 let collector: Collector;

@@ -2,12 +2,13 @@
  * Records a node's boot as one trace: a root span `mesh.node.ready` with one child span for each step.
  *
  * If a step takes longer than `stalledAfterMs`:
- * 1. Its span and the root end with the error `stalled`, and both are exported at once. The trace of a hanging node thus shows how far it got.
+ * 1. Its span and the root span end with the error `stalled`, and both are exported at once. The trace of a hanging
+ *    node thus shows how far the boot got.
  * 2. The step itself continues.
- * 3. Two new spans with `mesh.boot.late` measure the rest of the step and of the
- *    boot. If the node never gets ready, they never end and are not exported.
+ * 3. Two new spans with the attribute `mesh.boot.late` measure the remaining time of the step and of the boot. If the
+ *    node never becomes ready, these spans never end and are not exported.
  *
- * Owner: the node's boot. The trace ends with `ready`, with `fail` or with a step that throws.
+ * The node's boot code owns the trace. The trace ends when `ready` or `fail` is called, or when a step throws.
  */
 import {
   type Attributes,
@@ -21,7 +22,7 @@ import {
 import { markFailed, type Telemetry } from "./create.js";
 import { ATTR, SPAN } from "./vocabulary.js";
 
-/** A boot step that takes longer is reported as stalled. */
+/** A boot step is reported as stalled if it takes longer than this. */
 export const BOOT_STALLED_AFTER_MS = 5_000;
 const FLUSH_TIMEOUT_MS = 2_000;
 const STALLED = "stalled";

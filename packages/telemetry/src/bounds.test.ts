@@ -1,6 +1,6 @@
 /**
- * Tests that a collector which is down, hangs, answers byte by byte or refuses requests does no harm to a node beyond
- * the loss of spans.
+ * Tests that a faulty collector costs a node only its spans, and does no other harm. The collector may be down, hang,
+ * answer byte by byte, or refuse requests.
  */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -93,7 +93,7 @@ for (const [what, start] of Object.entries(DEAD)) {
     const grownBytes = heapBytes() - before;
     expect(mostQueued).toBeLessThanOrEqual(DEFAULT_SINK_LIMITS.queueSpans);
     expect(mostQueued).toBeGreaterThan(0);
-    // One full queue takes about 2.5 MB. Without a limit, 10,000 such spans would take about 12.5 MB.
+    // One full queue takes about 2.5 MB. If the queue were unbounded, the test's 10,000 spans would take about 12.5 MB.
     expect(grownBytes).toBeLessThan(6_000_000);
     await node.shutdown(100);
     const [stats] = node.stats();

@@ -8,7 +8,7 @@
  *   after a longer pause if the collector asked for one. Without this pause, every batch would first wait for the
  *   timeout.
  *
- * Owner: a `SpanOutbox` or a `MetricSink`, which ends the route with `close`.
+ * A `SpanOutbox` or a `MetricSink` owns the route, and ends it with `close`.
  */
 import { diag } from "@opentelemetry/api";
 import { ExportHealth, NONE_REJECTED, type PartialSuccess, rejectedOf } from "./export-health.js";

@@ -1,10 +1,10 @@
 /**
  * Creates the telemetry of one node: a tracer, a meter, and a pair of exporters (`Sink`) for each collector.
  *
- * Only the context manager is global. Nodes that share a process therefore have their own resource, exporters and
+ * Only the context manager is global. Even if several nodes share a process, each has its own resource, exporters and
  * sampling. The exporters limit their memory use and the duration of their requests (span-outbox.ts, metric-sink.ts).
- * If a collector is down, the node loses spans but is otherwise unaffected. Owner: the node. Spans can still be created
- * after `shutdown`, but are counted as dropped.
+ * If a collector is down, the node loses spans but is otherwise unaffected. The node owns its telemetry, and ends it
+ * with `shutdown`. Spans can still be created after that, but are counted as dropped.
  */
 import { randomBytes } from "node:crypto";
 import {
@@ -46,7 +46,7 @@ const SCOPE = "meshwork";
 /**
  * The default limits of each exporter:
  * - `queueSpans` is the default of the OpenTelemetry SDK.
- * - `exportDelayMs` is short because a SIGKILL loses the spans that ended within this time.
+ * - `exportDelayMs` is short, because spans that are still waiting for export are lost if the process is killed.
  * - `exportTimeoutMs` keeps a node's `close()` within its time limit.
  */
 export const DEFAULT_SINK_LIMITS: SinkLimits = {
@@ -138,8 +138,8 @@ export class Telemetry {
   /** Starts a span in the given context, or in the active one. */
   startSpan(name: string, options?: SpanOptions, parent: Context = context.active()): Span {
     const caller = this.#followsParent && options?.root !== true ? trace.getSpan(parent) : undefined;
-    // If the parent is unsampled, return it instead of creating a child span that would never be exported. Creating
-    // such spans would cost a tenth of a request's time.
+    // If the parent is unsampled, return the parent instead of creating a child span that would never be exported. That
+    // saves about a tenth of a request's time.
     if (caller !== undefined && isUnsampled(caller)) return caller;
     return this.tracer.startSpan(name, options, parent);
   }
@@ -253,10 +253,7 @@ function observeSinks(meter: Meter, sinks: readonly Sink[]): void {
 
 const RESERVE_BYTES = 6_144;
 
-/**
- * Generates random trace and span ids in bulk. Generating them one by one would take a twentieth of the time of a
- * request.
- */
+/** Generates random trace and span ids in bulk. Generating them one by one would cost about 5 % of a request's time. */
 export class RandomIds implements IdGenerator {
   #hex = "";
   #at = 0;
@@ -278,12 +275,12 @@ export function createTelemetry(options: TelemetryOptions): Telemetry {
 }
 
 /**
- * The time since the epoch with fractions of a millisecond, for the start times of spans.
+ * Provides the time since the epoch with fractions of a millisecond, for the start times of spans.
  *
- * The SDK uses `Date.now()`, which has whole milliseconds. Boot steps and loopback
- * requests take only tenths, so child spans would seem to start before their parents.
- * The monotonic clock is precise enough but drifts from the wall clock. This class corrects the offset between the two whenever they disagree: if
- * `Date.now()` returns t, the true time is at least t and less than t + 1.
+ * The SDK uses `Date.now()`, which returns whole milliseconds. Boot steps and loopback requests take only tenths of a
+ * millisecond, so child spans could seem to start before their parents. The monotonic clock is precise enough, but
+ * drifts from the wall clock. This class therefore adds an offset to the monotonic clock. Whenever `Date.now()` returns
+ * t and the result is not between t and t + 1, the offset is corrected.
  */
 export class EpochClock {
   readonly #wallMs: () => number;
@@ -298,8 +295,8 @@ export class EpochClock {
 
   /** Converts a recent reading of the monotonic clock into the time since the epoch, in ms. */
   at(monotonicMs: number): number {
-    // The process may pause between two clock readings, which would look like drift. So the monotonic clock is read
-    // before and after the wall clock, and the offset is corrected only if the wall time lies outside that interval.
+    // The process may pause between two clock readings, which would look like drift. So read the monotonic clock both
+    // before and after the wall clock. Correct the offset only if the wall time lies outside that interval.
     const beforeMs = this.#monotonicMs();
     const trueMs = this.#wallMs() - this.#offsetMs;
     const afterMs = this.#monotonicMs();

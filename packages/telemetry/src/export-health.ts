@@ -5,11 +5,11 @@
  * - A refusal is reported at once, because its batch is lost.
  * - A collector that is silent or busy is reported only after half a minute, because it may just be restarting. Spans
  *   are queued meanwhile.
- * - Each cause is reported once, and again after an hour if the collector has worked in between or failed for another
- *   reason.
+ * - A lasting failure is reported only once. If the collector recovers or fails differently in between, the same cause
+ *   can be reported again, but at most once an hour.
  *
- * Owner: a `CollectorRoute`, so there is one object for each collector and kind of telemetry. The object stores one
- * timestamp for each cause. The causes are the HTTP statuses and a few other failures.
+ * Each `CollectorRoute` owns one `ExportHealth`, so a collector has one for traces and one for metrics. The object
+ * stores one timestamp for each cause of failure, such as a particular HTTP status.
  */
 
 import type { OtlpOutcome } from "./otlp-client.js";
@@ -33,8 +33,8 @@ export type PartialSuccess = Partial<Record<"rejectedSpans" | "rejectedDataPoint
 };
 
 /**
- * Returns what the collector left out of a request that it accepted. If `read` throws because the answer has no OTLP
- * body, nothing counts as rejected.
+ * Returns how many spans or points the collector rejected from a request that it otherwise accepted. If `read` throws
+ * because the answer has no OTLP body, nothing counts as rejected.
  */
 export function rejectedOf(read: () => { readonly partialSuccess?: PartialSuccess }): Rejected {
   try {

@@ -1,9 +1,9 @@
 /**
  * Exports metrics to one collector at a fixed interval.
  *
- * The metrics are cumulative, so a failed export loses resolution but no counts, and is not repeated. The SDK's metric
- * reader skips an interval while an export is still running, so it never holds more than one set of metrics. Owner:
- * createTelemetry, one for each collector. Exports end when the `CollectorRoute` is closed.
+ * A failed export is not retried. The metrics are cumulative, so the next export includes the missed counts. The SDK's
+ * metric reader skips an interval while an export is still running, so it never holds more than one set of metrics.
+ * `createTelemetry` creates one `MetricSink` for each collector. Exports end when its `CollectorRoute` is closed.
  */
 import { type ExportResult, ExportResultCode } from "@opentelemetry/core";
 import { ProtobufMetricsSerializer } from "@opentelemetry/otlp-transformer";
@@ -22,8 +22,8 @@ import type { ExportReport, SinkLimits, TelemetrySink } from "./types.js";
  */
 const CARDINALITY_LIMIT = 256;
 /**
- * The SDK's export timeout is this much longer than the HTTP request's deadline, so that it acts only as a second
- * safeguard.
+ * The SDK's export timeout is this much longer than the HTTP request's deadline, so the request's deadline normally
+ * fires first.
  */
 const READER_TIMER_MARGIN_MS = 250;
 

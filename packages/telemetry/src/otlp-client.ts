@@ -2,9 +2,9 @@
  * Sends OTLP/HTTP requests in protobuf to one URL of a collector.
  *
  * OpenTelemetry's own exporters (0.223) are not used, because they do not report the collector's `Retry-After` to their
- * caller, and their timeout only detects idle sockets. This client aborts a request at its deadline, even if the
- * collector keeps sending one byte a second. Owner: a `CollectorRoute`. The exporter's queue limits the number of
- * requests, and `close` aborts them all.
+ * caller. Also, their timeout detects only idle sockets. This client aborts a request at its deadline, even if the
+ * collector keeps sending one byte a second. A `CollectorRoute` owns the client. The exporter's queue limits the number
+ * of requests, and `close` aborts them all.
  */
 import type { Agent, ClientRequest, IncomingMessage } from "node:http";
 import { context } from "@opentelemetry/api";
@@ -15,7 +15,7 @@ import { publicUrl } from "./public-url.js";
 const RETRYABLE_STATUSES = new Set([429, 502, 503, 504]);
 /** A longer `Retry-After` is capped at this value. */
 const MAX_RETRY_AFTER_MS = 3_600_000;
-/** The answer to an export takes a few bytes. Anything beyond the limit is discarded. */
+/** The most bytes that are kept of a collector's answer. A normal answer has only a few bytes. */
 const MAX_ANSWER_BYTES = 64 * 1024;
 
 export type OtlpOutcome =

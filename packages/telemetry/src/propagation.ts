@@ -1,8 +1,9 @@
 /**
- * Continues a trace: across `await` with AsyncLocalStorage, and between nodes with the two W3C headers.
+ * Propagates the trace context. Within a process, AsyncLocalStorage carries it across `await`. Between nodes, the W3C
+ * headers `traceparent` and `tracestate` carry it.
  *
- * The context manager is the only global object of this package, because the active span belongs to the call stack and not to a node. If the program
- * has already installed a context manager, that one is used.
+ * The context manager is the only global object of this package, because the active span belongs to the call stack and
+ * not to a node. If the program has already installed a context manager, this package uses it.
  */
 import {
   type Context,
@@ -53,8 +54,8 @@ export function continueTrace<T>(headers: TraceHeaders, work: () => T): T {
 }
 
 /**
- * Returns the context of a remote caller, or the root context if the headers are missing or malformed. It parses them itself, because the library's
- * propagator takes longer.
+ * Returns the context of a remote caller, or the root context if the headers are missing or malformed. The headers are
+ * parsed by hand, because OpenTelemetry's propagator is slower.
  */
 export function extractHeaders({ traceparent = "", tracestate }: TraceHeaders): Context {
   const text = traceparent.trim();

@@ -1,4 +1,7 @@
-/** Encodes spans in small groups, and joins them into one request, which describes the node only once. */
+/**
+ * Encodes spans in small groups, and joins the groups into one export request. The request contains the node's resource
+ * attributes only once.
+ */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { ProtobufTraceSerializer } from "@opentelemetry/otlp-transformer";
 import type { ReadableSpan } from "@opentelemetry/sdk-trace-base";

@@ -1,18 +1,18 @@
 /**
  * Queues a node's ended spans for one collector, and exports them.
  *
- * 1. Spans are encoded in small groups while the node waits for the network. Larger groups would delay one in thirty of
- *    the node's requests.
- * 2. An export request contains the oldest groups. It is sent when it is full, or `exportDelayMs` after the first of
- *    its spans. There is one request at a time.
- * 3. If the collector does not answer or is busy, the spans are sent over the fallback route through the mesh. If there
- *    is no such route, or it has no receiver now, the spans wait and are sent again. The pauses grow from 0.5 s to 15
- *    s, or are as long as the collector asked for (`Retry-After`).
+ * 1. Spans are encoded in small groups while the node waits for the network. Encoding larger groups would take long
+ *    enough to delay one in thirty of the node's requests.
+ * 2. An export request contains the oldest groups. It is sent when it is full, or when its first span has waited for
+ *    `exportDelayMs`. Only one request is in flight at a time.
+ * 3. If the collector does not answer or is busy, the spans are sent over the fallback route through the mesh. If that
+ *    route is unavailable too, the export is retried. The pause between retries grows from 0.5 s to 15 s, unless the
+ *    collector sets it with `Retry-After`.
  * 4. Spans that the collector refuses are lost. New spans are dropped while `queueSpans` spans are waiting. This keeps
  *    the oldest spans, which include the boot trace.
  *
- * Invariant: accepted spans = exported + lost + queued. Owner: createTelemetry, one for each collector. It ends with
- * `close`.
+ * Every span that the outbox has accepted counts as exported, lost or queued. `createTelemetry` creates one outbox for
+ * each collector, and `close` ends it.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { TraceFlags } from "@opentelemetry/api";
@@ -31,11 +31,13 @@ const GROUP_SPANS = 8;
 /** The most spans in one export request. A request with 512 spans has about 130 kB. */
 export const REQUEST_SPANS = 512;
 /**
- * The pauses between retries. The first pause is about the time that a new node needs to learn of the other members,
- * after which the fallback route through the mesh can work.
+ * The pauses between retries. The first pause gives a new node time to learn of the other members. The fallback route
+ * through the mesh works only after that.
  */
 const PAUSES_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000] as const;
-/** Pauses vary by this share, so that nodes that lost the same collector do not all retry at the same moment. */
+/**
+ * Each pause varies randomly by this fraction. Otherwise, all nodes would retry a failed collector at the same moment.
+ */
 const JITTER = 0.25;
 
 export class SpanOutbox implements SpanProcessor {

@@ -18,7 +18,7 @@ export interface TelemetryOptions {
   /** Share of root traces to sample, from 0 to 1. Default 1. Nodes set it from OTEL_TRACES_SAMPLER_ARG. */
   readonly sampleRatio?: number;
   /**
-   * If true, a span with a parent is sampled exactly when its parent is. If false, `sampleRatio` applies to such spans
+   * If true, a span with a parent is sampled exactly when its parent is. If false, `sampleRatio` applies to child spans
    * too. Default true.
    */
   readonly samplesByParent?: boolean;
@@ -28,8 +28,8 @@ export interface TelemetryOptions {
    */
   readonly resourceAttributes?: Readonly<Record<string, string>>;
   /**
-   * The interval between exports of metrics; 0 disables them. Default 60,000, as in OpenTelemetry. An interval of
-   * 10,000 costs an idle node 0.002 of a core.
+   * The interval between exports of metrics; 0 disables them. Default 60,000, as in OpenTelemetry. With an interval of
+   * 10,000, the exports of an idle node use 0.2 % of a core.
    */
   readonly metricsIntervalMs?: number;
   /**
@@ -86,14 +86,14 @@ export interface TelemetrySink {
   readonly metrics?: boolean;
   /** Overrides `SinkLimits.exportTimeoutMs` for this collector. */
   readonly timeoutMs?: number;
-  /** A fallback route over the mesh, for batches that the collector did not answer over HTTP. */
+  /** A fallback route over the mesh, which is used while the collector does not answer over HTTP. */
   readonly route?: BatchRoute;
   /** Sends everything over `route` and nothing to `url`. */
   readonly routeOnly?: boolean;
 }
 
 /**
- * The outcome of sending a batch over the fallback route. `taken` means that the collector has the batch, and `lost`
+ * The outcome of sending a batch over the fallback route. `taken` means that the collector has the batch. `lost` means
  * that the batch will never be accepted. With `later`, the exporter keeps the batch and tries again.
  */
 export type RouteAnswer = "taken" | "lost" | "later";
@@ -106,7 +106,10 @@ export interface BatchRoute {
   onReady?(retry: () => void): void;
 }
 
-/** Counters since the start. Each sampled span that has ended is exported, dropped or queued. */
+/**
+ * The counters of one collector's exporter since the node started. Once a sampled span has ended, it counts as
+ * exported, dropped or queued.
+ */
 export interface SinkStats {
   readonly name: string;
   readonly exportedSpans: number;
@@ -115,11 +118,11 @@ export interface SinkStats {
    * down.
    */
   readonly droppedSpans: number;
-  /** Spans that are being sent, or wait for their first or another attempt. */
+  /** The number of spans that are being sent or are waiting to be sent, including retries. */
   readonly queuedSpans: number;
   /** The queued spans that wait because the collector is unreachable or busy. */
   readonly pausedSpans: number;
-  /** Failed requests, including those with metrics. */
+  /** The number of failed export requests, for both spans and metrics. */
   readonly failedExports: number;
   /** Spans that were exported over the fallback route. */
   readonly reroutedSpans: number;

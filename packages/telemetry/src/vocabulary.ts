@@ -3,7 +3,7 @@
  *
  * - If OpenTelemetry defines a name (`service.name`, `error.type`) or a unit (UCUM), it is used.
  *   `@opentelemetry/semantic-conventions` is not a dependency, because it takes 10 MB.
- * - Node ids and addresses are attributes of spans only. The attributes of a metric have few distinct values.
+ * - Node ids and addresses appear only on spans, because the attributes of a metric must have few distinct values.
  * - No attribute contains key material.
  */
 
@@ -99,7 +99,7 @@ export const ATTR = {
   entries: "mesh.entries",
   removed: "mesh.removed",
   durationMs: "mesh.duration_ms",
-  /** How long the node's event loop was busy during a call of at least 10 ms. */
+  /** How long the node's event loop was busy during a call. It is set only for calls that took at least 10 ms. */
   loopBusyMs: "mesh.loop.busy_ms",
   /** How long a one-way message waited until the node had a free slot for its handler. */
   queuedMs: "mesh.queued_ms",

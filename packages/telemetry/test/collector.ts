@@ -11,7 +11,7 @@
  * - `hang` reads the request and never answers.
  * - `trickle` sends one byte every 50 ms without end, so that an idle timeout never fires.
  *
- * Owner: the test. `close` ends the collector and all its connections.
+ * The test must call `close`, which ends the collector and all its connections.
  */
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

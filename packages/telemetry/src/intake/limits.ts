@@ -41,7 +41,7 @@ export class IntakeError extends Error {
 /** Thrown if one part of a well-formed request, such as a span, is invalid. The other parts can still be accepted. */
 export class RejectedPartError extends IntakeError {}
 
-/** Called for each part that a decoder leaves out. */
+/** Called for each invalid part of a request, such as a span, that the decoder skips. */
 export type OnRejected = (error: RejectedPartError) => void;
 
 /** The decoders' default `OnRejected`. It rethrows the error, so that one invalid part fails the whole request. */
@@ -49,7 +49,7 @@ export const rejectWhole: OnRejected = (error) => {
   throw error;
 };
 
-/** Runs a decoder, and turns any other error that it throws into an IntakeError. */
+/** Runs a decoder. Any error that is not already an IntakeError is wrapped in one. */
 export function decoding<T>(what: string, decode: () => T): T {
   try {
     return decode();

@@ -33,7 +33,7 @@ export interface IntakeHistogram {
   readonly sum: number | undefined;
   readonly min: number | undefined;
   readonly max: number | undefined;
-  /** Upper bounds. There is one bucket more than there are bounds, unless both lists are empty. */
+  /** The upper bounds of the buckets. `bucketCounts` has one more entry than `bounds`, unless both lists are empty. */
   readonly bounds: readonly number[];
   readonly bucketCounts: readonly number[];
 }

@@ -167,7 +167,7 @@ test("agrees with protobufjs on any request", () => {
 test("decodes OTLP/JSON to the same spans as protobuf", () => {
   fc.assert(
     fc.property(request, (message) => {
-      // JSON has no negative zero.
+      // Normalise -0 to 0 before comparing, because `JSON.stringify` drops the sign of zero.
       const positive = (spans: IntakeSpan[]) =>
         JSON.parse(JSON.stringify(spans, (_, value) => (Number.isNaN(value) ? "NaN" : value)));
       const bytes = encode(TraceRequest, message);
@@ -214,7 +214,7 @@ test("any JSON is decoded or throws an IntakeError", () => {
   fc.assert(fc.property(fc.string(), (value) => onlyIntakeErrors(() => decodeTraceRequestJson(value))));
   fc.assert(
     fc.property(shaped, ({ message, at, value }) => {
-      // Replaces one of the values by an unexpected one.
+      // Replace one value in the JSON request with an arbitrary value.
       let count = 0;
       const target = at % (message.match(/[:,[]/g)?.length ?? 1);
       const mixed = JSON.stringify(JSON.parse(message), (_, item) => (count++ === target ? value : item));

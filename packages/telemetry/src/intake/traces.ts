@@ -1,8 +1,10 @@
 /**
- * Decodes `POST /v1/traces` in protobuf: an ExportTraceServiceRequest becomes a list of spans (opentelemetry-proto 1.x, trace/v1/trace.proto).
+ * Decodes `POST /v1/traces` in protobuf: an ExportTraceServiceRequest becomes a list of spans (opentelemetry-proto 1.x,
+ * trace/v1/trace.proto).
  *
- * Links, scopes, trace state and dropped counts are skipped, because the console does not use them. Spans of one resource share its object.
- * A span is rejected if its ids have the wrong length or are zero, or if it exceeds a limit.
+ * Span links, scopes, trace state and dropped counts are skipped, because the console does not use them. All spans of
+ * one resource share the same `resource` object. A span is rejected if its ids have the wrong length or are zero, or if
+ * it exceeds a limit.
  */
 import type { BinaryReader } from "@bufbuild/protobuf/wire";
 import type { IntakeSpan } from "../types.js";
@@ -19,7 +21,11 @@ import * as wire from "./wire.js";
 
 type IntakeEvent = IntakeSpan["events"][number];
 
-/** `onRejected` is called for each span that is left out. Without it, such a span makes the whole request invalid. @throws only IntakeError */
+/**
+ * Decodes a trace request. An invalid span is skipped and reported to `onRejected`. If `onRejected` is omitted, one
+ * invalid span fails the whole request.
+ * @throws only IntakeError
+ */
 export function decodeTraceRequest(
   bytes: Uint8Array,
   limits: IntakeLimits = DEFAULT_INTAKE_LIMITS,

@@ -19,7 +19,9 @@ import { checkLimit, IntakeError, type IntakeLimits, RejectedPartError } from ".
 type NestedValue = string | number | boolean | null | NestedValue[] | { [key: string]: NestedValue };
 export type AttributeRecord = Record<string, AttributeValue>;
 
-/** Returns undefined if there is no value. */
+/**
+ * Converts a decoded value to an attribute value, turning maps and nested arrays into JSON. Returns undefined for null.
+ */
 function attributeValue(value: NestedValue): AttributeValue | undefined {
   if (value === null) return undefined;
   if (typeof value !== "object") return value;
@@ -47,8 +49,9 @@ export const FIXED64 = 1;
 export const BYTES = 2;
 
 /**
- * Reads an export request. Requests of traces and of metrics have the same outer messages: resources with attributes, scopes, and items.
- * Fields come in any order, so `resource` may be filled after its items.
+ * Reads an export request, and calls `readItem` for each span or metric. Trace and metric requests have the same outer
+ * structure: resources contain scopes, which contain the items. Protobuf fields may come in any order, so `resource`
+ * may still be empty when `readItem` is called.
  */
 export function readItems(
   bytes: Uint8Array,

@@ -1,7 +1,7 @@
 /**
- * Identifies a process by its pid and start time. A pid alone is ambiguous, because the system reuses pids: after a
- * reboot, for other programs, and for the first process of every container. The start time is therefore checked before
- * a signal is sent, and a file that records its owning process stores both values (`ProcessMark`).
+ * Identifies a process by its pid and start time. A pid alone is ambiguous, because the system reuses pids, for example
+ * after a reboot or in each new container. The start time is therefore checked before a signal is sent. Lock files and
+ * similar files store both values (`ProcessMark`).
  *
  * On Linux this module reads /proc, and on other platforms it runs `ps`.
  */
@@ -113,7 +113,10 @@ function answersSignals(pid: number): boolean {
   }
 }
 
-/** Sends the signal only if the pid still belongs to the same process, as far as this can be known. Returns true if it was sent. */
+/**
+ * Sends the signal unless the process has ended or its start time shows that the pid has been reused. Returns true if
+ * the signal was sent.
+ */
 export function signalExactly(pid: number, startTime: string, signal: NodeJS.Signals): boolean {
   if (!isRunning({ pid, start: startTime })) return false;
   try {
@@ -149,8 +152,8 @@ export function parseStat(line: string): Pick<ProcessInfo, "parentPid" | "startT
 }
 
 /**
- * Returns the kernel's boot id. A start time includes it, because two boots of a machine can start a process with the
- * same pid at the same tick.
+ * Returns the kernel's boot id, which becomes part of `startTime`. Without it, two processes from different boots could
+ * have the same pid and start tick.
  */
 function readBootId(): string {
   try {

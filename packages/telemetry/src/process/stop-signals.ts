@@ -53,9 +53,9 @@ const endUnlessHandled = (signal: NodeJS.Signals): void => {
 };
 
 /**
- * Makes process 1 of a container exit on stop signals, as any other process does. The kernel ignores a SIGTERM that
- * process 1 does not handle. Without this function, a container that is stopped before the program has installed its
- * handlers would run until it is killed. bin/mesh.js installs such handlers too, as its first step.
+ * Makes process 1 of a container exit on stop signals, as any other process does. The kernel ignores a SIGTERM to
+ * process 1 unless a handler is installed. Without this function, a container would ignore a stop request during
+ * startup, and run until it is killed. bin/mesh.js installs equivalent handlers as its first step.
  *
  * The function has no effect in other processes. It returns a cleanup function, which the caller must call exactly
  * once. `pid` is a parameter only for tests.
