@@ -14,8 +14,8 @@ export const PING_EVERY_MS = 4_000;
 /** For this long, QUIC acknowledgements alone count as proof that a peer is alive. */
 export const QUIC_ALONE_MS = 6_000;
 /**
- * If a neighbour sends no ping for this long, this node assumes that it is no longer in that neighbour's active view.
- * The time covers two ping intervals plus the network delay.
+ * If a neighbour sends no ping for this long, this node assumes that the neighbour has dropped it from the neighbour's
+ * active view. The time covers two ping intervals plus the network delay.
  */
 export const ONE_SIDED_AFTER_MS = 9_000;
 
@@ -43,7 +43,7 @@ export const HELPER_BUDGET_MS = 1_000;
 /** The time between the pings that a member sends to a suspect on another node's behalf. */
 export const PING_GAP_MS = 500;
 /**
- * How long past an indirect probe's time limit the asking node waits for the answer. If the time limit is longer than
- * this value, the node waits for twice the limit in total.
+ * In an indirect probe, a node asks a helper to reach a suspect within a time limit. The node waits this much longer
+ * than the limit for the helper's answer. If the limit exceeds this value, the node waits for twice the limit in total.
  */
 export const ANSWER_SLACK_MS = 1_000;

@@ -5,7 +5,7 @@
  * The estimate is the fastest of the last three dials, if all three are less than 30 s old. The fastest dial is used
  * because load slows down every dial, whereas one slow dial may just be a slow path.
  *
- * Owner: the part that dials connections.
+ * The component that dials the connections owns the instance.
  */
 const REMEMBERED = 3;
 const REMEMBERED_MS = 30_000;

@@ -1,6 +1,7 @@
 /**
- * All errors that users see. Each has a stable code, `what` happened, and a `hint` what to do. A thrown error adds the
- * details. `scripts/generate-docs.mjs` generates `docs/errors.md` from this table and from those of the supervisor and the console.
+ * All errors that users see. Each entry has a stable code, a description (`what`) and advice for the user (`hint`). A
+ * thrown error adds the details. `scripts/generate-docs.mjs` generates `docs/errors.md` from this table and from the
+ * error tables of the supervisor and the console.
  */
 export const MESH_ERRORS = {
   MESH_E_NO_MESH: { what: "no mesh was given", hint: "pass { mesh }, --mesh or MESH_ID" },
@@ -262,7 +263,10 @@ export type MeshErrorCode = keyof typeof MESH_ERRORS;
 export const isErrorCode = (text: string): text is MeshErrorCode => Object.hasOwn(MESH_ERRORS, text);
 
 export interface MeshErrorOptions {
-  /** Replaces the code's general text at the start of the message, where that text would hide the cause. */
+  /**
+   * A message normally begins with the general description of the error code. This text replaces that description, for
+   * cases in which the description would hide the cause.
+   */
   readonly summary?: string;
   /** Replaces the hint of the code, if the cause calls for other advice. */
   readonly hint?: string | undefined;
@@ -282,8 +286,8 @@ export class MeshError extends Error {
   /** The `code` of the error that the other node's handler threw, such as `ENOENT`. */
   declare readonly handlerCode?: string;
   /**
-   * If a call that appends many events has failed, this is the number of events at the start of the list that were
-   * stored.
+   * How many events were stored before a call that appends a list of events failed. The stored events are the first
+   * ones in the list.
    */
   declare readonly stored?: number;
   constructor(code: MeshErrorCode, detail: string, options: MeshErrorOptions = {}) {

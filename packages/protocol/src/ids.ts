@@ -25,8 +25,8 @@ const codesOfId = new Uint8Array(2 * NODE_ID_BYTES);
 const asciiDecoder = new TextDecoder("latin1");
 
 /**
- * Converts bytes to hex. The string is built in one step, because a string that is built digit by digit takes ten times
- * the memory for as long as it is kept.
+ * Converts bytes to hex. The string is built in one step. A string that is concatenated digit by digit would take ten
+ * times the memory for its whole lifetime.
  */
 export function bytesToHex(bytes: Uint8Array): string {
   const codes = bytes.length === NODE_ID_BYTES ? codesOfId : new Uint8Array(2 * bytes.length);

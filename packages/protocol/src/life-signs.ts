@@ -3,12 +3,12 @@
  * acknowledgements from its QUIC layer. A process whose event loop is stuck still acknowledges packets.
  * Acknowledgements therefore count for at most `QUIC_ALONE_MS` after the last application data.
  *
- * Both ends check the connection once a second. At each check, one end (the leader) makes QUIC send a packet that needs
- * an acknowledgement, and finds the acknowledgement at its next check. The same packet is a sign of life for the other
- * end, which sends such a packet itself only if nothing has arrived. These packets do not wake the receiver's
- * JavaScript.
+ * Both ends check the connection once a second. At each check, one end (the one for which `leads` is true) makes QUIC
+ * send a packet that needs an acknowledgement. That end finds the acknowledgement at its next check. For the other end,
+ * the packet itself is a sign of life. The other end asks for an acknowledgement only if it has received nothing. These
+ * packets do not wake the receiver's JavaScript.
  *
- * Owner: the owner of the connection.
+ * The object that owns the connection also owns this tracker.
  */
 import { LOOK_MS, PING_EVERY_MS, QUIC_ALONE_MS } from "./detection-times.js";
 

@@ -16,7 +16,10 @@ export interface Named {
 const BARE_ID = /^[0-9a-f]{6,64}$/;
 const MAX_LISTED = 8;
 const MAX_SUGGESTIONS = 3;
-/** Suggestions compare at most this many names. At about 2 µs per name, an unknown name costs up to 2 ms. */
+/**
+ * The maximum number of names that are searched for suggestions when a name is unknown. At about 2 µs per name, the
+ * search takes up to 2 ms.
+ */
 const MAX_COMPARED = 1_000;
 const MAX_COMPARED_LENGTH = 80;
 
@@ -64,7 +67,7 @@ export class NameIndex<T extends Named> {
     return matches.length === 1 ? matches[0]! : only(matches, this.values(), text);
   }
 
-  /** Returns all entries that a name, or at least six digits of an id, can mean. */
+  /** Returns all entries that match `text`, which is a node name or at least six digits of an id. */
   matching(text: string): T[] {
     const query = parseNameQuery(text);
     return query === undefined ? [] : this.#matching(query);
@@ -120,7 +123,10 @@ function unknownName(entries: Iterable<Named>, text: string): MeshError {
   return new MeshError("MESH_E_UNKNOWN_NAME", quoted(text) + hint);
 }
 
-/** Up to three names that the text may have meant: names that start with it, then those at a small edit distance. */
+/**
+ * Suggests up to three node names for a text that matches no node. Names that start with the text come first, followed
+ * by names with a small edit distance.
+ */
 export function suggestNames(entries: Iterable<Named>, text: string): string[] {
   const wanted = text.trim().toLowerCase();
   if (wanted === "" || wanted.length > MAX_COMPARED_LENGTH) return [];

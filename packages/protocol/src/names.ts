@@ -85,7 +85,10 @@ export function parseKeptName(text: string): KeptName | undefined {
 /** Stands for all topics of a keeper's own mesh. */
 export const ALL_TOPICS = "*";
 
-/** Whether a node can be told to keep this name: a topic, `*`, or `@acme/*` for all topics of a linked mesh. */
+/**
+ * Whether the text is valid in a node's list of topics to keep. Valid entries are a topic name, `*`, or a pattern such
+ * as `@acme/*` for all topics of a linked mesh.
+ */
 export function isKeepName(text: string): boolean {
   return text === ALL_TOPICS || parseKeptName(text.replace(/^(@.*\/)\*$/, "$1all")) !== undefined;
 }

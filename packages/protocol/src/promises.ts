@@ -4,7 +4,10 @@
  * so the linter forbids them.
  */
 
-/** Replaces a test with `instanceof`, which misses the promises of other classes and realms. */
+/**
+ * Whether the value is a promise of any kind. Use this instead of `instanceof Promise`, which misses promises from
+ * other libraries and other JavaScript contexts.
+ */
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as PromiseLike<unknown> | null | undefined)?.then === "function";
 }

@@ -1,7 +1,8 @@
 /**
- * A seed, `<node id>@<host:port>`, names a node through which others join the mesh. `mesh seed` prints seeds, and
- * `MESH_SEED_NODES` takes them. The node id is a public key, so the node at that address must prove that it holds the
- * private key. The host is an IP address or a name. `+<URL>` at the end names the relay of the node.
+ * A seed, `<node id>@<host:port>`, identifies a node through which other nodes join the mesh. `mesh seed` prints seeds,
+ * and `MESH_SEED_NODES` accepts them. The node id is a public key, and the node at that address must prove that it
+ * holds the private key. The host is an IP address or a host name. An optional `+<URL>` at the end specifies the node's
+ * relay.
  */
 import { MeshError } from "./errors.js";
 import { isNodeId } from "./ids.js";

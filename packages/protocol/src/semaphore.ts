@@ -1,4 +1,4 @@
-/** Lets a fixed number of holders run at a time. The others wait in the order in which they came. */
+/** Lets a fixed number of tasks run at a time. Further tasks wait in the order of their arrival. */
 export class Semaphore {
   #free: number;
   readonly #waiting: (() => void)[] = [];
@@ -25,7 +25,7 @@ export class Semaphore {
     else next();
   }
 
-  /** Removes the limit for good, and wakes all who wait. */
+  /** Removes the limit permanently, and wakes all waiting tasks. */
   lift(): void {
     this.#free = Number.POSITIVE_INFINITY;
     for (const next of this.#waiting.splice(0)) next();

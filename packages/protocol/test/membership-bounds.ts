@@ -24,7 +24,7 @@ export const SELF = IDS[3]!;
 const MAX_MEMBERS = 12;
 /** The most neighbours that gossip keeps. */
 const MAX_NEIGHBORS = 10;
-/** The most verifications that a hostile neighbour may cause with 100,000 invented records. */
+/** The maximum number of signature checks that a hostile neighbour may cause by sending 100,000 invented records. */
 const MAX_VERIFIED = 5_000;
 
 /** The upper limit of each size that `sizes()` reports. Gossip limits the number of neighbours itself. */
@@ -208,7 +208,8 @@ function play(script: readonly Step[], role: "member" | "observer", seed: number
       if (oldest !== undefined) topic.hand(endOf(oldest, step.how));
     }
     expectWithinCaps(topic);
-    // One tick handles everything that is due, so a few ticks must suffice.
+    // One tick handles everything that is due. The machine must therefore ask for at most four ticks before time
+    // advances.
     for (let tick = 0; topic.nextAtMs <= topic.nowMs; tick++) {
       expect(tick).toBeLessThan(4);
       topic.hand({ kind: "tick" });
@@ -304,8 +305,8 @@ export function floodWithEverything(maxMembers: number): void {
 }
 
 /**
- * Envelopes of invented identities, made by replacing the id in a template. The `verify` function decides whether their
- * signatures count as valid.
+ * Generates signed records of invented nodes, by replacing the id in a template record. The test's fake `verify`
+ * function decides whether the signatures count as valid.
  */
 export function* inventions(count: number, status: "alive" | "leaving" = "alive"): Generator<Uint8Array> {
   const template = testSignedBy({ id: "ee".repeat(32), status }).bytes;

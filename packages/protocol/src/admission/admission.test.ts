@@ -15,7 +15,7 @@ function closedMesh(charter = testCharter({ issuers: [{ id: ISSUER, types: [] }]
   return admission;
 }
 
-/** Returns a node of the type broker that presents this pass. */
+/** Returns an applicant that has the type `broker` and presents the given pass. */
 function broker(credential: Uint8Array | undefined, changes: Partial<Applicant> = {}): Applicant {
   return { id: HOLDER.id, role: "member", type: "broker", credential, ...changes };
 }

@@ -1,19 +1,20 @@
 /**
  * Decides who belongs to a mesh, according to the charter of the mesh's authority. This pure state machine takes
  * charters as input, and judges a node by its id, its type and its pass. Gossip, sync, probes, requests and the
- * directory all use it.
+ * directory all use this class.
  *
  * 1. A node trusts only the authority that it was configured with. Without an authority, it admits everybody and
  * ignores charters.
  * 2. The charter with the highest serial applies. If two charters have the same serial, the charter whose bytes sort
  * first wins.
  * 3. A revoked node is refused in every mode, and so is a node with a pass of another authority.
- * 4. A pass is valid if the authority or an issuer named in the charter signed it for this mesh, node and type.
+ * 4. A pass is valid if it was signed for this mesh, node and type. The signer must be the authority, or an issuer that
+ * the charter lists.
  * 5. The current topic rules are chosen by serial, like the charter. Pages of revocations extend the charter's list of
  * revoked nodes.
  *
- * Owner: the node, one per topic. Bounds: one charter, one list of rules, the pages of `Revocations`, and `maxProven`
- * verified passes.
+ * A node owns one `Admission` for each mesh whose authority it trusts. An instance holds at most one charter, one list
+ * of rules, the pages of `Revocations`, and `maxProven` verified passes.
  */
 import { setNewest } from "../drop-oldest.js";
 import type { MeshErrorCode } from "../errors.js";
@@ -27,7 +28,7 @@ import { isRevocationPage, Revocations } from "./revocations.js";
 import { areRules, decodeRules, type SignedRules, verifyRules } from "./rules.js";
 import { orderOf } from "./signed-document.js";
 
-/** Why a node is refused. The same words are sent as the reason of a closed connection. */
+/** Why a node is refused. The same string is sent to that node as the reason for closing its connection. */
 export type Refusal = "no-pass" | "wrong-pass" | "revoked" | "stale" | "other-authority";
 
 export const REFUSAL_CODE: Record<Refusal, MeshErrorCode> = {
@@ -130,8 +131,8 @@ export class Admission {
   }
 
   /**
-   * Whether a peer's charter with this serial could replace this node's charter. That includes an equal serial, because
-   * the bytes of the two charters then decide.
+   * Whether a peer's charter with this serial could replace this node's charter. A charter with an equal serial could,
+   * because a tie is broken by comparing the bytes of the two charters.
    */
   mayReplace(serial: number): boolean {
     return this.root !== undefined && serial > 0 && serial >= this.serial;
@@ -244,7 +245,7 @@ export class Admission {
   }
 }
 
-/** The issuers that may admit the types of the pass. */
+/** Returns the ids of the issuers that the charter allows to admit all node types listed in the pass. */
 function issuersFor(pass: SignedPass, charter: SignedCharter | undefined): string[] {
   return (charter?.issuers ?? [])
     .filter(({ types }) => types.length === 0 || (pass.types.length > 0 && pass.types.every((t) => types.includes(t))))
@@ -255,9 +256,9 @@ function issuersFor(pass: SignedPass, charter: SignedCharter | undefined): strin
 export const CHARTER_REPEAT_MS = 10_000;
 
 /**
- * Decides when a node broadcasts its charter again, because a peer has missed it.
+ * Decides when a node broadcasts its charter again for a peer that has missed the charter.
  *
- * Owner: the node, one per mesh with an authority. Bounds: one entry.
+ * A node owns one instance for each mesh that has an authority. An instance remembers only the last repeat.
  */
 export class CharterRepeats {
   readonly #admission: Admission;
@@ -288,10 +289,10 @@ export interface Shown {
 }
 
 /**
- * Checks whether a node is a member of another mesh, according to the pass in its hello.
+ * Checks whether a node is a member of another mesh, according to the pass in the node's hello.
  *
- * For a member, the result holds the node's type if the pass names it. Returns undefined if the node has no valid
- * member's pass, even if that mesh admits nodes without a pass.
+ * For a member, the result holds the node's type, unless the pass allows any type. Returns undefined if the node has no
+ * valid pass with the role `member`, even if that mesh admits nodes without a pass.
  */
 export function memberOf(
   admission: Admission,

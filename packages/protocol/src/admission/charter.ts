@@ -5,9 +5,9 @@
  *
  * - The charter is one small, complete document, signed by one key. With a chain of changes instead, a node that missed
  *   one change could not apply the later ones.
- * - Nothing expires by date, because laptops sleep and clocks are wrong.
- * - Nodes exchange charters when they greet each other, before they check passes, so that both sides use the newest
- *   charter.
+ * - Charters and passes have no expiry date, because a machine may be offline for a long time or have a wrong clock.
+ * - Two nodes exchange their charters in the handshake, before they check each other's passes. Both checks thus use the
+ *   newer charter.
  */
 import { choice, hex, list, Message, mapped, meshName, nested, nodeId, nodeType, uint } from "../wire/fields.js";
 import { hasSigned, openSigned, type Sign, type SignedBytes, type SignedKind, type Verify } from "../wire/signed.js";
@@ -31,7 +31,7 @@ export const REVOKED_DIGITS = 32;
 export type AdmissionMode = "open" | "ask" | "closed";
 
 export interface Issuer {
-  /** The id of a node, which signs passes with its own key. */
+  /** The issuer's node id. An issuer signs passes with its own node key. */
   readonly id: string;
   /** The node types that this issuer may admit. An empty list allows any type. */
   readonly types: readonly string[];
@@ -43,7 +43,7 @@ export interface Charter {
   readonly serial: number;
   readonly admission: AdmissionMode;
   readonly issuers: readonly Issuer[];
-  /** The first 32 digits of the removed nodes' ids. */
+  /** The first 32 digits of each revoked node's id. */
   readonly revoked: readonly string[];
   /** The public key of the authority, which signs the charter: 64 digits. */
   readonly root: string;

@@ -38,11 +38,11 @@ export interface LinkLine {
   readonly mesh: string;
   /** The public key of the mesh's authority. */
   readonly root: string;
-  /** Nodes through which the mesh can be asked for its members. */
+  /** The nodes that a linked mesh can ask for this mesh's member list. */
   readonly seeds: readonly Seed[];
   /**
-   * Set if the link code comes from a backbone. With this pass, the backbone vouches for the key and the name of the
-   * mesh that receives the link code (see `VouchedMeshes`).
+   * This pass is present only if the link code comes from a backbone. With the pass, the backbone vouches for the key
+   * and the name of the mesh that receives the link code (see `VouchedMeshes`).
    */
   readonly pass?: Uint8Array;
 }
@@ -80,7 +80,10 @@ const LINK = new Message({
   name: optional(meshName(9)),
   seeds: list(MAX_LINK_SEEDS, "seeds of a link", seedField(10)),
   types: list(MAX_DOCUMENT_BYTES, "offers", nodeType(11)),
-  /** Earlier versions ignore this field, so their nodes allow no calls for an offer of a single handler. */
+  /**
+   * The offers of single handlers, such as `broker:produce`. Nodes of earlier versions ignore this field, and therefore
+   * refuse the calls that only these offers allow.
+   */
   handlers: list(
     MAX_DOCUMENT_BYTES,
     "offered handlers",
@@ -187,10 +190,10 @@ export interface Caller {
 const CALLER = new Message({ mesh: meshName(1), seed: seedField(2), nonce: uint(3) });
 
 /**
- * Encodes the broadcast with which a member announces the id and address of a linked mesh's node that has called it. If
- * the link code contained no address, this is the only way for the other members to learn an address of that mesh
- * (docs/protocol/admission.proto). The broadcast needs no signature, because the announced node has to show its pass
- * when a member connects to it.
+ * Encodes a broadcast that a member sends after a node of a linked mesh has called it. The broadcast announces the
+ * caller's id and address. If the link code contained no address, the other members have no other way to learn an
+ * address of the linked mesh (docs/protocol/admission.proto). The broadcast needs no signature, because the announced
+ * node has to show its pass when a member connects to it.
  */
 export function encodeCaller(caller: Caller): Uint8Array {
   return CALLER.encode(caller, [CALLER_LEAD]);

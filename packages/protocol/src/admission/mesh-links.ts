@@ -1,16 +1,16 @@
 /**
- * The links of a mesh as one of its nodes knows them, with the charters of the linked meshes. Like `Admission`, this is
- * a pure state machine. It takes signed documents as input, and says which linked mesh a node belongs to.
+ * Holds one node's copy of its mesh's links, and the charters of the linked meshes. Like `Admission`, this is a pure
+ * state machine. It takes signed documents as input, and says which linked mesh a node belongs to.
  *
- * 1. The links with the highest serial apply, if the mesh's own authority signed them.
+ * 1. The list of links with the highest serial applies, if the mesh's own authority signed it.
  * 2. Each linked mesh has its own `Admission`, which keeps that mesh's newest charter. A new list of links reuses the
  * `Admission` if the mesh's key and name are unchanged.
  * 3. A node belongs to a linked mesh only if it has a member's pass, even if that mesh admits nodes without a pass.
  * 4. A mesh without a direct link is accepted if a backbone vouches for it. The backbone is either this mesh, or a
  * linked mesh that has issued a pass to this mesh.
  *
- * Owner: the node, one per mesh with an authority. Bounds: one list of links, one `Admission` for each link, and one
- * `VouchedMeshes` for each backbone.
+ * A node owns one instance for each mesh that has an authority. An instance holds one list of links, one `Admission`
+ * for each link, and one `VouchedMeshes` for each backbone.
  */
 import { readable } from "../wire/broadcast.js";
 import type { Verify } from "../wire/signed.js";
@@ -192,7 +192,7 @@ export class MeshLinks {
     return "applied";
   }
 
-  /** Whether the node has proven before that it belongs to a linked mesh to which this mesh offers something. */
+  /** Whether the node has already proven that it belongs to a linked mesh. Links without any offer are ignored. */
   hasProven(id: string): boolean {
     return this.#linked.some(
       ({ link, admission, vouched }) => link.offers.length > 0 && (vouched ?? admission).hasProven(id),

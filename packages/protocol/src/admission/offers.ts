@@ -37,7 +37,7 @@ export function offeredTopics(offers: readonly string[]): readonly string[] {
 const isTopic = (offer: string) => offer.startsWith(TOPIC_PREFIX) && offer !== TOPIC_PREFIX + TOPICS_OFFER;
 const typeOf = (offer: string) => offer.split(":", 1)[0] as string;
 
-/** The types of which at least one handler is offered. */
+/** Returns the node types that appear in the offers, for example `broker` for the offer `broker:produce`. */
 export function offeredTypes(offers: readonly string[]): readonly string[] {
   return [...new Set(offers.filter((offer) => !isTopic(offer)).map(typeOf))];
 }

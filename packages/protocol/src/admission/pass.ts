@@ -36,8 +36,8 @@ export interface Pass {
   /** The first 16 digits of the key that signed the pass. */
   readonly issuer: string;
   /**
-   * The first 16 digits of the key of the mesh's authority. They distinguish a pass whose issuer was removed from a
-   * pass of another mesh with the same name.
+   * The first 16 digits of the public key of the mesh's authority. If a pass has an unknown issuer, these digits show
+   * why. Either this mesh has removed the issuer, or the pass belongs to another mesh with the same name.
    */
   readonly root: string;
   /** The time of issue, in Unix seconds by the issuer's clock. It is only displayed, and no check depends on it. */

@@ -36,12 +36,15 @@ export type RedeemAnswer =
       readonly kind: "admitted";
       readonly pass: Uint8Array;
       readonly charter: Uint8Array;
-      /** The mesh's rules, so that they apply from the node's first call. */
+      /** The mesh's topic rules. They are included so that the new node can enforce them from its first call. */
       readonly rules?: Uint8Array | undefined;
       /** Members through which the node can join later, if the issuer is offline. */
       readonly seeds: readonly string[];
     }
-  /** The address at which the member sees the node that asks. Empty if there is no direct path. */
+  /**
+   * `address` is the requesting node's address, as the answering member sees it. It is empty if the two nodes have no
+   * direct path.
+   */
   | { readonly kind: "seen"; readonly address: string }
   /** `why` gives the reason for the refusal, as one sentence for the operator of the refused node. */
   | { readonly kind: "refused"; readonly why: string };

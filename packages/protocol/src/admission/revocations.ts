@@ -18,9 +18,9 @@ export const MAX_REVOCATIONS = 100_000;
 /** The number of revoked ids in one signed page. With the longest mesh name, a full page takes about 4,020 bytes. */
 export const REVOCATIONS_PER_PAGE = 240;
 /**
- * The maximum number of revocation pages that a node stores for a mesh. A full list needs 416 pages. The limit is
- * higher, because operators with separate copies of the authority's file can sign different pages with the same index,
- * and nodes keep all of those pages.
+ * The maximum number of revocation pages that a node stores for a mesh. A full list needs 416 pages, and the limit
+ * leaves room for conflicting pages. Operators with separate copies of the authority's file can sign different pages
+ * with the same index, and nodes keep all of those pages.
  */
 export const MAX_REVOCATION_PAGES = 1_024;
 const REVOCATIONS_KIND = 0x02;
@@ -30,7 +30,7 @@ export interface RevocationPage {
   readonly mesh: string;
   /** The list of revoked nodes is signed in pages. This is the index of this page, counted from 0. */
   readonly index: number;
-  /** The first 32 digits of the removed nodes' ids. */
+  /** The first 32 digits of each revoked node's id. */
   readonly revoked: readonly string[];
   /** The public key of the authority, which signs this page of the revocation list. */
   readonly root: string;
@@ -87,11 +87,12 @@ export function decodeRevocationPage(content: Uint8Array): SignedRevocationPage 
 /**
  * The pages of revocations that a node has for one mesh. A revocation is never forgotten:
  *
- * 1. A page replaces another page with the same index only if it contains all ids of that page.
+ * 1. A new page replaces a stored page with the same index only if it contains all ids of the stored page.
  * 2. Otherwise both pages stay, and the revocations of both apply. This happens if copies of the authority's file were
  * used to revoke different nodes.
  *
- * Owner: the mesh's `Admission`, or the authority's file. Bound: `MAX_REVOCATION_PAGES`; further pages are refused.
+ * An instance belongs to the mesh's `Admission` or to the code that edits the authority's file. It holds at most
+ * `MAX_REVOCATION_PAGES` pages, and refuses further pages.
  */
 export class Revocations {
   readonly #mesh: string;

@@ -9,7 +9,10 @@ import { MAX_REVOCATION_PAGES } from "./revocations.js";
 import { MAX_DOCUMENT_BYTES } from "./signed-document.js";
 
 export const RULES_OPERATION = "mesh.rules";
-/** A message holds only a few documents, because the receiver checks all their signatures without yielding. */
+/**
+ * The maximum number of documents in one message. It is low because the receiver verifies all signatures of a message
+ * without yielding to the event loop.
+ */
 export const MAX_EXCHANGED_DOCUMENTS = 32;
 /**
  * The maximum number of documents that a node holds: the rules, plus the revocation pages of its own mesh and of each
@@ -49,7 +52,9 @@ export function digestOfDocuments(documents: readonly SignedBytes[]): number {
   return documents.reduce((sum, document) => (sum + fingerprintOf(document)) % 256 ** FINGERPRINT_BYTES, 0);
 }
 
-/** Returns the documents that a node with the fingerprints `has` lacks. */
+/**
+ * Returns the documents that a peer lacks. `has` lists the fingerprints of the documents that the peer already holds.
+ */
 export function lackedDocuments(documents: readonly SignedBytes[], has: Iterable<number>): Uint8Array[] {
   const known = new Set(has);
   return documents.filter((document) => !known.has(fingerprintOf(document))).map(({ bytes }) => bytes);

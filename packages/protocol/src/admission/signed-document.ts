@@ -5,7 +5,7 @@
  */
 import { type Sign, type SignedBytes, type SignedKind, signPayload } from "../wire/signed.js";
 
-/** A document has to fit into one broadcast. */
+/** The maximum size of a signed document, which has to fit into one gossip broadcast. */
 export const MAX_DOCUMENT_BYTES = 4_056;
 
 /** Throws `RangeError` if the document is too large for a broadcast. */

@@ -1,6 +1,6 @@
 /**
- * Tests meshes that have no direct link. The backbone's pass ties such a mesh's name to its key, and the mesh's charter
- * says who belongs to it.
+ * Tests meshes that reach each other through a backbone, without a direct link. The backbone's pass ties a mesh's name
+ * to its key, and the mesh's own charter says which nodes are its members.
  */
 import { expect, test } from "vitest";
 import { testId } from "../membership/testing/records.js";

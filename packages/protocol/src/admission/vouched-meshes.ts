@@ -5,11 +5,12 @@
  * 1. A mesh needs a pass for its key and its name, signed by the backbone's authority. A pass signed by an issuer is
  * not valid, and neither is a node's pass.
  * 2. The pass becomes invalid when the newest charter of the backbone revokes the mesh's key.
- * 3. A node belongs to the mesh only if its member's pass is valid under the mesh's newest known charter. While no
- * charter is known, no node belongs to the mesh.
+ * 3. A node belongs to the mesh only if it has a member's pass that is valid under the mesh's newest known charter.
+ * While no charter is known, no node belongs to the mesh.
  *
- * Owner: the node, one for each linked backbone. Bounds: `maxMeshes` charters, of which the least recently changed is
- * evicted first, and `MAX_EARLY` charters that wait for their voucher.
+ * A node owns one instance for each linked backbone. An instance holds the charters of at most `maxMeshes` meshes, and
+ * evicts the least recently changed charter first. It also holds up to `MAX_EARLY` charters whose voucher has not
+ * arrived yet.
  */
 import { dropOldest, setNewest } from "../drop-oldest.js";
 import { DecodeError } from "../errors.js";
@@ -171,7 +172,10 @@ export class VouchedMeshes {
   }
 }
 
-/** The map key uses only the first digits of the authority's key, because a pass contains no more than those. */
+/**
+ * Returns a mesh's key in the map `#meshes`. It uses only the first digits of `root`, because a node's pass contains
+ * only those digits.
+ */
 function keyOf(mesh: string, root: string): string {
   return `${mesh} ${root.slice(0, KEY_PREFIX_DIGITS)}`;
 }
@@ -187,9 +191,9 @@ export interface Voucher {
 const VOUCHER = new Message({ root: nodeId(1, "root"), pass: copied(bytes(2, MAX_PASS_BYTES, "pass")) });
 
 /**
- * A voucher tells the nodes of one mesh the key of another mesh for which their backbone vouches. The voucher needs no
- * signature, because it contains the backbone's signed pass for that mesh. It is sent before the charter of that mesh
- * (docs/protocol/admission.proto).
+ * Encodes a voucher, which proves that a backbone vouches for a mesh's name and public key. The voucher needs no
+ * signature, because it contains the backbone's signed pass for that mesh. The nodes of the backbone's other meshes are
+ * sent the voucher first, and then that mesh's charter (docs/protocol/admission.proto).
  */
 export function encodeVoucher(voucher: Voucher): Uint8Array {
   return VOUCHER.encode(voucher, [VOUCHER_LEAD]);

@@ -1,12 +1,12 @@
 /**
- * The active view holds the neighbours of one gossip topic. The node keeps a connection to each of them (HyParView
- * §4.1).
+ * The active view holds a node's neighbours in one gossip swarm. The node keeps a connection to each neighbour
+ * (HyParView §4.1). `HyParView` owns the view.
  *
- * The view is symmetric: except while a Neighbor or Disconnect is on its way, each neighbour has this node in its own
- * active view. Owner: HyParView.
+ * The view is symmetric: each neighbour also has this node in its own active view, except while a Neighbor or
+ * Disconnect message is in transit.
  *
- * 1. Observers of the mesh have two slots in addition to the `capacity`. So they take no slots from members, and a node
- *    that has only observers still looks for members. If both slots are taken, a further observer is refused.
+ * 1. Two slots for observers exist in addition to the `capacity`, so observers take no slots from members. A node whose
+ *    neighbours are all observers still looks for members. If both slots are taken, a further observer is refused.
  * 2. Two slots are reserved for members, so that peers of other implementations cannot fill the view. Only members have
  *    a directory to sync.
  *
@@ -15,15 +15,15 @@
 import { PeerSet } from "./peer-set.js";
 
 /**
- * A connected peer's role in a gossip topic: a member of its mesh, an observer from another mesh, or another
- * implementation without a directory.
+ * A connected peer's role in a mesh's gossip swarm. A `member` belongs to that mesh, and an `observer` belongs to
+ * another mesh. A `foreign` peer runs another gossip implementation, which has no directory.
  */
 export type NeighborRole = "member" | "observer" | "foreign";
 export type RoleOf = (peer: string) => NeighborRole;
 
-/** The number of slots for observers. They do not count against the capacity. */
+/** The number of slots for observers. These slots are in addition to the active view's capacity. */
 export const OBSERVER_PLACES = 2;
-/** The number of slots within the capacity that are reserved for members. */
+/** This many slots of the active view's capacity are reserved for members. */
 const MEMBER_PLACES = 2;
 
 export class ActiveView extends PeerSet {
@@ -58,8 +58,8 @@ export class ActiveView extends PeerSet {
   }
 
   /**
-   * Whether the peer may claim one of the slots that are reserved for members. That is the case if the peer is a
-   * member, and a neighbour that runs another gossip implementation occupies such a slot.
+   * Whether the peer may claim one of the slots that are reserved for members. A member may do so while a `foreign`
+   * neighbour, which runs another gossip implementation, occupies a reserved slot.
    */
   hasReservedPlaceFor(peer: string): boolean {
     return this.#mustKeepMembers && this.#roleOf(peer) === "member" && this.#count("member") < MEMBER_PLACES;

@@ -1,8 +1,8 @@
 import { dropOldest } from "../drop-oldest.js";
 
 /**
- * A set of ids that drops its oldest entry when it is full. Use it for entries that are removed only when a peer
- * responds, so that peers that never respond cannot make the set grow without limit.
+ * A set of ids that drops its oldest entry when it is full. Use it for entries that are normally removed when a peer
+ * responds. Peers that never respond then cannot make the set grow without limit.
  */
 export class BoundedSet extends Set<string> {
   readonly #capacity: number;
@@ -19,7 +19,7 @@ export class BoundedSet extends Set<string> {
   }
 
   override delete(id: string): boolean {
-    // The size check saves hashing the id: this runs for every message, and the set is mostly empty.
+    // Check the size first, to avoid hashing the id. This method runs for every message, and the set is usually empty.
     return this.size > 0 && super.delete(id);
   }
 }

@@ -1,10 +1,14 @@
 /**
- * Settings of one topic's gossip. Defaults come from iroh-gossip 0.101.0 unless a comment says otherwise; its authors
- * call the timeouts and intervals guesses. Nodes do not exchange these values, so each node may use its own.
+ * The settings of one gossip swarm. Defaults come from iroh-gossip 0.101.0 unless a comment says otherwise. The authors
+ * of iroh-gossip say that they guessed the timeouts and intervals. Nodes do not exchange these settings, so each node
+ * may use its own values.
  */
 import { BROADCAST_MAX_BYTES } from "../wire/gossip-codec.js";
 
-/** Accepts timers that fire up to this much early, because the driver's clock and its timers differ by a millisecond or two. */
+/**
+ * A timer that fires up to this much early still counts as due. The driver's timers can be a millisecond or two ahead
+ * of its clock.
+ */
 export const TIMER_SLACK_MS = 50;
 
 export const DEFAULT_GOSSIP_CONFIG = {
@@ -12,8 +16,8 @@ export const DEFAULT_GOSSIP_CONFIG = {
   activeViewCapacity: 5,
   passiveViewCapacity: 30,
   /**
-   * The number of hops of a ForwardJoin (HyParView's ARWL), and the remaining hops at which a node adds the joiner to
-   * its passive view (PRWL).
+   * A ForwardJoin travels `activeRandomWalkLength` hops (HyParView's ARWL). The node that receives it with
+   * `passiveRandomWalkLength` hops left (PRWL) adds the joiner to its passive view.
    */
   activeRandomWalkLength: 6,
   passiveRandomWalkLength: 3,
@@ -28,7 +32,8 @@ export const DEFAULT_GOSSIP_CONFIG = {
   neighborRequestTimeoutMs: 500,
 
   /**
-   * Plumtree's timeouts for a message that was announced but has not arrived: the first timeout, and each later one.
+   * Plumtree waits `graftFirstTimeoutMs` for an announced message, and then requests (grafts) it from a peer that
+   * announced it. After at least `graftNextTimeoutMs` without an answer, it asks the next announcer.
    */
   graftFirstTimeoutMs: 80,
   graftNextTimeoutMs: 40,
@@ -41,7 +46,8 @@ export const DEFAULT_GOSSIP_CONFIG = {
   broadcastMaxBytes: BROADCAST_MAX_BYTES,
 
   /**
-   * The delays before the 2nd, 3rd and 4th Join while the topic has no neighbours. iroh-gossip does not retry Joins.
+   * The delays before the 2nd, 3rd and 4th Join while the node has no neighbours in the swarm. iroh-gossip does not
+   * retry Joins.
    */
   joinRetryDelaysMs: [1_000, 2_000, 4_000],
   /** The delay before every further Join. */
@@ -52,8 +58,8 @@ export const DEFAULT_GOSSIP_CONFIG = {
   joinRetryFanout: 3,
 
   /**
-   * The limits of the collections, which iroh-gossip does not have. The class that holds a collection says what it
-   * drops at the limit.
+   * The following settings limit the sizes of the collections; iroh-gossip has no such limits. The comment on each
+   * collection says which entry is dropped at the limit.
    */
   contactsCapacity: 64,
   pendingNeighborsCapacity: 4_096,

@@ -5,7 +5,7 @@
  */
 import type { GossipScope, TopicMessage } from "../wire/gossip-codec.js";
 
-/** Timers of one gossip topic. The driver stores them and returns each one when it is due. */
+/** Timers of one gossip swarm. The driver stores them and returns each one when it is due. */
 export type GossipTimer =
   | { readonly kind: "shuffle" }
   | { readonly kind: "neighbor-request"; readonly peer: string }
@@ -13,12 +13,15 @@ export type GossipTimer =
   | { readonly kind: "graft"; readonly messageId: string }
   | { readonly kind: "evict-cache" }
   /**
-   * Repeats the Join with back-off while the topic has no neighbours (not in iroh-gossip). Only the timer with the
-   * newest token has an effect.
+   * Repeats the Join with back-off while the node has no neighbours in the swarm (not in iroh-gossip). Only the timer
+   * with the newest token has an effect.
    */
   | { readonly kind: "join-retry"; readonly token: number };
 
-/** Options of one gossip topic. The first join of a topic sets them; later joins ignore them. */
+/**
+ * The options of one gossip swarm. They take effect at the node's first `join` of the swarm, and are ignored in later
+ * joins.
+ */
 export interface TopicOptions {
   /** Overrides the configured number of neighbours. An observer uses 2. */
   readonly activeViewCapacity?: number;
@@ -26,8 +29,8 @@ export interface TopicOptions {
 
 export type GossipInput =
   /**
-   * Joins the swarm through these peers, and keeps them as contacts for retries. The first join creates the gossip
-   * topic, with `options`.
+   * Joins the swarm through these peers, and remembers the peers for retries. The first join creates the node's state
+   * for the swarm, using `options`.
    */
   | {
       readonly kind: "join";
@@ -37,13 +40,16 @@ export type GossipInput =
       readonly protectMs?: number | undefined;
     }
   /**
-   * The failure detector has found that only one of two peers considers the other a neighbour. The node asks the peer
-   * again, or sends it a Disconnect.
+   * The failure detector has found a one-sided neighbour relation: either this node or the peer does not list the
+   * other. The node sends the peer a new Neighbor request, or a Disconnect if it has no free slot.
    */
   | { readonly kind: "repair"; readonly peer: string }
   /** Offers members as possible neighbours, because the active view has too few peers. */
   | { readonly kind: "replenish"; readonly peers: readonly string[] }
-  /** Removes this peer as a neighbour, and tells the peer to do the same. The peer stays a candidate neighbour. */
+  /**
+   * Removes the peer from this node's neighbours, and tells the peer to remove this node too. The peer stays a
+   * candidate neighbour.
+   */
   | { readonly kind: "drop"; readonly peer: string }
   | { readonly kind: "message"; readonly from: string; readonly message: TopicMessage }
   /** No connection to this peer is left, a dial failed, or the peer is known to be gone. */
@@ -53,8 +59,8 @@ export type GossipInput =
   /** Our own PeerData changed. */
   | { readonly kind: "own-data"; readonly data: Uint8Array | undefined }
   /**
-   * Adds seeds or members of the directory to the peers through which the node can rejoin. Nothing is sent while the
-   * gossip topic has neighbours.
+   * Adds peers, such as seeds or members from the directory, through which the node can rejoin the swarm. The node does
+   * not contact them while it has neighbours.
    */
   | { readonly kind: "contacts"; readonly peers: readonly string[] }
   | { readonly kind: "quit" };
@@ -63,7 +69,7 @@ export type GossipOutput =
   | { readonly kind: "send"; readonly to: string; readonly message: TopicMessage }
   | { readonly kind: "schedule"; readonly afterMs: number; readonly timer: GossipTimer }
   /**
-   * This gossip topic no longer needs the peer. The router closes the connection only if no other topic needs the peer.
+   * This gossip swarm no longer needs the peer. The router closes the connection only if no other swarm needs the peer.
    */
   | { readonly kind: "disconnect-peer"; readonly peer: string }
   | { readonly kind: "neighbor-up"; readonly peer: string }
@@ -80,7 +86,7 @@ export type GossipOutput =
     }
   | { readonly kind: "peer-data"; readonly peer: string; readonly data: Uint8Array };
 
-/** An output together with its gossip topic (the 32-byte id as 64 hex digits). */
+/** An output together with its gossip swarm. `topic` is the swarm's 32-byte id, as 64 hex digits. */
 export interface RoutedOutput {
   readonly topic: string;
   readonly output: GossipOutput;

@@ -68,7 +68,8 @@ test("other peers cannot evict a healing contact within one minute", () => {
       let nowMs = 0;
       for (const [number, gapMs] of gapsMs.entries()) {
         nowMs += gapMs;
-        // Protects at most two contacts at a time, so that a view of five always has another peer to evict.
+        // The test protects at most two peers at a time, so that an active view of five always has an unprotected peer
+        // to evict.
         const lately = [...contacts.values()].filter((atMs) => nowMs - atMs < MINUTE_MS);
         if (number % 11 === 0 && lately.length < 2) {
           contact(peer(0x1_000 + number), nowMs);
@@ -107,7 +108,7 @@ test("at most eight contacts are protected, and expired protections make room fo
   for (let number = 100; number < 400; number++) for (const id of evict(peer(number), 1_000)) gone.add(id);
   expect([1, 2, 3, 4, 5, 6, 7, 8].map(peer).filter((id) => gone.has(id))).toEqual([]);
   expect([9, 10, 11, 12].map(peer).every((id) => gone.has(id))).toBe(true);
-  // A new contact clears expired protections even if nobody was evicted since.
+  // Protecting a new peer removes the expired protections, even if no eviction has happened since they expired.
   contact(peer(0x99), MINUTE_MS);
   expect(swarm.sizes().protectedContacts).toBe(1);
   for (let number = 400; number < 900; number++) {

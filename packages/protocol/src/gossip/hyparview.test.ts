@@ -33,7 +33,7 @@ function machine(
   };
   const feed = (input: SwarmInput, nowMs = 0) => raw(input, nowMs).map(inWords);
   const from = (sender: number, message: SwarmMessage) => feed({ kind: "message", from: peer(sender), message });
-  /** Makes each peer a neighbour, by a Neighbor request from it. */
+  /** Makes each peer a neighbour, by delivering a Neighbor request from that peer. */
   const up = (...peers: number[]) => {
     for (const each of peers) from(each, { kind: "neighbor", priority: "high", data: undefined });
   };
@@ -161,7 +161,7 @@ describe("joining", () => {
   test("a request is answered, an answer is not, and a full view refuses a request with low priority", () => {
     const { swarm, from, up } = machine();
     expect(from(1, NEIGHBOR_LOW)).toEqual(["neighbor-up 1", "neighbor low to 1"]);
-    expect(from(1, NEIGHBOR_LOW)).toEqual([]); // taken for the answer to our own message
+    expect(from(1, NEIGHBOR_LOW)).toEqual([]); // this counts as the answer to our pending request
     up(2, 3, 4, 5);
     expect(from(6, NEIGHBOR_LOW)).toEqual([
       "shuffle-reply to 6",
@@ -411,7 +411,7 @@ test("random inputs keep the invariants and bounds, and the node never sends to 
       const { swarm, raw } = machine(config, seed);
       const neighbors = new Set<string>();
       for (const input of inputs) {
-        if (input.kind === "message" && input.from === ME) continue; // TopicState filters these
+        if (input.kind === "message" && input.from === ME) continue; // TopicState drops messages from the node itself
         for (const output of raw(input, 60_000)) {
           if (output.kind === "send") expect(output.to).not.toBe(ME);
           if (output.kind === "neighbor-up") expect(neighbors.has(output.peer)).toBe(false);

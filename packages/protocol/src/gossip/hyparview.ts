@@ -1,14 +1,14 @@
 /**
- * HyParView chooses the neighbours of a gossip topic (Leitão et al., DSN 2007; docs/gossip.md). This is a port of
+ * HyParView chooses a node's neighbours in a gossip swarm (Leitão et al., DSN 2007; docs/gossip.md). This is a port of
  * iroh-gossip 0.101.0's `proto/hyparview.rs`. The comments below say where it differs from iroh-gossip.
  *
  * All inputs go through `handle`, which asserts these invariants at its end:
  *   1. This node's id is in neither view.
  *   2. The views are disjoint.
- *   3. Neither view exceeds its capacity, and the active view has at most two observers on top.
+ *   3. Neither view exceeds its capacity. The active view may hold two observers in addition.
  *   4. Pending requests, the set `#keep` and peer data are within their bounds.
  *
- * Owner: TopicState, one per joined topic; ends with the topic.
+ * Each joined gossip swarm has one instance, which `TopicState` owns until the node leaves the swarm.
  */
 import { invariant } from "../errors.js";
 import type { PeerInfo, TopicMessage } from "../wire/gossip-codec.js";
@@ -168,9 +168,10 @@ export class HyParView {
   }
 
   /**
-   * Accepts the newcomer, evicting another neighbour if necessary, and tells all other neighbours about it. A Join is
-   * answered with a Neighbor message, which is not sent while an earlier request to that peer is pending. So any
-   * pending request is forgotten first. iroh-gossip keeps that request, and therefore does not answer a restarted peer
+   * Accepts the newcomer, evicting another neighbour if necessary, and announces the newcomer to all other neighbours.
+   *
+   * The answer to a Join is a Neighbor message. A pending Neighbor request to the same peer would suppress that answer,
+   * so the request is forgotten first. iroh-gossip keeps the request, and therefore does not answer a restarted peer
    * until the old connection times out.
    */
   #onJoin(from: string, data: Uint8Array | undefined, nowMs: number, out: GossipOutput[]): void {
@@ -201,7 +202,10 @@ export class HyParView {
     out.push({ kind: "send", to: next, message: { kind: "forward-join", peer: forwardable(peer), ttl: ttl - 1 } });
   }
 
-  /** A Neighbor request and its answer look the same on the wire. The message is an answer if a request is pending. */
+  /**
+   * A Neighbor request and its answer look the same on the wire. The message counts as an answer if this node has a
+   * pending request to the sender.
+   */
   #onNeighbor(
     from: string,
     priority: Priority,
@@ -337,8 +341,8 @@ export class HyParView {
   }
 
   /**
-   * Sends a Disconnect, preceded by other candidates that the peer can ask. It lists as many candidates as a Shuffle
-   * does.
+   * Sends a Disconnect. Before that, it sends a ShuffleReply with candidates that the peer can ask to be its neighbours
+   * instead. The reply lists as many candidates as a Shuffle does.
    */
   #sendDisconnect(peer: string, alive: boolean, out: GossipOutput[]): void {
     this.#shuffles.reply(peer, this.#config.shuffleActiveCount + this.#config.shufflePassiveCount, out);
@@ -348,7 +352,7 @@ export class HyParView {
 
   /**
    * Handles a Disconnect. If `alive` is true, the peer only drops this node as a neighbour, or refuses its request.
-   * Otherwise the peer is leaving the gossip topic.
+   * Otherwise the peer is leaving the gossip swarm.
    */
   #onDisconnect(from: string, alive: boolean, out: GossipOutput[]): void {
     this.#requests.delete(from);
@@ -373,9 +377,9 @@ export class HyParView {
   }
 
   /**
-   * Asks at most one candidate to become a neighbour, if a slot is free. Neighbours and pending requests both occupy
-   * slots, but a peer that is in both groups counts once. iroh-gossip counts such a peer twice, which leaves views half
-   * full.
+   * Asks at most one candidate to become a neighbour, if a slot is free. Each neighbour and each pending request
+   * occupies a slot, but a neighbour with a pending request counts only once. iroh-gossip counts that neighbour twice,
+   * which leaves its active views half full.
    */
   #refill(skip: string | undefined, out: GossipOutput[]): void {
     let taken = this.active.sizeWithoutObservers + this.#requests.size;
@@ -415,7 +419,7 @@ export class HyParView {
     this.#storeData(peer, out);
   }
 
-  /** Disconnects from all neighbours. It emits no `neighbor-down`, because the node is leaving the gossip topic. */
+  /** Disconnects from all neighbours. It emits no `neighbor-down`, because the node is leaving the gossip swarm. */
   #quit(out: GossipOutput[]): void {
     for (const peer of [...this.active.values()]) {
       this.active.delete(peer);
@@ -446,7 +450,7 @@ const MAX_PROTECTED = 8;
 /**
  * The peers that were contacted to heal a partition, and that are protected from eviction for a while.
  *
- * Owner: HyParView. Expired entries are removed at the next access.
+ * `HyParView` owns the instance. Expired entries are removed at the next access.
  */
 class ProtectedContacts {
   /** Maps each protected peer to the time at which its protection ends. */
@@ -472,26 +476,27 @@ class ProtectedContacts {
 }
 
 /**
- * After ten refusals, a node sends no more Neighbor requests until the next shuffle. Each refusal brings new
- * candidates, so in a small mesh in which all other active views are full, the node would otherwise ask forever.
+ * After ten refusals, a node sends no more Neighbor requests until the next shuffle. Each refusal comes with new
+ * candidates to ask. Without this limit, a node in a small mesh would keep asking forever if all other active views
+ * were full.
  */
 const MAX_REFUSALS = 10;
 
 /**
- * Tracks this node's Neighbor requests in one gossip topic: the peers that have not answered yet, and the number of
+ * Tracks this node's Neighbor requests in one gossip swarm: the peers that have not answered yet, and the number of
  * refusals.
  *
- * Owner: HyParView. A request is removed on the peer's Neighbor or Disconnect, on connection loss, or on timeout. If
- * the set is full, the oldest request is removed.
+ * `HyParView` owns the instance. A request is removed when the peer answers with Neighbor or Disconnect, when the
+ * connection is lost, or on timeout. If the set is full, the oldest request is removed.
  */
 class NeighborRequests extends BoundedSet {
   /** Refusals since the last shuffle timer. */
   #refusals = 0;
-  /** The refusals since the last shuffle timer or rejoin that arrived while this node had no neighbours. */
+  /** The number of refusals that arrived while this node had no neighbours. The shuffle timer and a rejoin reset it. */
   #refusalsAlone = 0;
   lastAsked: string | undefined;
 
-  /** Forgets all unanswered requests, because each of them occupies a slot of the active view. */
+  /** Forgets all unanswered requests, which frees the slots that they reserve in the active view. */
   override clear(): void {
     super.clear();
     this.#refusalsAlone = 0;

@@ -86,7 +86,7 @@ describe("join retry", () => {
     expect(retry.fire(late.token)).toEqual([]);
     const next = evaluate(0)!;
     expect(next.afterMs).toBe(1_000);
-    expect(retry.fire(late.token)).toEqual([]); // the timer belongs to an earlier isolation
+    expect(retry.fire(late.token)).toEqual([]); // the timer dates from an earlier period without neighbours
     expect(retry.fire(next.token)).toEqual([peer(1)]);
   });
 });

@@ -1,11 +1,11 @@
 /**
- * Retries the Join while a topic has no neighbours. iroh-gossip sends only one Join, so its node stays isolated if the
- * seed is down at that moment, or if the node later loses all neighbours.
+ * Retries the Join while the node has no neighbours in a gossip swarm. iroh-gossip sends only one Join. An iroh-gossip
+ * node therefore stays isolated if the seed is down at that moment, or if it later loses all neighbours.
  *
  * Retries use capped exponential back-off with jitter. The driver cannot cancel timers, so each timer carries a token,
  * and only the newest token is valid.
  *
- * Owner: TopicState, until the topic ends.
+ * `TopicState` owns the instance until the node leaves the swarm.
  */
 
 import { dropOldest } from "../drop-oldest.js";
@@ -27,8 +27,8 @@ export class JoinRetry {
   }
 
   /**
-   * Schedules the next Join retry if one is needed. It runs after every input. The timer is armed exactly while the
-   * gossip topic has no neighbours, but has peers to join through.
+   * Schedules the next Join retry if one is needed. This method runs after every input. A retry is needed while the
+   * node has no neighbours in the swarm, but knows peers to join through.
    */
   evaluate(neighbors: number, out: GossipOutput[]): void {
     if (neighbors > 0) {
@@ -54,11 +54,12 @@ export class JoinRetry {
 }
 
 /**
- * The peers through which a gossip topic can be joined again.
+ * The peers through which the node can rejoin a gossip swarm.
  *
  * Two kinds of peers share the `capacity`. Seeds are the peers passed to `join`. Known peers come from the directory,
  * from former neighbours and from shuffles. At `capacity` the oldest known peer is removed, or the oldest seed if there
- * is no known peer. A known peer that announces its leave is removed. Owner: JoinRetry; ends with the topic.
+ * is no known peer. A known peer is also removed when it announces that it is leaving. `JoinRetry` owns the instance
+ * until the node leaves the swarm.
  */
 export class Contacts {
   readonly #seeds = new Set<string>();

@@ -1,11 +1,11 @@
 /**
- * Received messages. The ids are kept for 90 s, so that each message is delivered only once. The
- * messages themselves are kept for 30 s, so that the node can answer a Graft.
+ * The cache of received gossip messages, which `Plumtree` owns. The ids are kept for 90 s, so that each message is
+ * delivered only once. The messages themselves are kept for 30 s, so that the node can answer a peer's request for a
+ * message (a Graft).
  *
  * Both maps are in insertion order, which is also the order of expiry. `evict` removes expired entries. If a map
- * exceeds its bound, the oldest entry is removed early. The node may then deliver a message twice, or a peer must graft it
- * elsewhere.
- * Owner: Plumtree.
+ * exceeds its bound, the oldest entry is removed early. The node may then deliver a message twice, or a peer has to
+ * request the message from another node.
  */
 import { setNewest } from "../drop-oldest.js";
 import type { TopicMessage } from "../wire/gossip-codec.js";

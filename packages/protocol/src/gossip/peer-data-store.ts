@@ -2,8 +2,8 @@
  * Stores the contact information (opaque PeerData) that peers have sent about themselves, so that ForwardJoin and
  * Shuffle can pass it on.
  *
- * Owner: HyParView. An entry is removed when its peer is in neither view and has no pending request. At `capacity` the
- * oldest entry is removed.
+ * `HyParView` owns the store. An entry is removed when its peer is in neither the active nor the passive view, and has
+ * no pending request. At `capacity` the oldest entry is removed.
  */
 import { dropOldest } from "../drop-oldest.js";
 import { sameBytes } from "../same-bytes.js";
@@ -50,8 +50,8 @@ export class PeerDataStore {
   }
 
   /**
-   * The peers with their data, as many as fit into a Shuffle or ShuffleReply. If space runs out, first data is
-   * omitted, then whole nodes.
+   * Returns as many of the peers as fit into a Shuffle or ShuffleReply, each with its stored PeerData. If a peer's
+   * PeerData does not fit, only the peer's id is included. The list ends when not even an id fits.
    */
   infos(peers: readonly string[], last?: PeerInfo): PeerInfo[] {
     const infos: PeerInfo[] = [];
@@ -69,8 +69,8 @@ export class PeerDataStore {
 }
 
 /**
- * The form of `info` that fits into a ForwardJoin. A Join may carry slightly more data than a ForwardJoin can; the data
- * is then omitted.
+ * Returns `info` in a form that fits into a ForwardJoin. A Join can carry slightly more PeerData than a ForwardJoin, so
+ * PeerData that is too large is omitted.
  */
 export function forwardable(info: PeerInfo): PeerInfo {
   return info.data !== undefined && info.data.length > FORWARD_JOIN_DATA_MAX_BYTES

@@ -1,6 +1,6 @@
 /**
- * A set of peer ids with lookup, removal and uniform random choice in O(1), like Rust's IndexSet with swap-remove. Both
- * views extend it.
+ * A set of peer ids with lookup, removal and uniform random choice in O(1), like Rust's IndexSet with swap-remove.
+ * `ActiveView` and `PassiveView` extend this class.
  */
 export class PeerSet implements Iterable<string> {
   readonly #peers: string[] = [];
@@ -31,7 +31,7 @@ export class PeerSet implements Iterable<string> {
     return true;
   }
 
-  /** Returns true if the peer was in the set. The last peer takes its place. */
+  /** Removes the peer, and returns true if it was in the set. The last peer of the array moves to the freed index. */
   delete(peer: string): boolean {
     const index = this.#indexes.get(peer);
     if (index === undefined) return false;
@@ -76,10 +76,11 @@ function randomIndex(random: () => number, length: number): number {
 }
 
 /**
- * The passive view: candidate neighbours of one gossip topic. The node keeps no connections to them (HyParView §4.1).
+ * The passive view lists the candidate neighbours in one gossip swarm. The node keeps no connections to these peers
+ * (HyParView §4.1), and does not check whether they are alive.
  *
- * Nobody checks whether these peers are alive. An entry is removed when it becomes a neighbour, when a request to it
- * fails or times out, or when a newer peer replaces it at random. Owner: HyParView.
+ * `HyParView` owns the view. A peer is removed when it becomes a neighbour, or when a request to it fails or times out.
+ * In a full view, a new peer replaces a random one.
  */
 export class PassiveView extends PeerSet {
   readonly capacity: number;

@@ -175,7 +175,7 @@ describe("grafting", () => {
     expect(feed(timer)).toEqual(["graft to 1", "graft in 150"]);
     expect(feed(timer)).toEqual(["graft to 2", "graft in 500"]);
     expect(feed(timer)).toEqual(["graft to 3", "graft in 40"]);
-    expect(feed(timer)).toEqual(["graft to 4", "graft in 40"]); // its round-trip time is unknown
+    expect(feed(timer)).toEqual(["graft to 4", "graft in 40"]); // the round-trip time to peer 4 is unknown
   });
 
   test("does not ask for a message that arrived, and does not ask a neighbour that left", () => {

@@ -1,5 +1,5 @@
 /**
- * Plumtree broadcasts messages along a spanning tree of neighbours, which repairs itself (Leitão et al., SRDS 2007;
+ * Plumtree broadcasts messages along a self-repairing spanning tree of neighbours (Leitão et al., SRDS 2007;
  * docs/gossip.md). This is a port of iroh-gossip 0.101.0's `proto/plumtree.rs`. The comments below say where it
  * differs from iroh-gossip.
  *
@@ -8,7 +8,7 @@
  *   2. No peer is both eager and lazy.
  *   3. The cache, the received ids and the missing messages are within their bounds.
  *
- * Owner: TopicState, one per joined topic; ends with the topic.
+ * Each joined gossip swarm has one instance, which `TopicState` owns until the node leaves the swarm.
  */
 
 import { dropOldest } from "../drop-oldest.js";
@@ -184,7 +184,10 @@ export class Plumtree {
     for (const peer of this.peers.eager) if (peer !== except) out.push({ kind: "send", to: peer, message });
   }
 
-  /** If a peer's queue is full, the announcement is dropped: the peer's other neighbours announce the message as well. */
+  /**
+   * Queues an announcement (IHave) of the message for each lazy peer. If a peer's queue is full, the announcement is
+   * dropped. That is acceptable, because the peer's other neighbours announce the message as well.
+   */
   #lazyPush(id: string, round: number, except: string | undefined, out: GossipOutput[]): void {
     if (this.peers.lazy.size === 0) return;
     const announcement: IHave = { id, round };
@@ -262,8 +265,8 @@ export class Plumtree {
   }
 
   /**
-   * If a peer that announced the message is far fewer hops from the author than the sender is, that peer replaces the
-   * sender in the broadcast tree.
+   * Shortens the broadcast tree. A peer that only announced the message may be much closer to the author, in hops, than
+   * the peer that delivered it. In that case, the announcer replaces the delivering peer in the tree.
    */
   #optimise(from: string, id: string, round: number, out: GossipOutput[]): void {
     const announcements = this.#missing.take(id);
@@ -291,7 +294,7 @@ export class Plumtree {
     if (this.#evictDueMs === undefined) this.#scheduleEviction(nowMs, out);
   }
 
-  /** Ignores a timer that fires early, because it was set before the node left and rejoined this gossip topic. */
+  /** Ignores a timer that fires early, because it was set before the node left and rejoined this gossip swarm. */
   #onEvictTimer(nowMs: number, out: GossipOutput[]): void {
     if (this.#evictDueMs === undefined || nowMs < this.#evictDueMs - TIMER_SLACK_MS) return;
     this.#cache.evict(nowMs);
@@ -324,20 +327,23 @@ export class Plumtree {
 }
 
 /**
- * Eager and lazy peers (Plumtree §3.3). A node sends each new message in full to its eager peers and only announces it
- * to its lazy peers. The eager links of all nodes form the spanning tree.
+ * Divides the neighbours into eager and lazy peers (Plumtree §3.3). A node sends each new message in full to its eager
+ * peers and only announces it to its lazy peers. The connections between eager peers form the spanning tree.
  *
  * Every neighbour is in exactly one of the two sets, and no other peer is in either. Only NeighborUp adds a peer, and
- * only NeighborDown removes one. iroh-gossip also adds any other sender, so a late message from a former neighbour
- * causes needless traffic and dials there.
+ * only NeighborDown removes one. iroh-gossip also adds senders that are not neighbours. In iroh-gossip, a late message
+ * from a former neighbour therefore causes needless traffic and dials.
  *
- * Owner: Plumtree.
+ * `Plumtree` owns the instance.
  */
 class EagerLazy {
   readonly eager = new Set<string>();
   readonly lazy = new Set<string>();
 
-  /** New neighbours are eager. Prune messages later thin out the tree. */
+  /**
+   * A new neighbour starts as an eager peer. If its connection turns out to be redundant in the broadcast tree, a Prune
+   * message later makes it lazy.
+   */
   neighborUp(peer: string): void {
     this.lazy.delete(peer);
     this.eager.add(peer);
@@ -364,11 +370,12 @@ class EagerLazy {
 }
 
 /**
- * Messages that peers announced but that have not arrived yet. Each entry lists the announcers in order of
- * announcement, with the round that each of them gave.
+ * `MissingMessages` tracks the messages that peers have announced but that have not arrived yet. Each entry lists the
+ * announcers in order of announcement, with the hop count (`round`) that each announcer reported.
  *
- * An entry is removed when the message arrives, or when its last announcer was asked or has left. At `capacity` the oldest
- * entry is removed; only a new announcement can then bring that message. Owner: Plumtree.
+ * `Plumtree` owns the collection. An entry is removed when the message arrives, or when its last announcer was asked or
+ * has left. At `capacity` the oldest entry is removed. The node then requests that message only if a peer announces it
+ * again.
  */
 interface Announcement {
   readonly peer: string;
@@ -415,7 +422,10 @@ class MissingMessages {
     return known;
   }
 
-  /** Removes the peer's announcements. This visits every missing message, which is fine: there are few, and neighbours rarely leave. */
+  /**
+   * Removes the peer's announcements. Scanning all missing messages is acceptable, because few messages are missing at
+   * a time and neighbours rarely leave.
+   */
   forgetPeer(peer: string): void {
     for (const [id, known] of this.#announcements) {
       if (!known.some((announcement) => announcement.peer === peer)) continue;

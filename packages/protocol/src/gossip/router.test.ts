@@ -72,7 +72,8 @@ describe("closing a connection", () => {
     const { feed, from } = makeRouter();
     feed(A, JOIN);
     feed(B, JOIN);
-    // A ForwardJoin makes the node send peer 1 a Neighbor request on topic B, on which peer 1 has sent nothing yet.
+    // A ForwardJoin makes the node send a Neighbor request to peer 1 in swarm B. Peer 1 has not sent anything in that
+    // swarm yet.
     expect(from(B, 2, { kind: "forward-join", peer: { id: peer(1), data: undefined }, ttl: 0 })).toContainEqual({
       topic: B,
       output: { kind: "send", to: peer(1), message: NEIGHBOR },
@@ -117,8 +118,8 @@ describe("closing a connection", () => {
   test("sending after a close opens a new connection, and its end counts as a loss", () => {
     const { router, feed, from } = makeRouter();
     feed(A, JOIN);
-    from(A, 1, { kind: "shuffle-reply", nodes: [{ id: peer(2), data: undefined }] }); // the topic asks peer 2
-    from(A, 2, EMPTY_REPLY); // this is not its answer, so it is disconnected
+    from(A, 1, { kind: "shuffle-reply", nodes: [{ id: peer(2), data: undefined }] }); // swarm A asks peer 2
+    from(A, 2, EMPTY_REPLY); // peer 2 is still not a neighbour, so it is disconnected
     from(A, 3, { kind: "shuffle", origin: peer(2), nodes: [], ttl: 0 }); // the router sends a ShuffleReply to peer 2
     router.peerLost(peer(2), 0);
     expect(router.passiveView(A)).toEqual([]);

@@ -1,16 +1,16 @@
 /**
- * The gossip router combines all gossip topics of one node. It does no I/O: it turns inputs into
- * outputs, and the driver owns connections, timers and the clock.
+ * The gossip router manages all gossip swarms of one node. As in iroh-gossip, a swarm's id is called `topic`. The
+ * router does no I/O: it turns inputs into outputs, and the driver owns connections, timers and the clock.
  *
  * Rules for the driver:
- * - Return each `schedule` output when it is due, as `{ kind: "timer", timer }` for the same topic. Timers of a topic
- *   that has been quit are ignored.
+ * - When a `schedule` output is due, pass its timer back to the same swarm as `{ kind: "timer", timer }`. The router
+ *   ignores the timers of a swarm that the node has left.
  * - On `disconnect-peer`, send what is queued, then close the connection. Later sends to that peer open a new
  *   connection.
  * - Call `peerLost` when no connection to a peer is left or a dial failed. If the router itself asked to close the
  *   connection, the call is optional and does not count as a loss.
  *
- * Owner: the node (or simulator), for its whole life.
+ * A real or simulated node owns one router for as long as it runs.
  */
 import { dropOldest } from "../drop-oldest.js";
 import type { NeighborRole } from "./active-view.js";
@@ -43,7 +43,7 @@ export interface GossipRouterOptions {
    * Estimates how long connecting to a peer takes. If this is not set, the timeouts of neighbour requests are fixed.
    */
   readonly connectMs?: ConnectMs;
-  /** Returns the role of a connected peer in a gossip topic. If this is not set, all peers are members. */
+  /** Returns the role of a connected peer in a gossip swarm. If this is not set, all peers are members. */
   readonly roleOf?: (peer: string, topic: string) => NeighborRole;
 }
 
@@ -51,14 +51,14 @@ export class GossipRouter {
   readonly self: string;
   readonly config: GossipConfig;
   readonly #options: GossipRouterOptions;
-  /** The state of each joined gossip topic. The first `join` adds an entry, and `quit` removes it. */
+  /** The state of each joined gossip swarm. The first `join` adds an entry, and `quit` removes it. */
   readonly #topics = new Map<string, TopicState>();
   /**
-   * The topics on which each peer has sent messages. One connection serves all of a peer's topics, so it is closed only
-   * when no topic is left. iroh-gossip closes the connection as soon as one topic is done with the peer.
+   * The gossip swarms in which each peer has sent messages. One connection serves all of a peer's swarms, so it is
+   * closed only when no swarm is left. iroh-gossip closes the connection as soon as one swarm no longer needs the peer.
    *
-   * A topic is removed from the set when it disconnects the peer or quits. A peer is removed when its connection ends.
-   * If the map is full, the oldest peer is removed.
+   * A swarm is removed from a peer's set when the swarm disconnects the peer, or when this node leaves the swarm. A
+   * peer is removed when its connection ends. If the map is full, the oldest peer is removed.
    */
   readonly #peerTopics = new Map<string, Set<string>>();
   /**
@@ -75,8 +75,9 @@ export class GossipRouter {
   }
 
   /**
-   * Handles one input of one gossip topic. If the topic is not joined, anything but `join` is ignored, and a broadcast
-   * reaches nobody. Throws `MESH_E_BROADCAST_TOO_LARGE`; the state is then unchanged.
+   * Handles one input for the gossip swarm with the id `topic`. Until the node has joined that swarm, every input but
+   * `join` is ignored, including broadcasts. An oversized broadcast throws `MESH_E_BROADCAST_TOO_LARGE` and leaves the
+   * state unchanged.
    */
   handle(topic: string, input: GossipInput, nowMs: number): RoutedOutput[] {
     const state =
@@ -116,7 +117,7 @@ export class GossipRouter {
 
   /**
    * Sets this node's PeerData, which its next Join, Neighbor and Shuffle messages carry. The data applies to all gossip
-   * topics, including those that the node joins later.
+   * swarms, including those that the node joins later.
    */
   setOwnData(data: Uint8Array | undefined, nowMs: number): RoutedOutput[] {
     this.#ownData = data;
@@ -143,7 +144,7 @@ export class GossipRouter {
     return [...(this.#topics.get(topic)?.tree.peers.lazy ?? NOBODY)];
   }
 
-  /** The number of entries in each collection, summed over the gossip topics. Metrics and leak tests use it. */
+  /** The number of entries in each collection, summed over the gossip swarms. Metrics and leak tests use it. */
   sizes(): Record<string, number> {
     const sizes: Record<string, number> = {
       topics: this.#topics.size,
@@ -189,7 +190,7 @@ export class GossipRouter {
     }
   }
 
-  /** Removes the gossip topic from the peer's set. Returns true if the connection may be closed now. */
+  /** Removes the gossip swarm from the peer's set. Returns true if the connection may be closed now. */
   #release(peer: string, topic: string): boolean {
     const topics = this.#peerTopics.get(peer);
     if (topics === undefined) return false;
@@ -201,7 +202,7 @@ export class GossipRouter {
     return true;
   }
 
-  /** Whether any gossip topic other than `except` has the peer as a neighbour or awaits its answer. */
+  /** Whether any gossip swarm other than `except` has the peer as a neighbour or awaits its answer. */
   #isNeededElsewhere(peer: string, except: string): boolean {
     for (const [topic, state] of this.#topics) {
       if (topic !== except && (state.swarm.active.has(peer) || state.swarm.isPending(peer))) return true;
@@ -210,8 +211,8 @@ export class GossipRouter {
   }
 
   /**
-   * Closes connections to peers that only used this gossip topic without being its neighbours. This visits all peers,
-   * which is fine because quitting is rare.
+   * Called when this node leaves a gossip swarm. Closes the connections to peers that sent messages only in that swarm,
+   * without being neighbours. Scanning all peers is acceptable, because a node rarely leaves a swarm.
    */
   #forgetTopic(topic: string, routed: RoutedOutput[]): void {
     for (const [peer, topics] of this.#peerTopics) {

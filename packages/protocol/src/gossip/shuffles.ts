@@ -1,8 +1,8 @@
 /**
- * Shuffles exchange candidate neighbours with distant nodes of the gossip topic (HyParView §4.4). A timer sends a
- * Shuffle to a random neighbour, from where it is forwarded on a random walk.
+ * In a shuffle, a node exchanges candidate neighbours with a distant node of the gossip swarm (HyParView §4.4). A timer
+ * sends a Shuffle to a random neighbour, from where it is forwarded on a random walk.
  *
- * Owner: HyParView, whose views this class reads.
+ * `HyParView` owns the `Shuffles` instance, which reads HyParView's active and passive views.
  */
 import type { PeerInfo, TopicMessage } from "../wire/gossip-codec.js";
 import type { ActiveView } from "./active-view.js";
@@ -27,15 +27,17 @@ export class Shuffles {
     this.#views = views;
   }
 
-  /** Starts the timer if the gossip topic has none yet. */
+  /** Starts the shuffle timer, unless it is already running. */
   begin(nowMs: number, out: GossipOutput[]): void {
     if (this.#dueMs === undefined) this.#schedule(nowMs, out);
   }
 
   /**
-   * Sends some peers of both views, and this node itself, to a random neighbour. Returns false for a timer that fires
-   * early. Such a timer was set before the node left and rejoined this gossip topic, and handling it would start a
-   * second series of timers.
+   * Sends a Shuffle to a random neighbour. The Shuffle lists this node and a random sample of its active and passive
+   * views.
+   *
+   * If the timer fires early, the method does nothing and returns false. An early timer is left over from before the
+   * node left and rejoined the swarm. Handling it would start a second series of timers.
    */
   onTimer(self: PeerInfo, nowMs: number, out: GossipOutput[]): boolean {
     if (this.#dueMs !== undefined && nowMs < this.#dueMs - TIMER_SLACK_MS) return false;

@@ -1,8 +1,8 @@
 /**
- * The gossip state of one topic. It combines HyParView, Plumtree and the join retry, and passes HyParView's neighbour
- * changes on to Plumtree.
+ * A node's state in one gossip swarm, which iroh-gossip calls a topic. The class combines HyParView, Plumtree and the
+ * join retry, and passes HyParView's neighbour changes on to Plumtree.
  *
- * Owner: GossipRouter, from the first local join until the node quits the topic.
+ * `GossipRouter` owns the instance, from the node's first join until the node leaves the swarm.
  */
 
 import type { TopicMessage } from "../wire/gossip-codec.js";
@@ -12,8 +12,9 @@ import { JoinRetry } from "./join-retry.js";
 import { type PeerRtt, Plumtree } from "./plumtree.js";
 
 /**
- * If unanswered requests have shrunk the passive view to this size, a join retry refills it from the contacts. Without
- * the refill, one in a thousand survivors knows only dead peers after 80 % of 500 nodes have died.
+ * If unanswered requests have shrunk the passive view to this size, a join retry refills the view from `Contacts`. This
+ * matters after a mass failure. If 80 % of 500 nodes die, one survivor in a thousand would otherwise know only dead
+ * peers.
  */
 const FEW_PASSIVE_PEERS = 5;
 

@@ -4,13 +4,13 @@
  *
  * 1. A leaf without a home visits the keeper that best matches the leaf's topics and wanted tags. Among equal keepers,
  * it picks one at random.
- * 2. If no listed keeper may be tried now, the leaf asks a seed or a former keeper for a new list.
+ * 2. If the leaf is backing off from all listed keepers, it asks a seed or a former keeper for a new list.
  * 3. A leaf stays at its home, unless another keeper is a better match.
  * 4. After each failed visit, the leaf avoids that node for a random pause, which grows to five minutes.
  * 5. While a leaf has no home, the replicators of its topics dial no keeper.
  *
- * The class does no I/O. Owner: a leaf. Bounds: its seeds, `LEAF_LIMITS.keepers` listed keepers, and
- * `LEAF_LIMITS.homes` former keepers.
+ * The class does no I/O, and each leaf owns one instance. The instance holds the leaf's seeds, at most
+ * `LEAF_LIMITS.keepers` listed keepers, and at most `LEAF_LIMITS.homes` former keepers.
  */
 import { ownerOfTopic } from "../topics/companions.js";
 import { SITES_TOPIC } from "../topics/sites.js";
@@ -20,7 +20,10 @@ import { LEAF_LIMITS } from "./leaf-messages.js";
 
 const FIRST_PAUSE_MS = 1_000;
 const MAX_PAUSE_MS = 300_000;
-/** A leaf that has a home gives up on a better keeper after this many attempts, because each costs several kB. */
+/**
+ * A leaf that has a home makes at most this many attempts to move to a better keeper. Each attempt costs several kB of
+ * traffic.
+ */
 const MOVE_ATTEMPTS = 3;
 /**
  * If the leaf loses its home within this time of choosing it, the leaf waits longer before it looks for the next home.
@@ -80,7 +83,7 @@ export class HomeChoice {
     this.#candidateOf(id).isSeed = true;
   }
 
-  /** Makes this keeper win ties with other keepers, because it has the leaf's latest events. */
+  /** Makes this keeper win ties with other keepers. Call it for the keeper that has the leaf's latest events. */
   prefer(id: string): void {
     const candidate = this.#candidates.get(id);
     if (candidate !== undefined)
@@ -88,8 +91,8 @@ export class HomeChoice {
   }
 
   /**
-   * Records that the leaf uses a topic. Returns true if that adds a topic to those by which the leaf chooses its
-   * keepers.
+   * Records that the leaf uses a topic. The leaf chooses its keepers by the list of these topics. Returns true if the
+   * call has changed that list.
    */
   uses(topic: string): boolean {
     const name = ownerOfTopic(topic) ?? topic;
@@ -117,7 +120,8 @@ export class HomeChoice {
       home === undefined || (each.failures < MOVE_ATTEMPTS && this.#fitOf(each) > this.#fitOf(home));
     const due = ranked.filter((each) => each.notBeforeMs <= nowMs && isWanted(each));
     // Prefer the nodes with the fewest failures. The first back-off pauses are shorter than a dial, so a failed node is
-    // due again as soon as the next dial ends. By rank alone, the leaf would keep retrying the same few nodes.
+    // due again as soon as the next dial ends. If the leaf chose by rank alone, it would keep retrying its top-ranked
+    // nodes and never reach the other nodes.
     const [first] = due.sort((one, other) => one.failures - other.failures);
     return first?.id ?? Math.min(...ranked.map(({ notBeforeMs }) => notBeforeMs).filter((atMs) => atMs > nowMs));
   }

@@ -1,6 +1,6 @@
 /**
- * Chooses the keepers that are listed for a leaf. The list is short and stable, because every change has to be sent
- * over the leaf's metered uplink.
+ * Chooses the keepers for the list that a member sends to a leaf. The list is kept short and stable, because every
+ * change has to be sent over the leaf's metered uplink.
  */
 import { keepsTopic } from "../topics/companions.js";
 import { SITES_TOPIC } from "../topics/sites.js";
@@ -19,8 +19,11 @@ export interface LeafWishes {
 }
 
 /**
- * Scores how well a keeper suits a leaf. Support for leaves counts most, then the number of the leaf's topics that the
- * keeper keeps, and then whether it has the wanted tags.
+ * Scores how well a keeper suits a leaf. The criteria are, in order of importance:
+ *
+ * 1. whether the keeper accepts leaves,
+ * 2. how many of the leaf's topics it keeps,
+ * 3. whether it has the tags that the leaf wants.
  */
 export function fitOf({ takesLeaves, keeps, tags }: NodeRecord, { topics, homeTags }: LeafWishes): number {
   const kept = topics.filter((topic) => keepsTopic(keeps, topic)).length;
@@ -59,7 +62,10 @@ const prefixOf = (id: string): number => Number.parseInt(id.slice(0, 7), 16);
 
 type Stable = Pick<NodeRecord, "id" | "mesh" | "type" | "bootNonce" | "addresses"> & Partial<NodeRecord>;
 
-/** Returns a record without the figures that change all the time. */
+/**
+ * Returns a copy of the record in which the frequently changing fields, such as load, neighbours and counters, are
+ * removed or reset.
+ */
 export function stableRecord({ cpuUsedCores: _, ramUsedBytes: __, topics: ___, ...record }: Stable): NodeRecord {
   return {
     ...{ version: "", generation: 0, startedAtMs: 0, ...record },

@@ -26,7 +26,7 @@ export const LEAF_OPERATIONS = {
   visit: "mesh.leaf.visit",
   /** A member asks a home which of its leaves match a name. */
   find: "mesh.leaf.find",
-  /** A member asks a leaf, through its home, to connect to that member. */
+  /** A member asks a leaf to connect to that member. The leaf's home forwards the request. */
   dial: "mesh.leaf.dial",
   /** A keeper of the roster asks a leaf, through the leaf's home, where the leaf's log ends. */
   status: "mesh.leaf.status",

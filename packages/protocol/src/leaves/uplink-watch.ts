@@ -1,8 +1,9 @@
 /**
- * Judges the health of a leaf's connection from its packet counters, so that monitoring sends no packets. It counts
- * checks instead of elapsed time, so that a leaf does not blame the peer for its own stall.
+ * Judges the health of a leaf's connection from its packet counters, so that monitoring sends no packets. Timeouts are
+ * counted in checks instead of elapsed time. No checks run while the leaf's own process stalls, so a stall is not
+ * mistaken for a silent peer.
  *
- * The class does no I/O. Owner: a leaf, which has one watch for each connection.
+ * The class does no I/O. A leaf owns one instance for each connection.
  */
 
 export const UPLINK_CHECK_MS = 1_000;
@@ -18,8 +19,8 @@ const REPEATED_PACKETS = 3;
  */
 const UNHEARD_MS = 120_000;
 /**
- * If the leaf's public port changes at this many keep-alives in a row, the leaf assumes that its NAT drops idle
- * mappings faster than the keep-alives renew them.
+ * If the leaf's public port changes at this many keep-alives in a row, the verdict is `forgetful-nat`. The leaf then
+ * assumes that its NAT drops an idle mapping before the next keep-alive can renew it.
  */
 const NEW_PORTS = 3;
 

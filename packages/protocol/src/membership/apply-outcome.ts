@@ -17,7 +17,7 @@ export interface RecordSource {
 export type ApplyOutcome =
   | { readonly kind: "accepted-new" }
   | { readonly kind: "accepted-newer"; readonly previous: NodeRecord }
-  /** The record says that the member leaves. `entry` is undefined if the member was unknown. */
+  /** The record announces that the member is leaving. `entry` is undefined if the member was unknown. */
   | { readonly kind: "left"; readonly entry: DirectoryEntry | undefined }
   /** The directory already has this version of the record. */
   | { readonly kind: "duplicate" }
@@ -27,7 +27,10 @@ export type ApplyOutcome =
   /** The member has left or died since it published the record. */
   | { readonly kind: "buried"; readonly tombstone: Tombstone }
   | { readonly kind: "wrong-mesh" }
-  /** The directory is full, and no member can be evicted, because every member has proven its key. */
+  /**
+   * The directory is full, and no member can be evicted. Members that have proven their key by connecting to this node
+   * are never evicted.
+   */
   | { readonly kind: "full" }
   /** Another process uses this node's id. The node has to move to this generation and publish a new record. */
   | { readonly kind: "self-conflict"; readonly generation: number; readonly bootNonce: string };

@@ -20,7 +20,7 @@ const [ISSUER, WITNESS, ...OTHERS] = [1, 2, 3, 4, 5].map((number) => testId(1_00
 const NEIGHBORS = [ISSUER, WITNESS, ...OTHERS];
 /** This number is below the directory's limits, so every departed member is remembered. */
 const DEPARTED = 250;
-/** A run with this few members measures the baseline memory of the state machine. */
+/** A run with this small number of departed members measures the baseline memory of the state machine. */
 const FEW = 50;
 const MESHES = 4;
 const STEP_MS = 10_000;
@@ -37,8 +37,8 @@ function heapBytes(): number {
 }
 
 /**
- * Returns how much the heap shrinks when these meshes are released. Measuring the release keeps the code that V8 has
- * compiled out of the figure.
+ * Returns how much the heap shrinks when these meshes are released. Measuring the heap's growth instead would also
+ * count the code that V8 compiles during the run.
  */
 function heldBytes(held: Mesh[]): number {
   const before = heapBytes();

@@ -1,10 +1,10 @@
 /**
- * Lists departed members for display: their names, and how and when they departed. The protocol does not use this list;
- * tombstones decide which records may come back. Only a few fields are kept, because whole records would take three
- * times the memory.
+ * Lists departed members for display: their names, and how and when they departed. The protocol does not use this list.
+ * It relies on tombstones to reject the outdated records of departed members. Only the fields of `DepartedEntry` are
+ * kept, because whole records would take three times the memory.
  *
- * Owner: Directory. An entry is removed when the member returns, or after 24 hours. If the list is full, the oldest
- * entry is removed.
+ * `Directory` owns the list. An entry is removed when the member returns, or after 24 hours. If the list is full, the
+ * oldest entry is removed.
  */
 import { setNewest } from "../drop-oldest.js";
 import { longerName, NAME_ID_DIGITS } from "../names.js";
@@ -28,7 +28,10 @@ export interface Departure {
   readonly by: readonly string[];
 }
 
-/** A departure in flat form. The name follows from the other fields. */
+/**
+ * The stored form of a departure, without nested objects. The member's name is not stored, because it can be computed
+ * from the mesh, type and id.
+ */
 interface Kept extends Omit<Departure, "entry"> {
   readonly mesh: string;
   readonly type: string;

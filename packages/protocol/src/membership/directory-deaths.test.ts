@@ -1,4 +1,6 @@
-/** Tests the effects of deaths and suspicions on the directory, and what undoes them. */
+/**
+ * Tests how the directory changes when a member is suspected or declared dead, and how the member becomes alive again.
+ */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Directory } from "./directory.js";

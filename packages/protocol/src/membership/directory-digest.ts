@@ -1,15 +1,15 @@
 /**
- * A digest of all (id, generation, sequence) in a directory. It is updated with each change, so two directories can be
- * compared without reading them.
+ * A digest of the id, generation and sequence of every member in a directory. The digest is updated with each change,
+ * so two directories can be compared without scanning their entries.
  *
- * The first byte of the id selects one of 256 buckets. A bucket has 8 bytes: the XOR of the first 8 bytes of hash(id,
- * generation u64 BE, sequence u64 BE) over its entries. A digest with fewer buckets is computed by XORing adjacent
- * buckets.
+ * The first byte of a member's id selects one of 256 buckets. Each entry contributes the first 8 bytes of hash(id,
+ * generation u64 BE, sequence u64 BE). A bucket holds the XOR of these contributions. A digest with fewer buckets is
+ * computed by XORing adjacent buckets.
  *
  * An attacker with many ids can craft entries whose hashes cancel out. A sync then overlooks a difference until the
  * next change, but gossip still delivers the records.
  *
- * Owner: Members. Bound: 2 KiB per directory.
+ * `Members` owns the digest, which takes 2 KiB per directory.
  */
 import { hexInto } from "../ids.js";
 import { DIGEST_BYTES, type DigestBits } from "../wire/sync.js";

@@ -108,7 +108,8 @@ test("what comes by sync brings its age, and is not taken when too old", () => {
   expect(directory.apply(testSigned(), { viaSync: true, ageMs: 60_000 }, 1_000_000).kind).toBe("accepted-new");
   expect(directory.get(testId(1))?.receivedAtMs).toBe(940_000);
   expect(directory.envelopeOf(testId(1), 1_010_000)?.ageMs).toBe(70_000);
-  // A newer record never counts as received before the record that it replaces, whatever age the peer reports.
+  // The peer reports an age that would date the new record before the record that it replaces. The directory keeps the
+  // later receive time.
   directory.apply(testSigned({ sequence: 2 }), { viaSync: true, ageMs: 80_000 }, 1_000_000);
   expect(directory.get(testId(1))?.receivedAtMs).toBe(940_000);
   expect(directory.expire(1_030_000)).toEqual([]);
@@ -123,8 +124,8 @@ test("a newcomer in a large mesh takes its long intervals for what they are once
   directory.expectMembers(2_000, 1e9);
   expect(directory.apply(signed, sync, 1e9).kind).toBe("accepted-new");
   expect(directory.expire(1e9 + 600_000)).toEqual([]);
-  // After ten minutes, the directory forgets the mesh size that a sync partner reported, so records expire as soon as
-  // they do in a small mesh.
+  // After ten minutes, the directory forgets the large mesh size that a sync partner reported. It then applies the
+  // shorter record lifetime of a small mesh.
   expect(directory.expire(1e9 + 610_001).length).toBe(1);
 });
 
@@ -305,7 +306,8 @@ test("when full, a flood of invented ids displaces itself, and nobody who was ev
   const changes = directory.takeChanges();
   expect(changes.length).toBe(200);
   expect(changes[0]).toMatchObject({ kind: "expired", evicted: true, entry: { id: testId(9) } });
-  // A newcomer that has proven its key stays; with nobody left to displace, the directory is full.
+  // A newcomer that has proven its key cannot be evicted. Once no evictable member is left, the directory refuses
+  // further newcomers as `full`.
   for (let number = 200; number < 205; number++) {
     directory.markProven(testId(number));
     expect(directory.apply(testSigned({ id: testId(number) }), from, 2_000).kind).toBe("accepted-new");

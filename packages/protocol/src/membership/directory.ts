@@ -3,16 +3,16 @@
  * applied.
  *
  * 1. The record with the highest (generation, sequence) wins, in whatever order records arrive.
- * 2. A leave invalidates all records of its generation. An obituary invalidates the records up to the version that it
- * names.
- * 3. Receiving the same version again does not renew a member.
+ * 2. A record with the status `leaving` (a leave) invalidates all of the member's records of that generation. An
+ * obituary invalidates the records up to the version stated in the obituary.
+ * 3. Receiving the same version of a record again does not postpone the member's expiry.
  * 4. A member expires if no newer record arrives in time. That time counts from the record's arrival at this node, and
  * ignores the sender's clock.
  * 5. Only this node sets its own record. A conflicting record with this node's id is reported to the caller.
  * 6. A node that the mesh does not admit is never listed.
  *
- * The class does no I/O. Owner: Membership. Bounds: `maxMembers`, max(4,096, 4 × live) tombstones, 256 token buckets,
- * 8,192 uncollected changes, 256 departures.
+ * The class does no I/O, and `Membership` owns it. It holds at most `maxMembers` members, max(4,096, 4 × live members)
+ * tombstones, 256 token buckets, 8,192 uncollected changes and 256 departures.
  */
 import { invariant } from "../errors.js";
 import type { SignedRecord } from "../wire/envelope.js";
@@ -44,8 +44,8 @@ import type { DirectoryChange, DirectoryEntry } from "./types.js";
 /** The default of MESH_MAX_MEMBERS. */
 export const DEFAULT_MAX_MEMBERS = 20_000;
 /**
- * The minimum time between the extra scans for expired members that follow deaths. These scans are needed because
- * records expire sooner in a smaller mesh.
+ * Records expire sooner in a smaller mesh, so the directory makes an extra scan for expired members when the mesh
+ * shrinks. This is the minimum time between those scans.
  */
 const MIN_SHRUNK_SCAN_GAP_MS = 10_000;
 const EXPECTATION_MS = 600_000;
@@ -193,9 +193,9 @@ export class Directory {
   }
 
   /**
-   * Remembers for ten minutes how many members a sync partner has. A directory caps the lifetime of records according
-   * to the size of the mesh, because members of a larger mesh refresh their records less often. Without the partner's
-   * count, a new node with a nearly empty directory would assume a small mesh, and let members expire too early.
+   * Remembers for ten minutes how many members a sync partner has. Members of a larger mesh refresh their records less
+   * often, so a directory allows records a longer lifetime in a larger mesh. Without the partner's count, a new node
+   * with a nearly empty directory would assume a small mesh, and let members expire too early.
    */
   expectMembers(live: number, nowMs: number): void {
     this.#expectedMembers = Math.max(this.#expectedMembers, Math.min(live, this.#maxMembers));
@@ -229,8 +229,8 @@ export class Directory {
     const { deliveredBy, viaSync } = source;
     if (viaSync === true || deliveredBy === undefined || record.id === this.self) return true;
     if (this.#members.get(record.id) !== undefined) return true;
-    // Both the record and the leave of an unknown node count towards the rate limit. A leave adds no member, but it
-    // creates a tombstone.
+    // An unknown node's record counts towards the rate limit even if its status is `leaving`. That record adds no
+    // member, but it does create a tombstone.
     const tombstone = this.#tombstones.get(record.id);
     if (tombstone !== undefined && (record.status === "leaving" || buries(tombstone, record))) return true;
     return this.#newcomers.take(deliveredBy, nowMs);
@@ -241,7 +241,10 @@ export class Directory {
     return this.#changes.take();
   }
 
-  /** Records that a node has connected and proven its key. A full directory never evicts such a node for a newcomer. */
+  /**
+   * Records that a peer has proven its key by connecting to this node. A full directory never evicts that peer to make
+   * room for a newcomer.
+   */
   markProven(id: string): void {
     this.#members.markProven(id);
   }
@@ -480,8 +483,8 @@ function isWorthTelling(before: NodeRecord, after: NodeRecord): boolean {
 const MAX_PENDING = 8_192;
 
 /**
- * Changes of a directory that its owner has not collected yet. If there are too many, they are dropped, and the owner is told how
- * many. Owner: Directory.
+ * Queues the changes of a `Directory` until `takeChanges` collects them. If `MAX_PENDING` changes pile up, the queue
+ * drops them all, and reports their number in a `lagged` change.
  */
 class ChangeQueue {
   #pending: DirectoryChange[] = [];

@@ -15,7 +15,7 @@
  *
  * If a helper has reached the suspect meanwhile, the node asks once more at tick 11 before it decides.
  *
- * The class does no I/O. Owner: Examinations, one per suspect.
+ * The class does no I/O. `Examinations` owns one instance for each suspect.
  */
 import { ASK_AT_TICKS, DEAD_AFTER_TICKS, LIFE_SIGN_MS, TICK_MS } from "../detection-times.js";
 import type { Obituary, ObituarySigner } from "../wire/obituary.js";
@@ -23,8 +23,8 @@ import type { IndirectReply } from "../wire/probe.js";
 import { compareVersions, type RecordVersion } from "../wire/version-order.js";
 
 /**
- * For how many ticks a node probes a member to verify an old obituary. This is longer than usual, because the result is
- * not urgent, and connecting over a lossy network takes time.
+ * The number of ticks for which a node probes a member to verify an old obituary. This check lasts longer than a normal
+ * examination. Its result is not urgent, and connecting over a lossy network takes time.
  */
 const REPORT_CHECKED_TICKS = 22;
 /**
@@ -44,7 +44,7 @@ export type Verdict = "alive" | "link-broken" | "dead";
 
 export class Examination {
   readonly peer: string;
-  /** Signs of life after this time end the examination. */
+  /** A sign of life from the suspect ends the examination only if it arrives after this time. */
   readonly sinceMs: number;
   /** An obituary that this examination confirms or refutes. */
   report: Obituary | undefined;

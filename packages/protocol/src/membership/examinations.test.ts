@@ -13,7 +13,7 @@ const HOUR_MS = 3_600_000;
 const report = testObituary({ mesh: "mesh1", accused: PEER, generation: 1, sequence: 1 }, ISSUER, WITNESS);
 const unreached: IndirectReply = { outcome: "unreached", generation: 1, sequence: 1, signature: new Uint8Array(64) };
 
-/** The outputs that can have this kind. */
+/** Selects the members of the union `ExaminationOutput` whose `kind` can be `Kind`. */
 type Of<Kind, Output = ExaminationOutput> = Output extends { readonly kind: infer Any }
   ? Kind extends Any
     ? Output

@@ -3,24 +3,26 @@
  * one of these reasons:
  *
  * - A neighbour, or a peer that gossip has just dropped as a neighbour, is silent (link-watch.ts).
- * - A regular check is due. Every two minutes, each node examines a member that may be unwatched, because at least half
- *   of the neighbours in its record are gone. If there is no such member, the node sometimes examines a random member.
+ * - A regular check is due. Every two minutes, each node examines one unwatched member. A member counts as unwatched if
+ *   at least half of the neighbours in its record are gone. If no member is unwatched, the node sometimes examines a
+ *   random member.
  * - A member has died within the last minute, so the network may have split. Each unwatched member is then examined
  *   every ten seconds, by three nodes on average. Members on this side of a split soon publish new neighbours, and then
- *   no longer count as unwatched. A node that the member's record lists as a neighbour always takes part, because the
- *   other nodes rely on it to watch that member.
- * - This node has lost all neighbours. It examines eight members each second, because they may all have left without
- *   this node getting their leaves.
- * - A suspect answers after 5 s in which no other member confirmed its death. That means that this node was cut off, or
- *   that the whole mesh has restarted. The node examines the other members, because it may have missed their leaves.
+ *   no longer count as unwatched. If an unwatched member's record lists this node as a neighbour, this node always
+ *   examines that member. The other nodes assume that this node is watching it.
+ * - This node has lost all neighbours. It examines eight members each second, because all members may have left, and
+ *   this node may have missed their announcements.
+ * - A suspect answers after 5 s in which no other member confirmed its death. Either this node was cut off, or the
+ *   whole mesh has restarted. The node examines the other members, because some may have left in the meantime.
  * - An obituary has arrived that is old, or whose signers this node does not know as members. The node verifies such an
  *   obituary by examining the accused.
  *
  * An observer signs no obituaries. It drops silent neighbours, and verifies obituaries like a member. If it has no
  * neighbours, it removes silent members from its directory.
  *
- * Owner: Membership. Bounds: 64 examinations that this node began by itself, and 64 more for obituaries, because a
- * member can send any number of obituaries. Further suspects are ignored until the next check or sync finds them again.
+ * `Membership` owns the instance. At most 64 examinations that this node began by itself run at a time. Examinations
+ * that verify obituaries have a separate limit of 64, because a member can send any number of obituaries. Further
+ * suspects are ignored until the next check or sync finds them again.
  */
 import { HELPER_BUDGET_MS, STALL_MS, TICK_MS } from "../detection-times.js";
 import { invariant } from "../errors.js";
@@ -80,7 +82,8 @@ export class Examinations {
   readonly #open = new Map<string, Examination>();
   #tickAtMs = Number.POSITIVE_INFINITY;
   /**
-   * True if the last tick was late. The tick is then repeated after the node has read the data that arrived meanwhile.
+   * True if the last tick fired late and was postponed by `REREAD_MS`. The pause lets the node read the answers that
+   * arrived while it was busy.
    */
   #isRereading = false;
   #checkAtMs = Number.POSITIVE_INFINITY;
@@ -98,7 +101,10 @@ export class Examinations {
     return Math.min(this.#tickAtMs, this.#checkAtMs);
   }
 
-  /** Begins the regular checks of members. An observer makes no such checks while it has neighbours. */
+  /**
+   * Starts the periodic checks of whether other members are still alive. An observer runs these checks only while it
+   * has no neighbours.
+   */
   start(nowMs: number): void {
     this.#checkAtMs = this.#drawCheck(nowMs);
   }
@@ -130,7 +136,7 @@ export class Examinations {
     if (alike.length >= MAX_EXAMINATIONS) return;
     this.#open.set(peer, new Examination(peer, nowMs, report));
     // Tick at once only if no tick is scheduled. All examinations share one timer and end after a fixed number of
-    // ticks, so an extra tick would shorten those that are already open.
+    // ticks. An extra tick would therefore shorten the examinations that are already running.
     if (!Number.isFinite(this.#tickAtMs)) this.#tickAtMs = nowMs;
   }
 
@@ -191,8 +197,8 @@ export class Examinations {
     const { members, random, neighbors, role } = this.#options;
     if (this.#isAlone) return members.sample(CHECKED_ALONE, random, (id) => !this.#open.has(id));
     if (role === "observer") return [];
-    // Ignore this node in a member's list of neighbours, because the member's record may still list this node after the
-    // two have disconnected.
+    // Count a member's declared neighbours that may still be monitoring it. This node does not count, because the
+    // member's record may still list this node after the two have disconnected.
     const mayWatch = (id: string) => id !== members.self && members.versionOf(id) !== undefined;
     const isUnwatched = (id: string) => {
       const declared = members.neighborsOf(id);

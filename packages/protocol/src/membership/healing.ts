@@ -1,9 +1,9 @@
 /**
  * Brings the parts of a split mesh together again.
  *
- * 1. A node dials its seeds, and the members that it has lost as dead or expired. All nodes together dial about three
- *    targets in 5 s. Half of the dials go to the most recently lost members, because a part that was just cut off may
- *    be only a small share of all lost members.
+ * 1. A node dials its seeds and its lost members, which are the members that have died or expired. All nodes together
+ *    dial about three targets in 5 s. Half of the dials go to the most recently lost members. Otherwise the members
+ *    that a split has just cut off would rarely be chosen from a long list of older losses.
  * 2. A node without neighbours dials every 5 s. It also dials members that have left, because the whole mesh may have
  *    restarted. It tries its targets in turn, because a random choice could miss the only live target for minutes.
  * 3. A lost member that answers becomes a neighbour that is protected from eviction, and the two nodes sync.
@@ -11,8 +11,8 @@
  *    that receives the digest syncs with a neighbour within 3 s. Nodes that the digest lists as dead publish their
  *    records again.
  *
- * The class does no I/O. Owner: Membership. Bounds: 1,024 lost members, each for 24 hours; 64 members that have left;
- * 64 seeds.
+ * The class does no I/O, and `Membership` owns it. It remembers up to 1,024 lost members, each for 24 hours. It also
+ * remembers up to 64 members that have left, and up to 64 seeds.
  */
 import { dropOldest, setNewest } from "../drop-oldest.js";
 import { BoundedSet } from "../gossip/bounded-set.js";
@@ -29,7 +29,10 @@ const MAX_LOST = 1_024;
 const LOST_FOR_MS = 86_400_000;
 const MAX_LEFT = 64;
 const MAX_SEEDS = 64;
-/** Members that were lost within this time count as lost in the same network split. */
+/**
+ * If members became unreachable within this time of each other, the node assumes that one network split cut them all
+ * off.
+ */
 const TOGETHER_MS = 10_000;
 const ANNOUNCE_GAP_MS = 5_000;
 const SYNC_WITHIN_MS = 3_000;
@@ -56,12 +59,18 @@ export interface HealingView {
 
 export class Healing {
   readonly #random: () => number;
-  /** The lost members, in the order in which they were lost. */
+  /**
+   * The members that have died or expired, and that may only be cut off by a network split. The earliest loss comes
+   * first.
+   */
   readonly #lost = new Map<string, { readonly target: HealingTarget; readonly atMs: number }>();
   /** The members that have left, in the order in which they left. */
   readonly #left = new Map<string, HealingTarget>();
   readonly #seeds = new Map<string, HealingTarget>();
-  /** Lost members that have answered a dial. The first sync with such a member decides whether a merge is announced. */
+  /**
+   * The members in `#lost` that have answered a dial. After the first sync with one of them, `shouldAnnounce` decides
+   * whether to announce that a split mesh has merged.
+   */
   readonly #found = new BoundedSet(MAX_SEEDS);
   /** The targets already dialled in the current round, while this node has no neighbours. Each round clears the set. */
   readonly #dialledAlone = new BoundedSet(MAX_LOST + MAX_LEFT + MAX_SEEDS);
@@ -103,7 +112,8 @@ export class Healing {
   changed(view: HealingView, nowMs: number): void {
     if (!this.#hasTargets(view)) this.nextAtMs = Number.POSITIVE_INFINITY;
     else if (!view.hasNeighbors) this.nextAtMs = Math.min(this.nextAtMs, nowMs + this.#periodMs(view));
-    // Choose a random time within the whole period, because many nodes lose the same members at once.
+    // Many nodes lose the same members at once. Choose a random time within the whole period, so that these nodes do
+    // not all dial together.
     else if (!Number.isFinite(this.nextAtMs)) this.nextAtMs = nowMs + this.#periodMs(view) * this.#random();
   }
 

@@ -96,7 +96,7 @@ test("A sync of damaged frames succeeds or fails, but never throws", () => {
           if (output.kind === "failed") expect(output.error).toBeInstanceOf(DecodeError);
         }
       }
-      // A session changes no member by itself.
+      // A sync session only outputs the records that it receives. It must not change the directory itself.
       expect(directory.entries()).toEqual(before);
     }),
   );

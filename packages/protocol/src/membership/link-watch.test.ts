@@ -83,7 +83,8 @@ describe("A link", () => {
   test("is still watched after a stall of this node, although no ping came meanwhile", () => {
     const { watch, heardAtMs, outputs, silent, runTo } = make();
     watch.neighborUp(SMALL, 0);
-    // The neighbour has died meanwhile. Its last packets waited in the socket.
+    // The neighbour died while this node was stalled. Its last packets waited in the socket, so they seem to arrive
+    // only now.
     heardAtMs.set(SMALL, WHILE_MS);
     watch.look(outputs, WHILE_MS);
     runTo(WHILE_MS + LOOK_MS);

@@ -4,13 +4,14 @@
  *
  * 1. The node checks each connection once a second. It reports a neighbour that has shown no sign of life since the
  *    last check.
- * 2. The end with the smaller id pings the other end. If these pings are missing for 9 s, or come from a peer that is
- *    not a neighbour, only one end treats the other as a neighbour. Gossip is then asked to repair that. If the ends
- *    still disagree 9 s later, the node drops the peer.
+ * 2. Of two neighbours, the node with the smaller id pings the other. The neighbour relation is one-sided if these
+ *    pings are missing for 9 s, or come from a peer that is not a neighbour. Gossip is then asked to repair the
+ *    relation. If it is still one-sided 9 s later, the node drops the peer.
  * 3. A neighbour that gossip drops may have died just before. So the node keeps watching that peer until it hears from
  *    the peer once more.
  *
- * Owner: Membership. Bound: 64 entries, for neighbours and for peers that consider this node their neighbour.
+ * `Membership` owns the instance, which watches at most 64 peers. These are the node's neighbours, and the peers that
+ * consider this node their neighbour.
  */
 import { LOOK_MS, ONE_SIDED_AFTER_MS, PING_EVERY_MS, STALL_MS } from "../detection-times.js";
 import type { MembershipOutput } from "./membership-events.js";
@@ -27,7 +28,10 @@ interface Link {
    * other as a neighbour.
    */
   pingedMs: number;
-  /** The time since which the link may be one-sided, which means that only one end treats the other as a neighbour. */
+  /**
+   * The time since which the neighbour relation may be one-sided. It is one-sided if only one of the two nodes treats
+   * the other as a neighbour.
+   */
   oneSidedSinceMs: number;
   isRepaired: boolean;
 }
@@ -78,8 +82,8 @@ export class LinkWatch {
   /** Checks the connections to all neighbours if a check is due. Returns the silent neighbours. */
   look(outputs: MembershipOutput[], nowMs: number): string[] {
     if (nowMs < this.nextAtMs) return [];
-    // If this node has stalled, it could not read pings. Reset the timers, so that it does not conclude from the
-    // missing pings that its neighbours have dropped it.
+    // A node cannot read pings while its process stalls. After a stall, reset the timers. Otherwise the node would
+    // conclude from the missing pings that its neighbours have dropped it.
     if (nowMs - this.nextAtMs > STALL_MS) for (const link of this.#links.values()) this.#agree(link, nowMs);
     this.nextAtMs = nowMs + LOOK_MS;
     const silent: string[] = [];
@@ -128,8 +132,8 @@ export class LinkWatch {
   }
 
   /**
-   * Starts watching a peer. At the limit, the peer replaces a watched peer that is not a neighbour. Gossip itself
-   * limits the number of neighbours.
+   * Starts watching a peer. If `MAX_LINKS` peers are watched already, the new peer replaces one that is not a
+   * neighbour. Neighbours need no limit here, because gossip limits their number.
    */
   #add(peer: string, nowMs: number): Link {
     if (this.#links.size >= MAX_LINKS) {

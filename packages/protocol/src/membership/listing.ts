@@ -20,7 +20,10 @@ export function mustList({ mesh, observes = [] }: Lister, member: Pick<ListedMem
   return member.mesh === mesh || observes === "all" || observes.includes(member.mesh);
 }
 
-/** The live members that are missing from a list, and the ids that it should not contain. */
+/**
+ * Compares a node's directory with the true list of live members. `lacks` holds the members that the directory is
+ * missing, and `surplus` holds the ids that it should not contain.
+ */
 export function compareListing<M extends ListedMember>(
   lister: Lister,
   listing: Listing,

@@ -10,7 +10,8 @@ test.each<[number | undefined, number | undefined, LoadClass | undefined, LoadCl
   [0.1, 0.7, undefined, "high"],
   [0.95, 0.1, undefined, "full"],
   [3, 0, "idle", "full"],
-  // Between the two thresholds, the class stays as it was. Below the lower threshold, it drops.
+  // Each load class has one threshold for entering it and a lower one for leaving it. A load between the two keeps the
+  // previous class. Below the lower threshold, the class drops.
   [0.2, 0, "normal", "normal"],
   [0.2, 0, "idle", "idle"],
   [0.14, 0, "normal", "idle"],
@@ -20,7 +21,8 @@ test.each<[number | undefined, number | undefined, LoadClass | undefined, LoadCl
   [0.86, 0, "full", "full"],
   [0.84, 0, "full", "high"],
   [0, 0, "full", "idle"],
-  // One of the two figures is enough. Without any figure, the class stays as it was.
+  // Either the CPU load or the memory load is enough to determine the class. If both are unknown, the previous class
+  // stays.
   [undefined, 0.8, "idle", "high"],
   [0.8, undefined, "idle", "high"],
   [undefined, undefined, "high", "high"],

@@ -1,7 +1,7 @@
 /**
- * The load class says in four steps how busy a node is. It depends on the used fraction of the CPU budget or of the
- * memory budget, whichever is higher. The threshold for leaving a class is lower than the threshold for entering it.
- * Otherwise a node near a threshold would keep changing its class and republishing its record.
+ * The load class says how busy a node is, on a scale of four levels. It depends on the used fraction of the CPU budget
+ * or of the memory budget, whichever is higher. The threshold for leaving a class is lower than the threshold for
+ * entering it. Otherwise a node near a threshold would keep changing its class and republishing its record.
  */
 import type { LoadClass } from "../wire/record.js";
 

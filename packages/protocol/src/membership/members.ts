@@ -1,7 +1,9 @@
 /**
- * The table of live members, and the choice of which one is removed when there is no room.
+ * The table of live members, which `Directory` owns. The table also chooses the member to evict when the directory is
+ * full.
  *
- * A simulation holds millions of members, so each has few fields, and `DirectoryEntry` objects are made on demand. Owner: Directory.
+ * A simulation holds millions of `Member` objects in total. To save memory, `Member` has few fields, and the larger
+ * `DirectoryEntry` objects are created on demand.
  */
 import { invariant } from "../errors.js";
 import { longerName, NAME_ID_DIGITS } from "../names.js";
@@ -24,7 +26,10 @@ export interface Member {
   suspectedSinceMs: number | undefined;
 }
 
-/** The maximum number of remembered nodes that have proven their key before their record arrived. */
+/**
+ * A peer can prove its key by connecting before its record has arrived. The table remembers at most this many of these
+ * peers.
+ */
 const MAX_PROVEN_AHEAD = 1_024;
 const DRAWS_PER_SAMPLE = 8;
 

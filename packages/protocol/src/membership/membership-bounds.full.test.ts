@@ -16,7 +16,7 @@ import { makeTopic } from "./testing/topic.js";
 
 test("A membership keeps its limits in a hundred random runs", () => {
   const seen = playAnything(100);
-  // The random events must trigger most kinds of output.
+  // Check that the random events have exercised the state machine: each of these output kinds must have occurred.
   for (const kind of [
     "broadcast",
     "ping",

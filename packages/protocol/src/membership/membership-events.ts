@@ -9,9 +9,9 @@ import type { HealingTarget } from "./healing.js";
 import type { DirectoryChange } from "./types.js";
 
 export type MembershipEvent =
-  /** The node has joined the mesh's gossip topic. If the node is a member, it now publishes its first record. */
+  /** The node has joined the mesh's gossip swarm. If the node is a member, it now publishes its first record. */
   | { readonly kind: "boot" }
-  /** This node leaves the mesh. It publishes nothing after its leave. */
+  /** This node is leaving the mesh. It publishes a last record with the status `leaving`, and nothing after that. */
   | { readonly kind: "leaving" }
   /** The node's own addresses, version or status have changed. */
   | { readonly kind: "changed" }
@@ -26,7 +26,7 @@ export type MembershipEvent =
   /** The peer has sent a ping which shows that it treats this node as its neighbour. */
   | { readonly kind: "probed"; readonly peer: string }
   | { readonly kind: "broadcast"; readonly content: Uint8Array; readonly deliveredBy: string }
-  /** A peer has sent an obituary directly. */
+  /** A peer has sent an obituary directly to this node, instead of broadcasting it. */
   | { readonly kind: "obituary"; readonly obituary: Obituary; readonly from: string }
   /**
    * A peer asks whether this node can reach a suspect. The machine outputs a `reply` with the same `ask` number within
@@ -52,7 +52,7 @@ export type MembershipEvent =
    */
   | { readonly kind: "tried"; readonly ask: number; readonly heardAgoMs?: number | undefined }
   /**
-   * A `dial` has succeeded. `shared` means that the peer has joined this mesh's gossip topic. `observer` means that the
+   * A `dial` has succeeded. `shared` means that the peer has joined this mesh's gossip swarm. `observer` means that the
    * peer is a member of another mesh.
    */
   | { readonly kind: "contacted"; readonly peer: string; readonly shared: boolean; readonly observer?: boolean }
@@ -78,14 +78,14 @@ export type MembershipOutput =
   | { readonly kind: "try"; readonly ask: number; readonly peer: string; readonly budgetMs: number }
   /** The answer to `asked`. */
   | { readonly kind: "reply"; readonly ask: number; readonly reply: IndirectReply }
-  /** Send an obituary directly. */
+  /** Send an obituary directly to this peer, instead of broadcasting it. */
   | { readonly kind: "tell"; readonly peer: string; readonly obituary: Obituary }
   /** Sync with the peer, then report the event `synced`. */
   | { readonly kind: "sync"; readonly peer: string }
   /** Connect to the target, then report the event `contacted` or `dial-failed`. */
   | { readonly kind: "dial"; readonly target: HealingTarget }
   | Extract<GossipInput, { readonly kind: "replenish" | "repair" | "contacts" }>
-  /** Join the gossip topic through this peer, and protect the peer from eviction for `protectMs`. */
+  /** Join the gossip swarm through this peer, and protect the peer from eviction for `protectMs`. */
   | { readonly kind: "join"; readonly peer: string; readonly protectMs?: number }
   /**
    * Pass `drop` to gossip, which removes the peer as a neighbour. If `cut` is true, also close the peer's connections.

@@ -321,7 +321,7 @@ describe("Neighbours of another implementation", () => {
 });
 
 describe("Healing", () => {
-  /** Returns a node without neighbours that has lost PEER, and has then found it again. */
+  /** Returns a node that has no neighbours. The node has seen PEER declared dead, and has then reached PEER again. */
   function found(): Topic {
     const topic = makeTopic({ self: SELF, members: IDS });
     for (const accused of [PEER, HELPER])

@@ -8,12 +8,12 @@
  * | own-record.ts | When does this node publish its record? |
  * | link-watch.ts | Are the neighbours alive? |
  * | examinations.ts | Is this member dead? |
- * | testimony.ts | What do we answer when others ask about a member? |
+ * | testimony.ts | What does this node answer when a peer asks whether a member is alive? |
  * | sync-schedule.ts | When are directories compared? |
  * | neighbor-supply.ts, healing.ts | How does the mesh stay in one piece? |
  *
- * docs/membership.md explains how the parts work together. Owner: MeshPeer, one per topic. Bounds: each part has its
- * own.
+ * docs/membership.md explains how the parts work together. `MeshPeer` owns one instance for each mesh that the node
+ * joins or observes. Each part limits its own memory.
  */
 
 import { EXAMINATION_MS, LIFE_SIGN_MS, STALL_MS } from "../detection-times.js";
@@ -59,14 +59,19 @@ export interface MembershipOptions extends DirectoryOptions {
   /** Estimates from recent dials how long connecting to this peer takes. Returns 0 if the peer is connected. */
   readonly connectMs?: ((peer: string) => number) | undefined;
   /**
-   * Returns a neighbour's role in this gossip topic, or undefined while it is still connecting. By default, all
+   * Returns a neighbour's role in this gossip swarm, or undefined while it is still connecting. By default, all
    * neighbours are members.
    */
   readonly roleOf?: ((peer: string) => NeighborRole | undefined) | undefined;
   readonly gossipIntervalMs?: number | undefined;
-  /** The key and the content of this node's record. Only members have them. */
+  /**
+   * The options for building and signing this node's own record. They are absent for an observer, which publishes no
+   * record.
+   */
   readonly own?: Omit<OwnRecordOptions, "id" | "mesh" | keyof PublicationOptions>;
-  /** Simulations read the same bytes many times. They can replace the decoder by a cached one. */
+  /**
+   * Replaces the default decoder. A simulation passes a caching decoder, because all its nodes decode the same bytes.
+   */
   readonly decode?: (content: Uint8Array) => Broadcast;
 }
 
@@ -75,21 +80,22 @@ const NEVER = Number.POSITIVE_INFINITY;
 const MAX_CONTACTS = 16;
 const EXPIRE_EVERY_MS = 5_000;
 /**
- * After a stall, expiry pauses for this long, because newer records may still wait in the sockets or arrive by sync.
+ * After this node's process has stalled, no member expires for this long. The members' newer records may still be
+ * waiting in the sockets, or may arrive by sync.
  */
 const CATCH_UP_MS = 15_000;
-/** An obituary that arrives by sync and is younger than this is treated like a fresh broadcast. */
+/** If a sync delivers an obituary that is younger than this, the node treats the obituary like a fresh broadcast. */
 const NEWS_MS = 5_000;
 /**
- * A broadcast normally arrives within this time. If a sync delivers an unknown record that is older than this, the
- * record's broadcast has missed this node, and perhaps its neighbours too.
+ * A broadcast normally arrives within this time. If a sync delivers an unknown record that is older than this, this
+ * node has missed the record's broadcast. Its neighbours may have missed the broadcast too.
  */
 const LATE_AFTER_MS = 2_000;
 /** A new node publishes its record after its first sync, or at the latest after this time. */
 const INTRODUCTION_MS = 5_000;
 /**
- * When an outdated record of a departed member is broadcast, each node decides at random whether to respond with that
- * member's leave or obituary. This is the average number of nodes that respond.
+ * A broadcast may carry an outdated record of a departed member. Each node then decides at random whether to respond
+ * with that member's leave announcement or obituary. This is the average number of nodes that respond.
  */
 const ANSWERS_TO_BURIED = 3;
 
@@ -114,9 +120,9 @@ export class Membership implements HealingView {
   readonly #healing: Healing;
   readonly #neighbors = new Set<string>();
   readonly #foreign = new Set<string>();
-  /** The members that the partners of the current syncs consider dead. */
+  /** The members that this node's current sync partners have reported as dead. */
   readonly #deadElsewhere = new Set<string>();
-  /** Whether the current syncs brought something that broadcasts have missed. */
+  /** Whether the current syncs have delivered an update that should already have reached this node by broadcast. */
   #hasMissed = false;
   #isIntroduced = false;
   #announcements = 0;
@@ -297,7 +303,8 @@ export class Membership implements HealingView {
     const isFirst = this.#neighbors.size === 0;
     this.#neighbors.add(peer);
     this.directory.markProven(peer);
-    // Publish again for the first neighbour, because the records that were published before reached nobody.
+    // When the first neighbour connects, publish this node's record again. Records that were published without
+    // neighbours reached nobody.
     if (isFirst) this.#own?.publication.within(INTRODUCTION_MS, nowMs);
     this.#isIntroduced = this.#isIntroduced && !isFirst;
     if (isForeign) this.#foreign.add(peer);
@@ -370,8 +377,9 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Answers an outdated record of a member that has left or died. A stored leave is broadcast again. A stored obituary
-   * is sent only to the accused member, which can then refute it.
+   * Responds to an outdated record of a member that has left or died. If the member left, its stored leave announcement
+   * is broadcast again. If it was declared dead, the stored obituary is sent only to that member, which can then refute
+   * the obituary.
    */
   #answerBuried(id: string, isFromItself: boolean): void {
     const tombstone = this.directory.tombstoneOf(id);
@@ -383,8 +391,8 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Handles an obituary from another node. If `isNews` is true, the death is recent, and an obituary that enough live
-   * members have signed takes effect at once.
+   * Handles an obituary from another node. `isNews` means that the death is recent. A recent obituary takes effect at
+   * once if enough live members have signed it.
    */
   #hear(obituary: Obituary, { isNews, ageMs, from }: ObituarySource, nowMs: number): void {
     const { accused } = obituary;
@@ -408,9 +416,11 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Whether a broadcast obituary may have been delayed, and may therefore be outdated. That is assumed in two cases.
-   * The first is that this node has just resumed after a stall. The second is that a signer joined this directory less
-   * than `EXAMINATION_MS` ago, so the signer may have probed the accused during a network split.
+   * Whether a broadcast obituary may have been delayed, and may therefore be outdated. That is assumed in two cases:
+   *
+   * - This node has just resumed after a stall.
+   * - A signer appeared in this directory less than `EXAMINATION_MS` ago. That signer may have probed the accused
+   *   member during a network split that has just healed.
    */
   #hasWaited({ issuer, witness = issuer }: Obituary, nowMs: number): boolean {
     const listedAtMs = ({ id }: ObituarySigner) => this.directory.get(id)?.firstSeenAtMs ?? nowMs;
@@ -493,7 +503,10 @@ export class Membership implements HealingView {
     this.#deadElsewhere.clear();
   }
 
-  /** Tells the mesh that `contact` was found again, and which members either side of the split considers dead. */
+  /**
+   * Announces that a network split has healed, because the lost member `contact` is reachable again. The broadcast
+   * lists the members that either side of the split considers dead.
+   */
   #announce(contact: string): void {
     const { mesh, self } = this.#options;
     const buried = buriedBitmap([...this.directory.deadIds(), ...this.#deadElsewhere]);
@@ -524,7 +537,10 @@ export class Membership implements HealingView {
     this.#collect(nowMs);
   }
 
-  /** Passes changes of the directory on to the other parts and to the driver. */
+  /**
+   * Passes the directory's changes on to the driver, and to this machine's other components, such as `Healing` and
+   * `Examinations`.
+   */
   #collect(nowMs: number): void {
     const changes = this.directory.takeChanges();
     if (changes.length === 0) return;

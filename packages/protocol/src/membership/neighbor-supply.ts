@@ -1,12 +1,12 @@
 /**
- * Offers members of the directory to gossip as possible neighbours, if the node has too few. Gossip asks them with low
- * priority, so they evict none of their own neighbours.
+ * Offers members of the directory to gossip as candidate neighbours, if the node has too few neighbours. Gossip sends
+ * the candidates low-priority requests, which never make a candidate evict one of its own neighbours.
  *
- * A node with fewer than three members as neighbours offers eight other members after 1, 2, 4, … 64 s. This is needed
- * because gossip alone may know too few peers. For example, if all nodes joined through one seed and that seed dies,
- * the survivors may know no other peer.
+ * While fewer than three of the node's neighbours are members, eight candidates are offered after 1, 2, 4, … 64 s. This
+ * is needed because gossip alone may know too few peers. For example, if all nodes joined through one seed and that
+ * seed dies, the survivors may know no other peer.
  *
- * The class does no I/O. Owner: Membership.
+ * The class does no I/O, and `Membership` owns it.
  */
 import type { NeighborRole } from "../gossip/active-view.js";
 import type { Directory } from "./directory.js";
@@ -47,7 +47,7 @@ export class NeighborSupply {
     } else if (!Number.isFinite(this.nextAtMs)) this.#arm(nowMs);
   }
 
-  /** The members to offer now. */
+  /** Returns the members to offer to gossip as candidate neighbours, or an empty list if no offer is due. */
   due(neighbors: ReadonlySet<string>, nowMs: number): readonly string[] {
     if (nowMs < this.nextAtMs) return [];
     this.#attempts++;

@@ -16,9 +16,9 @@ import { compareVersions, type RecordVersion } from "../wire/version-order.js";
 import type { Tombstone } from "./tombstones.js";
 
 /**
- * How far an obituary's generation may be ahead of the known generation. A node that was restored from a backup may
- * have forgotten that many restarts. Without a limit, two colluding members could name a version that the accused can
- * never exceed.
+ * How far an obituary's generation may be ahead of the known generation. Some margin is needed, because a node that was
+ * restored from a backup has forgotten its later generations. Without a limit, two colluding members could sign an
+ * obituary with a version that the accused member can never exceed.
  */
 export const MAX_GENERATIONS_AHEAD = 1_024;
 /**

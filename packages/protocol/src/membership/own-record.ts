@@ -2,11 +2,11 @@
  * The record that this node publishes about itself, and its version.
  *
  * 1. No version is used twice. The sequence grows with each record, and the generation grows with each restart.
- * 2. A node that is declared dead publishes a higher version than the obituary names.
+ * 2. If an obituary declares this node dead, the node publishes a record with a higher version than the obituary's.
  * 3. If another process uses this node's id, the node moves to the next generation. After three such conflicts within a
  *    minute, the process that started later stops.
  *
- * Owner: Membership. Observers have no record.
+ * `Membership` owns the instance. An observer has no instance, because it publishes no record.
  */
 import { invariant } from "../errors.js";
 import { sameBytes } from "../same-bytes.js";
@@ -88,7 +88,7 @@ export class OwnRecord {
     return this.publish("alive", nowMs);
   }
 
-  /** Returns the last record, which says that the node leaves. Nothing is published after it. */
+  /** Returns this node's final record, which has the status `leaving`. Nothing is published after that record. */
   leave(nowMs: number): SignedRecord | undefined {
     if (this.#state === "left") return undefined;
     this.#state = "publishing";
@@ -172,7 +172,8 @@ export class OwnRecord {
   }
 
   /**
-   * Whether this process started after the other process. Both make the same comparison, so exactly one of them stops.
+   * Whether this process started after the other process that uses the same id. Both processes make this comparison,
+   * and only the later one stops.
    */
   #isLaterThan(other: NodeRecord): boolean {
     const { startedAtMs } = this.#options.describe();
@@ -183,8 +184,8 @@ export class OwnRecord {
 
 /**
  * Compares a received record that has this node's id with the node's own last record. The received record is either an
- * echo, or comes from another process with the same key, for example from a copied data directory or a restored backup.
- * `own` is undefined for observers and after leaving.
+ * echo of this node's record, or comes from another process with the same key. A copied data directory or a restored
+ * backup can lead to such a process. `own` is undefined if this node is an observer or has left.
  */
 export function compareOwn(claim: SignedRecord, own: SignedRecord | undefined): ApplyOutcome {
   if (own === undefined) return OLDER;

@@ -3,14 +3,14 @@
  *
  * | reason | when |
  * | --- | --- |
- * | The addresses, version or status change | at once, but at least `gossipIntervalMs` after the last such record |
+ * | The addresses, version or status change | at once, but at most once per `gossipIntervalMs` |
  * | The load class changes | a minute after the last record |
  * | Most neighbours are not listed in the last record | after 15 to 45 s, when the neighbours have settled |
  * | Another node declares this node dead, or uses its id | at once, but at most every 0.5 s |
  * | The node gets its first neighbour | after the first sync or after 5 s, because earlier records reached nobody |
  * | Nothing changes | after the refresh interval that the last record declares |
  *
- * The class does no I/O. Owner: OwnRecord.
+ * The class does no I/O, and `OwnRecord` owns it.
  */
 import { jittered } from "./jitter.js";
 import { REFRESH_JITTER, refreshIntervalMs } from "./staleness.js";
@@ -36,7 +36,7 @@ export class Publication {
   #lastChangeMs = Number.NEGATIVE_INFINITY;
   #hasChanged = false;
   #requestedAtMs = Number.POSITIVE_INFINITY;
-  /** The refresh interval that the last record declared. Peers compute from it when the record expires. */
+  /** The refresh interval that the last record declared. Peers use this interval to compute when the record expires. */
   #declaredMs = Number.POSITIVE_INFINITY;
   #jitter = 1;
 

@@ -21,7 +21,8 @@ test.each([
   [1_000_000, 30_000, undefined, 360_000],
   [10_000, 30_000, 30_000, 30_000],
   [2_000, 30_000, 5_000, 5_000],
-  // The limit is never less than one refresh interval of the sender, or a live node would keep expiring.
+  // A record stays valid for at least one refresh interval of its sender. Otherwise a live node would expire between
+  // two refreshes.
   [30_000, 30_000, 30_000, 37_500],
   [1_000_000, 30_000, 30_000, 360_000],
 ])("declared %i, own %i, bound %s: stale after %i ms", (declared, own, bound, limitMs) => {
@@ -38,7 +39,8 @@ test("a refresh always comes before expiry, whatever the bound, among nodes that
       bound,
       (live, factor, theirs, ours) => {
         const declaredMs = refreshIntervalMs(live, theirs);
-        // The receiver may know of up to nine times fewer members than the sender.
+        // The mesh may look up to nine times larger to the sender than to the receiver, whose directory may be
+        // incomplete.
         const ownMs = refreshIntervalMs(Math.ceil(live / factor));
         expect(stalenessLimitMs(declaredMs, ownMs, ours)).toBeGreaterThan(declaredMs * (1 + REFRESH_JITTER));
       },

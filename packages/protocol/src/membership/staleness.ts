@@ -37,8 +37,9 @@ export function refreshIntervalMs(liveMembers: number, stalenessBoundMs?: number
 }
 
 /**
- * How long a record lives after it was received. `boundMs` (MESH_STALENESS_MS) shortens that, but never below one interval of the
- * sender, because idle members would then expire and return all the time.
+ * Returns how long a record stays valid after it was received. `boundMs` (MESH_STALENESS_MS) can shorten that time, but
+ * never below the sender's refresh interval. With a shorter time, an idle member would expire before each refresh and
+ * then return.
  */
 export function stalenessLimitMs(declaredIntervalMs: number, ownIntervalMs: number, boundMs?: number): number {
   const ceilingMs = MAX_OWN_INTERVALS * ownIntervalMs;

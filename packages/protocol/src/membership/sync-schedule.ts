@@ -5,14 +5,14 @@
  *    later, if no sync has happened by then.
  * 2. A node syncs with a random neighbour every 40 s. A node that has just joined also syncs after 3 and 10 s, because
  *    it may have missed broadcasts while it was joining.
- * 3. If a sync delivers news whose broadcast this node has missed, the node syncs with all other neighbours within two
- *    seconds. The news thus crosses the mesh hop by hop.
+ * 3. A sync may deliver an update that should have arrived by broadcast. The node then syncs with all its other
+ *    neighbours within two seconds, so that the update crosses the mesh hop by hop.
  *
  * A failed sync is repeated after 0.5, 1, 2 and 4 s. The node opens one sync at a time, because each sync makes most of
  * the waiting syncs shorter or unnecessary. It opens a second sync only if the first is slow.
  *
- * The class does no I/O. Owner: Membership. Bound: 64 planned syncs. A neighbour's entries are removed when it stops
- * being a neighbour.
+ * The class does no I/O, and `Membership` owns it. At most 64 syncs can be planned at a time. A peer's entries are
+ * removed when the peer stops being a neighbour.
  */
 import { jittered } from "./jitter.js";
 

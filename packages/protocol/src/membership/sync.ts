@@ -1,6 +1,6 @@
 /**
- * Runs one sync, in which two nodes compare their directories of a mesh and exchange what differs, on a stream of its
- * own (tag 0x03).
+ * Runs one sync, in which two nodes compare their directories of a mesh and exchange the records that differ. Each sync
+ * uses its own stream (tag 0x03).
  *
  *   initiator                         responder
  *   root (live, digest)         →
@@ -10,10 +10,12 @@
  *                               ←     records that are newer here, leaves and obituaries; want: ids that are newer there
  *   records asked for           →     the sync ends
  *
- * The caller verifies and applies the received records. Each record is sent with its age, so a sync never renews it.
+ * The caller verifies and applies the received records. Each record is sent with its age, so a sync never postpones a
+ * record's expiry.
  *
- * The class does no I/O. Owner: SyncLanes, which sets a deadline. Bounds: 64 KiB per frame, 65,536 ids and 64 MiB
- * received, and 4,096 records each way. Any further records are left to the next sync.
+ * The class does no I/O. `SyncLanes` owns each session and sets its deadline. A frame has at most 64 KiB. A session
+ * receives at most 65,536 ids and 64 MiB, and transfers at most 4,096 records in each direction. Any further records
+ * are left to the next sync.
  */
 
 import { DecodeError } from "../errors.js";
@@ -39,7 +41,10 @@ import { standingOf } from "./obituary-rules.js";
 import { buries, tombstoneAnswer } from "./tombstones.js";
 
 export const SYNC_LIMITS = { ids: 65_536, records: 4_096, receivedBytes: 64 * 1_048_576 } as const;
-/** A directory with up to this many members uses only 16 buckets, which then hold up to eight ids each on average. */
+/**
+ * A sync compares directories by one digest per bucket of ids. A directory with up to this many members uses only 16
+ * buckets, each with up to eight ids on average.
+ */
 const COARSE_UP_TO_MEMBERS = 128;
 const FRAME_BUDGET_BYTES = MAX_SYNC_FRAME_BYTES - 512;
 
@@ -97,7 +102,10 @@ export class SyncSession {
   readonly #buckets = new Set<number>();
   readonly #theirs = new Map<string, RecordVersion>();
   readonly #wanted = new Set<string>();
-  /** Leaves and obituaries of members that the other side still lists. */
+  /**
+   * The leave announcements and obituaries to send to the peer. They concern departed members that the peer still
+   * lists.
+   */
   readonly #leaves = new Map<string, SyncItem>();
   #outputs: SyncOutput[] = [];
   #sentRecords = 0;
@@ -198,7 +206,7 @@ export class SyncSession {
       }
     }
     if (this.#buckets.size === 0) {
-      // The directories have become equal meanwhile.
+      // No bucket differs, so the directories have become equal since the first frame. End the sync.
       this.#send({ kind: "equal", ...this.#shown });
       this.#end();
       return;
@@ -271,7 +279,8 @@ export class SyncSession {
       this.#receivedRecords++;
       records.push({ signed, ageMs });
     }
-    // The limit is doubled, because the peer sends leaves in addition to the requested records.
+    // The limit is doubled, because the peer also sends leave announcements and obituaries, in addition to the
+    // requested records.
     if (this.#receivedRecords > 2 * SYNC_LIMITS.records) throw new DecodeError("a sync of too many records");
     if (records.length === 0 && obituaries.length === 0) return;
     this.#outputs.push({ kind: "verify", records, ...(obituaries.length === 0 ? {} : { obituaries }) });
@@ -285,8 +294,8 @@ export class SyncSession {
   }
 
   /**
-   * Returns true if a tombstone invalidates this version of the member. The member's leave or obituary is then added to
-   * the answer.
+   * Returns true if the member has departed, and its tombstone invalidates this version of its record. In that case,
+   * any stored leave announcement or obituary is queued for the peer.
    */
   #contradicts(id: string, version: RecordVersion, nowMs: number): boolean {
     const tombstone = this.#directory.tombstoneOf(id);
@@ -298,7 +307,7 @@ export class SyncSession {
     return true;
   }
 
-  /** Sends the records of these members, and all leaves and obituaries. */
+  /** Sends the records of these members, together with the queued leave announcements and obituaries. */
   #sendRecords(ids: readonly string[], nowMs: number): void {
     const items: SyncItem[] = [];
     for (const id of ids) {

@@ -2,12 +2,13 @@
  * Answers other members that ask whether this node can reach a suspect.
  *
  * - If this node heard from the suspect within the last 1.5 s, it answers `reached`.
- * - If it knows that the suspect has died or left, it passes that on.
+ * - If this node knows that the suspect has died or left, it informs the asking member.
  * - Otherwise it pings the suspect for the time that the question allows. If the suspect does not answer, this node
  *   supplies the second signature for an obituary.
  * - This node declines if it stalled meanwhile, does not know the suspect, or gets too many questions.
  *
- * Owner: Membership. Bounds: 64 attempts of at most 5 s each, and 16 questions per second from each member.
+ * `Membership` owns the instance. It runs at most 64 attempts to reach a suspect, each for at most 5 s. It accepts 16
+ * questions per second from each member.
  */
 import { LIFE_SIGN_MS } from "../detection-times.js";
 import { type Accusation, decodeObituary, obituarySignatureInput } from "../wire/obituary.js";
@@ -21,8 +22,8 @@ import { buries } from "./tombstones.js";
 const MAX_ATTEMPTS = 64;
 const MAX_BUDGET_MS = 5_000;
 /**
- * If an attempt to reach a suspect took this much longer than planned, this node itself has stalled, and the failed
- * attempt proves nothing.
+ * If an attempt to reach a suspect ends this much later than planned, this node's own process has stalled. The
+ * attempt's failure then says nothing about the suspect.
  */
 const LATE_MS = 500;
 const QUESTIONS_BURST = 32;
@@ -59,7 +60,8 @@ export class Testimony {
     const tombstone = directory.tombstoneOf(accused);
     if (tombstone !== undefined && buries(tombstone, accusation)) {
       const { obituary } = tombstone;
-      // The asking node has missed the suspect's obituary or leave, so bring it up to date.
+      // This node knows that the suspect has died or left, but the asking node does not. Send it the obituary, or sync
+      // with it if there is no obituary.
       const news: MembershipOutput =
         obituary === undefined
           ? { kind: "sync", peer: from }

@@ -4,7 +4,7 @@ import { TokenBuckets } from "./token-buckets.js";
 const BURST = 20;
 const PER_SECOND = 5;
 
-/** Takes as many tokens as there are. */
+/** Empties the peer's token bucket, and returns the number of tokens that it held. */
 function drain(buckets: TokenBuckets, peer: string, nowMs: number): number {
   let taken = 0;
   while (buckets.take(peer, nowMs)) taken++;

@@ -3,10 +3,10 @@ import { setNewest } from "../drop-oldest.js";
 /**
  * Limits how often each peer may do something, with one token bucket per peer.
  *
- * A bucket stays until it is full again, so that a peer cannot get a new burst by reconnecting. If there are more than
+ * A bucket is kept until it has refilled, so that a peer cannot get a new burst by reconnecting. If there are more than
  * `maxPeers` buckets, the least recently used bucket is removed.
  *
- * Owner: the class that asks for tokens.
+ * Each class that needs a rate limit owns its own instance.
  */
 interface Bucket {
   tokens: number;

@@ -1,16 +1,16 @@
 /**
  * Tombstones prevent late or repeated records from bringing departed members back.
  *
- * | state | who says so | a record that brings the member back needs |
+ * | state | who decides | a record that brings the member back needs |
  * | --- | --- | --- |
- * | left | the member, by a signed leave | a higher generation |
+ * | left | the member, by a signed leave announcement | a higher generation |
  * | dead | two other members, by an obituary | a higher sequence |
  * | expired | only this node, which got no newer record | a higher sequence |
  *
- * A tombstone keeps the leave or the obituary, in order to answer nodes that still send the old record.
+ * A tombstone stores the leave announcement or the obituary, as the answer for nodes that still send the old record.
  *
- * Owner: Directory. A tombstone is removed when the member returns, or after `ttlMs`. If there are too many, the
- * tombstones of expired members are removed first, and then the oldest of the members that left.
+ * `Directory` owns the tombstones. A tombstone is removed when the member returns, or after `ttlMs`. If there are too
+ * many tombstones, those in the state `expired` are removed first, and then the oldest in the state `left`.
  */
 import { compareVersions, type RecordVersion } from "../wire/version-order.js";
 
@@ -21,7 +21,7 @@ export interface Tombstone extends RecordVersion {
   readonly state: TombstoneState;
   /** The time of the departure, by this node's clock. */
   readonly atMs: number;
-  /** The signed leave, if the state is `left`. */
+  /** The signed record in which the member announced that it was leaving. It is present if the state is `left`. */
   readonly leave?: Uint8Array;
   /** The obituary, if the state is `dead`. */
   readonly obituary?: Uint8Array;
@@ -43,8 +43,9 @@ export function buries(tombstone: Tombstone, record: RecordVersion): boolean {
 }
 
 /**
- * Returns the leave or obituary with which to answer a node that still sends the departed member's record. Returns
- * undefined if the member merely expired here, because other nodes may have newer records of it.
+ * Returns the answer for a node that still sends the departed member's record: the member's leave announcement or
+ * obituary. Returns undefined if the member merely expired at this node, because other nodes may have newer records of
+ * that member.
  */
 export function tombstoneAnswer(tombstone: Tombstone): Uint8Array | undefined {
   return tombstone.leave ?? tombstone.obituary;

@@ -9,11 +9,16 @@ export interface DirectoryEntry {
   readonly type: string;
   readonly record: NodeRecord;
   readonly state: "alive";
-  /** The time since which this node suspects the member, if it does. A suspected member still counts as live. */
+  /**
+   * The time at which this node began to suspect the member. It is absent if the member is not suspected. A suspected
+   * member still counts as live.
+   */
   readonly suspectedSinceMs?: number;
   /** The time at which the member's newest record arrived, minus the age that the sender reported for it. */
   readonly receivedAtMs: number;
-  /** When this node first learned of the id in its present generation. */
+  /**
+   * The time at which this node first saw the member's current generation. A restart of the member resets this time.
+   */
   readonly firstSeenAtMs: number;
 }
 
@@ -31,7 +36,10 @@ export type DirectoryChange =
       readonly atMs: number;
     }
   | { readonly kind: "left"; readonly entry: DirectoryEntry; readonly atMs: number }
-  /** The member does not answer this node, which now tries other paths. Other nodes may still reach it. */
+  /**
+   * The member does not answer this node, so this node now tries to reach it indirectly. Other nodes may still be able
+   * to reach the member.
+   */
   | { readonly kind: "suspected"; readonly entry: DirectoryEntry; readonly atMs: number }
   /**
    * This node no longer suspects the member. Either the member has shown a sign of life, or this node itself had

@@ -1,7 +1,7 @@
 /**
- * Chooses the slot to free for a newcomer when all slots are taken. The peer with the most slots loses one, if it has
- * at least two more than the newcomer. So one peer can use all slots while nobody else needs them, but cannot lock
- * other peers out.
+ * Chooses the slot to free for the peer `newcomer` when all slots are taken. The peer with the most slots loses one
+ * slot, if it has at least two more than `newcomer`. A single peer can therefore use all slots while nobody else needs
+ * them, but cannot lock other peers out.
  */
 export function givesWay<T extends { readonly peer: string }>(taken: Iterable<T>, newcomer: string): T | undefined {
   const byPeer = new Map<string, T[]>();

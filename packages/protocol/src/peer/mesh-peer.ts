@@ -1,8 +1,9 @@
 /**
- * Runs one node in one mesh: the membership machine with its syncs, indirect probes and pings. All I/O goes through a
- * `PeerPort`, so real and simulated nodes run the same code.
+ * Runs a node's membership state machine for one mesh, and carries out the machine's syncs, indirect probes and pings.
+ * All I/O goes through a `PeerPort`, so real and simulated nodes run the same code.
  *
- * Owner: the node's driver, which has one per topic and calls `stop`. Bounds: each part has its own.
+ * The node's driver owns one `MeshPeer` for each mesh that the node joins or observes, and must call `stop`. Each
+ * component of a `MeshPeer` limits its own memory.
  */
 import type { Directory } from "../membership/directory.js";
 import { Membership } from "../membership/membership.js";

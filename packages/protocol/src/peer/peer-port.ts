@@ -57,7 +57,7 @@ export interface PeerPort {
   answer(peer: string, lane: number, frame: LaneFrame): void;
   endLane(peer: string, lane: number): void;
 
-  /** Hands an input to the gossip of this mesh's topic. */
+  /** Passes an input to the gossip state machine of this mesh. */
   gossip(input: GossipInput): void;
 }
 
@@ -87,7 +87,10 @@ export interface MeshPeerOptions {
   readonly maxAtOnce?: number;
   /** Replaces a record by an equal one that already exists, to save memory in simulations. */
   readonly same?: (signed: SignedRecord) => SignedRecord;
-  /** With these hooks, a simulation sees every event and output first. A hook returns false to suppress it. */
+  /**
+   * A simulation uses these hooks to inspect each event and output before it is processed. If a hook returns false,
+   * that event or output is dropped.
+   */
   readonly onEvent?: (event: MembershipEvent) => boolean;
   readonly onOutput?: (output: MembershipOutput) => boolean;
 }

@@ -1,10 +1,11 @@
 /**
- * Sends and receives indirect probes, which ask another member whether it can reach a suspect. It also carries the
- * obituaries that are sent directly. Each probe and each obituary uses its own stream (lane). The membership machine
- * decides what is asked and answered.
+ * Sends and receives indirect probes, which ask another member whether it can reach a suspect. The class also transfers
+ * the obituaries that are sent directly to one peer. Each probe and each obituary uses its own stream (lane). The
+ * membership machine decides what is asked and answered.
  *
- * Owner: MeshPeer. Bounds: 64 outgoing probes, and 64 unanswered incoming probes. A probe ends when it is answered,
- * times out, or loses its peer. An incoming probe can also lose its slot to another peer (fair-share.ts).
+ * `MeshPeer` owns the instance, which holds at most 64 outgoing probes and 64 unanswered incoming probes. A probe ends
+ * when it is answered, when it times out, or when the peer disconnects. An incoming probe can also lose its slot to
+ * another peer (fair-share.ts).
  */
 import { ANSWER_SLACK_MS } from "../detection-times.js";
 import type { MembershipEvent } from "../membership/membership-events.js";

@@ -1,8 +1,9 @@
 /**
- * Checks whether peers can be reached. Connects if necessary, and pings every 500 ms until the peer answers or the
- * attempt times out.
+ * Checks whether peers can be reached. An attempt connects if necessary, and then pings every 500 ms until the peer
+ * answers or the time is up.
  *
- * Owner: MeshPeer. Each attempt ends within its `budgetMs`, and the membership machine bounds the number of attempts.
+ * `MeshPeer` owns the instance. Each attempt ends within its `budgetMs`, and the membership machine limits the number
+ * of attempts.
  */
 import { PING_GAP_MS } from "../detection-times.js";
 import type { PeerPort } from "./peer-port.js";

@@ -1,11 +1,11 @@
 /**
  * Runs directory syncs, each on its own stream (lane). The membership machine decides when to sync and with which peer.
  *
- * Received records are applied one by one. After `maxAtOnce` records, the rest waits for the next turn of the event
- * loop, so that a large sync does not block the node. A session has succeeded when both sides have finished sending.
+ * Received records are applied one by one. At most `maxAtOnce` records are applied per turn of the event loop, so that
+ * a large sync does not block the node. A sync session has succeeded when both sides have finished sending.
  *
- * Owner: MeshPeer. Bound: 32 sessions. A session ends when it is complete, after 10 s, or when its peer is lost. It can
- * also lose its slot to another peer (fair-share.ts).
+ * `MeshPeer` owns the instance, which runs at most 32 sessions. A session ends when it is complete, after 10 s, or when
+ * its peer disconnects. It can also lose its slot to another peer (fair-share.ts).
  */
 import type { Directory } from "../membership/directory.js";
 import type { MembershipEvent, MembershipOutput } from "../membership/membership-events.js";
@@ -40,7 +40,7 @@ export class SyncLanes {
   readonly #directory: Directory;
   readonly #tell: Tell;
   readonly #running = new Map<string, Running>();
-  /** Peers that are dialled for a session. */
+  /** The peers that this node is dialling in order to sync with them. */
   readonly #dialling = new Set<string>();
   #refused = 0;
 
@@ -222,9 +222,9 @@ export class SyncLanes {
     port.endLane(peer, lane);
     this.#tellEnd(peer, ok, applied + sent);
     report({ kind: "synced", entries: applied, durationMs: port.now() - startMs });
-    // Report the versions of the peer's charter, links and rules only after the sync. If the peer's documents are
-    // outdated, this node may broadcast its own. A new neighbour begins to sync before gossip lists it as a neighbour,
-    // so an earlier broadcast would not reach it.
+    // Report the versions of the peer's charter, links and rules only now, after the sync. If these documents are
+    // outdated, the report can make this node broadcast its newer documents. An earlier broadcast could miss the peer,
+    // because a new neighbour begins to sync before gossip lists it as a neighbour.
     if (session.theirCharter !== undefined) onCharterSerial(session.theirCharter);
     if (session.theirLinks !== undefined) onLinkSerials(session.theirLinks, peer);
     if (session.theirRules !== undefined) onRulesVersion?.(session.theirRules, peer);

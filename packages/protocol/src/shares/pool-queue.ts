@@ -2,10 +2,11 @@
  * Queues work that waits for room in a pool. The work of each user (a peer or client) stays in order, and users are
  * served in turn.
  *
- * A user that has reserved nothing in the pool never waits. So every user makes progress, even with work that is larger
- * than its share.
+ * If a user has reserved nothing in the pool, its next piece of work starts at once. Every user therefore makes
+ * progress, even with work that is larger than its share.
  *
- * Owner: Shares. Bound: each connection or stream has at most one piece of work here.
+ * `Shares` owns the queue. Each connection or stream has at most one piece of work in the queue, which limits its
+ * length.
  */
 import type { Pool, User } from "./pool.js";
 

@@ -1,11 +1,11 @@
 /**
  * A pool tracks how much of one resource each user (a peer or client) has reserved, and decides who may reserve more.
  *
- * 1. A user may reserve at most as much as then remains free, so a single user cannot exhaust the pool.
- * 2. Each linked mesh is limited to a fixed part of the total, because a linked mesh can create as many nodes as it
- * likes.
+ * 1. A user's reservations may not exceed the amount that remains free. For example, a single user gets at most half of
+ * an otherwise empty pool.
+ * 2. Each linked mesh is limited to a fixed part of the total. Otherwise it could evade rule 1 by creating many nodes.
  *
- * Owner: Shares. Bound: one entry for each user with a reservation.
+ * `Shares` owns the pools. A pool stores one entry for each user that has a reservation.
  */
 import { MeshError } from "../errors.js";
 import type { PoolLimits } from "./pools.js";
@@ -23,7 +23,7 @@ const RESERVE_SCALE = 1 / 8;
 export interface User {
   /** A name that is unique among the node's users, such as `the client till`. It also appears in refusals. */
   readonly name: string;
-  /** Set if the user is a node of a linked mesh. */
+  /** The name of the linked mesh to which this peer belongs. Undefined for all other peers, and for clients. */
   readonly linkedMesh?: string | undefined;
 }
 
@@ -97,8 +97,8 @@ export class Pool {
   }
 
   /**
-   * Returns the error for a peer or client that has no room. The error reveals only that caller's own usage, because
-   * nodes of other meshes receive it too.
+   * Returns the error for a peer or client whose reservation does not fit. The error reveals only that caller's own
+   * usage, because the caller may belong to another mesh.
    */
   refusal(user: User): MeshError {
     const taken = this.takenBy(user);

@@ -8,7 +8,7 @@ const MIB = 2 ** 20;
 const GIB = 2 ** 30;
 
 export interface PoolLimits {
-  /** Names what the pool counts, in refusals and in the manual. */
+  /** Describes the resource that the pool counts. The text appears in error messages and in the manual. */
   readonly what: string;
   readonly isBytes?: boolean;
   readonly total: number;
@@ -29,7 +29,10 @@ export interface PoolLimits {
   readonly within?: { readonly pool: "memory" | "overhead" | "stored"; readonly bytes: number };
 }
 
-/** Charges each unit's estimated memory to the pool `overhead`. A test fails if a unit really takes much more. */
+/**
+ * Returns the setting that charges `bytes` to the pool `overhead` for each unit, such as one connection. `bytes` is an
+ * estimate of the unit's memory, and a test fails if the real figure is much higher.
+ */
 const each = (bytes: number) => ({ within: { pool: "overhead", bytes } }) as const;
 const IN_MEMORY = { isBytes: true, within: { pool: "memory", bytes: 1 } } as const;
 const STORED = { isBytes: true, within: { pool: "stored", bytes: 1 } } as const;
@@ -76,8 +79,8 @@ const TABLE = {
   // The total is below the 1,024 streams that a connection to a keeper allows, because the node needs some streams for
   // itself.
   keeperStreams: { what: "HTTP streams of topics that this node does not keep", total: 1_000, leaves: 1 / 4, ...each(28 * KIB) },
-  // The total is below the 1,024 concurrent requests that a peer accepts from this node, so that the node's own
-  // programs can still make requests.
+  // A peer accepts 1,024 concurrent requests from this node. The total is lower, so that some requests remain for the
+  // node's own programs.
   httpCalls: { what: "running calls of HTTP clients", total: 1_000, leaves: 1 / 4, ...each(8 * KIB) },
   httpReaders: { what: "named readers of HTTP clients", perUser: 100, total: 2_000 },
   httpConfirmations: { what: "confirmations that are being added to the positions of readers (further ones wait)", perUser: 2, total: 64 },
@@ -102,7 +105,10 @@ const TABLE = {
 export type PoolName = keyof typeof TABLE;
 export const POOLS: Readonly<Record<PoolName, PoolLimits>> = TABLE;
 
-/** Totals do not shrink further on a machine with less memory than this. */
+/**
+ * Pool totals scale down with the machine's memory, but only to this size. A machine with less memory gets the same
+ * totals as a machine of this size.
+ */
 export const SMALL_MACHINE_BYTES = 512 * MIB;
 
 /** Returns the limits of a pool on a node that has this much memory. */

@@ -2,14 +2,15 @@
  * A share tracks the resources that one connection, stream or request holds at a node. Each share belongs to a user,
  * which is a peer or a client. A user's limits apply to the sum of all its shares.
  *
- * 1. Everything that the node keeps for a user is reserved through a share. Reserve before the first `await`, or
- *    concurrent work would all pass the check for the same free room.
- * 2. `close` releases everything that the share holds, whatever its handler does. Resources that outlive the connection
- *    are reserved through `account`.
- * 3. If a user's memory is used up, the user's largest share that allows it (`mayGiveWay`) is closed. So one slow
- *    connection does not stop the user's other connections. A stalled share counts as `STALLED_WEIGHT` times as large.
+ * 1. Everything that the node holds for a user is reserved through a share. Reserve before the first `await`. Otherwise
+ *    several concurrent tasks could each see the same free room, and together exceed the limit.
+ * 2. `close` releases all reservations of the share, even if a handler is still running. Resources that outlive the
+ *    connection are reserved through `account`, a second share that never closes.
+ * 3. If a user has used up its memory allowance, its largest share is closed. One slow connection thus cannot block the
+ *    user's other connections. Only shares that have called `mayGiveWay` can be chosen. If a share's remote end has
+ *    stopped reading, the share counts as `STALLED_WEIGHT` times as large.
  *
- * Owner: the connection, stream or request, which calls `close`.
+ * The connection, stream or request owns its share, and must call `close`.
  */
 import { MeshError } from "../errors.js";
 import { Hold, type HoldOwner } from "./hold.js";
@@ -23,11 +24,11 @@ export interface SharedParts {
   readonly pools: Readonly<Record<PoolName, Pool>>;
   readonly queueOf: (pool: PoolName) => PoolQueue;
   readonly time: TimeSlices;
-  /** The shares that may be closed in order to free memory, by user name. */
+  /** The shares that may be closed in order to free memory, indexed by the name of their peer or client. */
   readonly yielding: Map<string, Set<Share>>;
   /**
-   * For each object that was passed to `countOnce`, maps each peer or client to its memory reservation, and to the
-   * number of its shares that refer to the object.
+   * Tracks the objects that were passed to `countOnce`. Each object has one entry per peer or client. The entry holds
+   * the memory reservation, and the number of shares that refer to the object.
    */
   readonly common: WeakMap<object, Map<string, { shares: number; readonly hold: Hold }>>;
   readonly onRefused: (pool: Pool) => void;
@@ -71,8 +72,8 @@ export class Share {
   }
 
   /**
-   * A second share of the same peer or client, which never closes. Each reservation in that share must therefore be
-   * released explicitly.
+   * A second share of the same peer or client. That share never closes, so each of its reservations must be released
+   * explicitly.
    */
   get account(): Share {
     this.#account ??= new Share(this.#parts, this.user);
@@ -100,8 +101,8 @@ export class Share {
   }
 
   /**
-   * Whether the peer or client uses more than half of its allowance. The caller should then release whatever is
-   * optional.
+   * Whether the peer or client uses more than half of its allowance in the pool. If so, the caller should release any
+   * reservations that it can do without.
    */
   isTight(pool: PoolName): boolean {
     const { pools } = this.#parts;
@@ -189,7 +190,7 @@ export class Share {
     });
   }
 
-  /** Settles like the work, but rejects as soon as the share closes. */
+  /** Returns a promise that settles like `work`, except that it rejects as soon as the share closes. */
   unlessClosed<T>(work: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const giveUp = () => reject(CLOSED);

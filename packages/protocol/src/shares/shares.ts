@@ -1,7 +1,7 @@
 /**
  * Divides one node's pools and CPU time among its peers, guests, HTTP clients and MQTT users (docs/security.md).
  *
- * Owner: the node. Bounds: `POOLS`.
+ * Each node owns one `Shares` instance. The table `POOLS` defines the limits.
  */
 import { Pool, type User } from "./pool.js";
 import { PoolQueue } from "./pool-queue.js";
@@ -28,8 +28,8 @@ export class Shares {
   /** The share of the node's own programs. */
   readonly own: Share;
   /**
-   * The share for data that was already on the disk when the node started, because it is unknown which peer or client
-   * stored that data.
+   * This share is charged for data that was already on the disk when the node started. The node does not know which
+   * peer or client stored that data.
    */
   readonly inherited: Share;
   readonly #parts: SharedParts;
@@ -73,7 +73,7 @@ export class Shares {
     return this.#parts.pools[name];
   }
 
-  /** Applies an operator's limits. */
+  /** Overrides a pool's default limits with those that the operator has configured. */
   configure(name: PoolName, limits: Partial<Pick<PoolLimits, "total" | "perUser">>): void {
     this.pool(name).limits = { ...this.pool(name).limits, ...limits };
   }

@@ -15,7 +15,7 @@ class Loop {
     },
   });
 
-  /** Does work for a user in pieces of 1 ms. The returned object counts the finished pieces. */
+  /** Simulates work for the client `name`, in pieces of 1 ms. The returned object counts the finished pieces. */
   work(name: string, pieces: number, share = this.shares.open(clientUser(name))) {
     const progress = { done: 0 };
     void (async () => {

@@ -1,26 +1,27 @@
 /**
  * Divides the time of a node's event loop among its users, which are its peers and clients. Work for a user begins with
- * `step`, and is charged to that user until the next `step`, or until the running callback and its promises have ended.
+ * a call of `step`. That user is charged for the time until the next `step`, or until the current callback and its
+ * microtasks have ended.
  *
  * 1. Each user has a token bucket of time. A user with time in its bucket runs at once.
  * 2. Users with an empty bucket share one time slice in each turn of the event loop. If only one user waits, it gets
  *    every slice.
  * 3. The waiting user that has used the least time lately gets the next slice.
  * 4. If a slice runs too long, the next slice is shorter, because both slices can fall into the same turn.
- * 5. Node accepts only one connection in each turn. So after each slice, new connections get up to `HURRIED_TURNS`
- *    turns without a slice.
+ * 5. Node.js accepts only one new connection per turn. While connections keep arriving, each slice is therefore
+ *    followed by up to `HURRIED_TURNS` short turns that run no queued work.
  * 6. The work of a closed connection goes first in each slice. Such work ends as soon as it runs, which frees
  *    memory that no pool counts any more.
  *
- * Owner: Shares. Bound: once `SWEEP_FROM` users are tracked, each user with a full bucket and no waiting work is
- * forgotten.
+ * `Shares` owns the instance. Once `SWEEP_FROM` users are tracked, it forgets every user that has a full bucket and no
+ * waiting work.
  */
 
 export interface ShareClock {
   readonly nowMs: () => number;
-  /** Calls back in the next turn of the event loop, after sockets and timers had their turn. */
+  /** Calls `run` in the next iteration of the event loop, after pending socket events and timers have been handled. */
   readonly nextTurn: (run: () => void) => void;
-  /** Calls back after the running callback, and after all promise callbacks that it has triggered. */
+  /** Calls `run` when the current callback and all its microtasks have finished. */
   readonly afterWork: (run: () => void) => void;
   /** Called after work for a peer or client. The time spent in this callback is charged to nobody. */
   readonly onWorkDone?: (nowMs: number) => void;
@@ -33,8 +34,9 @@ export const SLICE_MS = 10;
 /** The size of the token bucket of CPU time that each peer or client has. An ordinary request takes less than this. */
 const BURST_MS = 2;
 /**
- * The token bucket of each peer or client gains this much CPU time per unit of elapsed time. Work that is paid from a
- * bucket skips the queue. At this rate, even fifty busy peers or clients leave half of the CPU time for queued work.
+ * The refill rate of each peer's or client's token bucket: 1 ms of CPU time per 100 ms. While a bucket is not empty,
+ * its owner's work runs without queueing. At this rate, even fifty busy peers or clients leave half of the CPU time for
+ * queued work.
  */
 const REFILL = 1 / 100;
 /**
@@ -43,8 +45,8 @@ const REFILL = 1 / 100;
  */
 const MAX_DEBT_MS = 50;
 /**
- * The recorded CPU usage of a peer or client is halved after it has been idle for this long. Waiting work is ranked by
- * that usage. The token buckets cannot serve for ranking, because the buckets of all busy peers and clients are equally
+ * The recorded CPU usage of a peer or client is halved after this much idle time. Queued work is ranked by that usage.
+ * The token buckets cannot be used for ranking, because the buckets of all busy peers and clients are equally
  * overdrawn.
  */
 const HALF_LIFE_MS = 5_000;
@@ -54,8 +56,9 @@ const HALF_LIFE_MS = 5_000;
  */
 export const HURRIED_TURNS = 16;
 /**
- * Queued work is normally postponed while new connections arrive. That stops once this many pieces of queued work
- * belong to closed connections, because such pieces could otherwise pile up without limit.
+ * Queued work is normally postponed while new connections arrive. It is no longer postponed once this many queued
+ * pieces belong to closed connections. No pool limits the work of closed connections, so that work could otherwise pile
+ * up.
  */
 const MANY_URGENT = 1_000;
 const SWEEP_FROM = 4_096;

@@ -1,16 +1,21 @@
 /**
- * The event queue of the virtual clock: a 4-ary heap, ordered by time and then by insertion, so that runs are
- * reproducible.
+ * The event queue of the virtual clock is a 4-ary heap. Events are ordered by time and then by insertion, so that runs
+ * are reproducible.
  *
- * Times, insertion numbers and slots are in parallel arrays of numbers. Reordering the heap therefore moves no objects,
- * which would cost a write barrier each. Owner: World. An entry leaves when it is popped, and its slot is reused.
+ * Each item stays at a fixed index (its slot) of `#items`. The heap itself consists of parallel numeric arrays of
+ * times, insertion numbers and slots. Reordering the heap therefore moves no object references, each of which would
+ * trigger the garbage collector's write barrier.
+ *
+ * `World` owns the queue. Popping an entry frees its slot for reuse.
  */
 const FIRST_CAPACITY = 1_024;
 
 export class EventQueue<T> {
   #times = new Float64Array(FIRST_CAPACITY);
   #orders = new Float64Array(FIRST_CAPACITY);
-  /** The slots of the heap's entries, followed by the free slots. */
+  /**
+   * Indexes into `#items`. The first `#size` indexes belong to the heap's entries, and the remaining indexes are free.
+   */
   #slots = Uint32Array.from({ length: FIRST_CAPACITY }, (_, slot) => slot);
   readonly #items: (T | undefined)[] = [];
   #size = 0;
@@ -29,7 +34,8 @@ export class EventQueue<T> {
     let index = this.#size++;
     const slot = slots[index]!;
     this.#items[slot] = item;
-    // A new entry never moves above one with the same time, so comparing times is enough here.
+    // The new entry has the highest insertion number, so it loses every tie. Comparing the times is therefore enough
+    // here.
     while (index > 0) {
       const parent = (index - 1) >> 2;
       if (times[parent]! <= atMs) break;
@@ -43,7 +49,7 @@ export class EventQueue<T> {
     slots[index] = slot;
   }
 
-  /** Removes and returns the next item. Read `nextMs` before to get its time. */
+  /** Removes and returns the next item. To get the item's time, read `nextMs` before this call. */
   pop(): T | undefined {
     if (this.#size === 0) return undefined;
     const times = this.#times;

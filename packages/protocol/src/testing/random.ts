@@ -6,7 +6,10 @@
  * does not change what the other parts draw.
  */
 const WARM_UP_ROUNDS = 16;
-/** Named streams warm up for one round fewer. Changing this would change the plans that recorded soak seeds produce. */
+/**
+ * A stream that is selected by name discards one initial number fewer than a numbered stream. Do not change this: the
+ * recorded seeds of soak tests would then produce different test plans.
+ */
 const NAMED_WARM_UP_ROUNDS = 15;
 
 export class Random {
@@ -109,7 +112,10 @@ function numberOf(name: string): number {
   return state >>> 0;
 }
 
-/** A number in [0, 1) that depends only on the arguments. It gives each pair of hosts fixed properties without a table. */
+/**
+ * Returns a pseudo-random number in [0, 1) that depends only on the arguments. The simulator derives fixed properties
+ * of each pair of hosts from it, so it need not store them.
+ */
 export function hashedUnit(seed: number, a: number, b: number): number {
   let state = Math.imul(seed ^ 0x9e3779b1, 0x85ebca6b) ^ Math.imul(a + 1, 0xc2b2ae35) ^ Math.imul(b + 1, 0x27d4eb2f);
   state = Math.imul(state ^ (state >>> 15), 0x2c1b3c6d);

@@ -27,8 +27,9 @@ function partsOf(id: string): [writer: string, n: number] {
 }
 
 /**
- * Returns a time at which a new change wins against a change made at `latestMs`, even if this node's clock is behind.
- * Returns undefined if no valid time is late enough.
+ * Returns the timestamp for a new change of a key whose last change has the timestamp `latestMs`. The result is later
+ * than `latestMs`, so the new change wins even if this node's clock is behind. Returns undefined if the result would
+ * exceed `MAX_TIME_MS`.
  */
 export function nextChangeTime(nowMs: number, latestMs: number): number | undefined {
   const timeMs = Math.max(nowMs, latestMs + 1);

@@ -58,7 +58,10 @@ export const FAILED_HEADER = {
   expires: "failed-event-expires",
   error: "failed-error",
   attempts: "failed-attempts",
-  /** Set if the event would be too large with these headers. Its content is then only in the original topic. */
+  /**
+   * This header is set if the event's content was left out, because the added headers would have made the event too
+   * large. The content is then available only in the original topic.
+   */
   isEmpty: "failed-without-content",
   /** Set if the original event had the label `isOfProgram`, so that a retry can restore the label. */
   isOfProgram: "failed-of-program",
@@ -76,11 +79,17 @@ export function ownerOfTopic(topic: string, isMqtt: (topic: string) => boolean =
   return ofHubs !== undefined && isMqtt(ofHubs) ? ofHubs : OF_GROUP.exec(topic)?.[1];
 }
 
-/** Whether the names of the two companion topics that a group needs would be short enough. */
+/**
+ * A group needs two companion topics, `<topic>.<group>.failed` and `mesh.groups.<topic>`. Returns whether both names
+ * fit the length limit of topic names.
+ */
 export const hasRoomForGroup = (topic: string, group: string): boolean =>
   isOperationName(failedTopicOf(topic, group)) && isOperationName(groupsTopicOf(topic));
 
-/** Whether a node that keeps `names` keeps this topic. */
+/**
+ * Whether a node keeps `topic`. `names` lists the topics and patterns that the node is configured to keep. A companion
+ * topic is kept together with the topic to which it belongs.
+ */
 export function keepsTopic(names: readonly string[] | undefined, topic: string): boolean {
   const owner = ownerOfTopic(topic);
   const isNamed = names !== undefined && (names.includes(topic) || names.includes(patternOf(topic)));

@@ -1,13 +1,13 @@
 /**
- * Each event of a derived topic says which source events it settles, that is, marks as processed. From these labels,
- * `derive` can tell on any node which source events already have a result.
+ * Each event of a derived topic has a label that lists the source events that it marks as processed ("settles"). From
+ * these labels, `derive` can tell on any node which source events already have a result.
  *
- * From time to time, `derive` appends a checkpoint: an event without a body that settles everything so far. A
- * checkpoint is written as already expired, so only `derive` sees it.
+ * From time to time, `derive` appends a checkpoint: an event without a body that lists all source events processed so
+ * far. A checkpoint is written as already expired, so ordinary readers skip it and only `derive` sees it.
  */
 import { bytes, type Field, list, Message, mapped, nested, optional, text } from "../wire/fields.js";
 
-/** The maximum number of topics in `earlier`. */
+/** The maximum number of topics in `EventSource.earlier`, which lists the earlier topics of a chain of derivations. */
 export const MAX_EARLIER = 32;
 /** The maximum size of a source's topic key. Its longest form is "<mesh>/@<mesh>/<topic>". */
 export const MAX_SOURCE_BYTES = 256;
@@ -23,8 +23,8 @@ export interface EventSource {
   /** The topics from which the source event was itself derived. */
   readonly earlier?: readonly string[] | undefined;
   /**
-   * An encoded position of earlier events in the derived topic. Every source event that those earlier events mark as
-   * processed also counts as marked by this event.
+   * An encoded position that selects earlier events of the derived topic. This event inherits their `settles`: every
+   * source event that they mark as processed also counts as marked by this event.
    */
   readonly covers?: Uint8Array | undefined;
 }

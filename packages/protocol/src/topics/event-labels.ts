@@ -17,9 +17,9 @@ export interface EventLabels {
   /** In a derived topic, this field identifies the source events from which the event was made. */
   readonly source?: EventSource | undefined;
   /**
-   * True if a program, a client or a device has chosen the topic or the headers of this event, so that meshwork must
-   * not interpret them. The label is set only if the event could otherwise be mistaken for one of meshwork's internal
-   * events.
+   * True if a program, a client or a device has chosen the topic or the headers of this event. meshwork must then not
+   * give them any special meaning. The label is set only if the event could otherwise be mistaken for one of meshwork's
+   * internal events.
    */
   readonly isOfProgram?: boolean | undefined;
   /** Set if a keeper has appended this event on behalf of another node. The value is that node's id. */

@@ -28,8 +28,8 @@ export function newestGroups(told: readonly (readonly GroupFigures[])[]): GroupF
 }
 
 /**
- * Returns how long events have waited without the group finishing any. Returns 0 for a named reader, because it may be
- * idle on purpose, like a nightly script.
+ * Returns how long events have been waiting while the group has finished none. Returns 0 for a named reader, because a
+ * reader may be idle on purpose, like a nightly script.
  */
 export function standstillMs({ kind, waiting, idleMs, oldestMs = 0 }: GroupFigures): number {
   return kind === "group" && waiting > 0 ? Math.min(idleMs, oldestMs) : 0;

@@ -27,8 +27,8 @@ export const WORK_LIMITS = {
   /** The maximum number of events that one worker processes at the same time. */
   parallel: 1_000,
   /**
-   * The maximum number of recently finished events that a joining worker reports, in case the keeper does not know of
-   * them.
+   * The maximum number of recently finished events that a worker reports when it joins. The worker reports them because
+   * their results may not have reached this keeper.
    */
   finished: 2_000,
   /** The highest `graceMs` that a worker can ask for when it joins. */
@@ -59,8 +59,8 @@ export interface JoinGroup {
   /** If true, the group acts as a lock: one worker at a time holds the lock, and no events are delivered. */
   readonly isAlone?: boolean | undefined;
   /**
-   * If true, events with the same key may be processed at the same time. The group's leader uses the value of the first
-   * worker that joins it.
+   * If true, events with the same key may be processed at the same time. If workers disagree, the group's leader uses
+   * the setting of the worker that joined first.
    */
   readonly isUnordered?: boolean | undefined;
   /** The ids of the events that the worker is still processing, and of those that it has recently finished. */
@@ -205,7 +205,8 @@ export class FrameSplitter {
   }
 
   /**
-   * Frees the buffered bytes. Call this when the stream has ended, because its error can keep the splitter in memory.
+   * Frees the buffered bytes. Call this when the stream has ended, because an error object from the stream may still
+   * reference the splitter and prevent its garbage collection.
    */
   discard(): void {
     this.#parts = [];

@@ -14,7 +14,10 @@ const isShort = (text: string) =>
 const isWild = (level: string) => level === "+" || level === "#";
 const HAS_WILD_LEVEL = /(^|\/)[+#](\/|$)/;
 
-/** Whether the string is a valid key. No level may be `+` or `#`, because no filter could select just that key. */
+/**
+ * Whether the string is a valid key. No level may be `+` or `#`. Filters treat these as wildcards, so no filter could
+ * select only that key.
+ */
 export function isKey(text: string): boolean {
   return isText(text) && !HAS_WILD_LEVEL.test(text);
 }

@@ -24,7 +24,10 @@ import { quickDecode, quickEncode, quickKey } from "./quick-event.js";
 
 export const EVENT_LIMITS = { headers: 64, headerNameBytes: 256, headerBytes: 8_192 } as const;
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024;
-/** The end of 31 December 9999. Later times are invalid, because no change with a real date could win against them. */
+/**
+ * The latest valid timestamp, which is the end of 31 December 9999. Later timestamps are refused, because no change
+ * with a real date could overwrite a change that has one.
+ */
 export const MAX_TIME_MS = 253_402_300_799_999;
 
 const MARKER = Uint8Array.of(0xe3, 0x91, 0x5c, 0x0f, 0x7a, 0xd8, 0x26, 0xb4);
@@ -72,8 +75,8 @@ export function encodeByTable(event: LabelledEvent): Uint8Array {
 }
 
 /**
- * Decodes an event. If the bytes begin with `MARKER` but no valid labelled event follows, they are all returned as a
- * plain body, so that nothing appended is ever hidden. The result shares memory with `bytes`.
+ * Decodes an event. Bytes that begin with `MARKER` but are not a valid labelled event are returned whole, as a plain
+ * body. Appended data is thus never hidden from readers. The result shares memory with `bytes`.
  */
 export function decodeEvent(bytes: Uint8Array): LabelledEvent {
   if (!isLabelled(bytes)) return { body: bytes };

@@ -1,9 +1,10 @@
 /**
- * The headers that meshwork itself interprets in ordinary topics. Programs may use the same header names, and readers
- * get such headers unchanged. The event then has the label `isOfProgram`, and meshwork does not interpret its headers.
+ * The headers that meshwork itself interprets in ordinary topics. A program may use the same header names, and readers
+ * receive its headers unchanged. The program's event then has the label `isOfProgram`, which stops meshwork from
+ * interpreting the headers.
  *
- * All code that accepts events from programs calls `labelsForHeaders`. meshwork reads these headers only through
- * `requestNameOf` and `headersForHub`.
+ * Wherever meshwork accepts an event from a program, it calls `labelsForHeaders` to set that label. meshwork reads
+ * these headers only through `requestNameOf` and `headersForHub`.
  */
 import type { EventLabels } from "./event-labels.js";
 
@@ -12,7 +13,7 @@ export const PRODUCT_HEADER = {
   requestName: "idempotency-key",
   /** In this header, a hub records an MQTT message's sender, its QoS, and whether it is retained. */
   mqtt: "mqtt",
-  /** The index of a part of a large MQTT message. */
+  /** A large MQTT message is stored as several events, called parts. This header holds the index of one part. */
   mqttPart: "mqtt-part",
   /** The number of parts and the topic name of a large MQTT message. */
   mqttHead: "mqtt-parts",
@@ -45,14 +46,18 @@ export const hasForeignHeaders = ({ isOfProgram, appendedFor }: EventLabels): bo
  */
 export function requestNameOf(labels: EventLabels): string | undefined {
   const { headers = NO_HEADERS, hasOwnRequestName, appendedFor } = labels;
-  // If an MQTT hub has appended the event, this header is only a user property that a device has set.
+  // Ignore the header `idempotency-key` on an event that an MQTT hub has appended. There, the header is only an MQTT
+  // user property that a device has set.
   const isOwn = hasForeignHeaders(labels)
     ? hasOwnRequestName === true && appendedFor === undefined
     : headers[PRODUCT_HEADER.mqtt] === undefined;
   return isOwn ? headers[PRODUCT_HEADER.requestName] : undefined;
 }
 
-/** Returns the event's headers, without those that only look as if a hub had set them. */
+/**
+ * Returns the headers that an MQTT hub may interpret. If a program has chosen the event's headers, those with the names
+ * that hubs use, such as `mqtt`, are removed.
+ */
 export function headersForHub(labels: EventLabels | undefined): Headers {
   if (labels?.headers === undefined) return NO_HEADERS;
   if (!hasForeignHeaders(labels)) return labels.headers;

@@ -16,13 +16,17 @@ const TAG = {
   name: 0x0a,
   value: 0x12,
 } as const;
-/** Longer strings are rare, and are left to the general codec, which also checks the limits. */
+/**
+ * The maximum length of a string in this fast codec. Events with longer strings are rare, and are left to the general
+ * codec, which also checks the size limits.
+ */
 const MAX_TEXT = 250;
 const MAX_HEADERS = 8;
 const CHUNK = 0x80;
 const UTF8 = new TextDecoder("utf-8", { fatal: false, ignoreBOM: true });
 /**
- * The same size as Node's pool for small buffers. An event that stays referenced keeps at most this much memory alive.
+ * The size of the shared buffer into which small events are encoded. It equals the size of Node's own buffer pool. A
+ * referenced event keeps the whole shared buffer in memory, so the buffer must be small.
  */
 const POOL_BYTES = 8_192;
 const MAX_POOLED_BYTES = 1_024;
@@ -137,7 +141,10 @@ function asciiOf(bytes: Uint8Array, from: number, end: number): string | undefin
   return text;
 }
 
-/** Reads one message. It sets `isBroken` if the message needs the general decoder. Owner: one call. */
+/**
+ * Reads the fields of one encoded event, and sets `isBroken` if the event needs the general decoder. Each decoding call
+ * creates its own reader.
+ */
 class Reader {
   readonly #bytes: Uint8Array;
   at: number;
@@ -196,8 +203,8 @@ export function quickKey(bytes: Uint8Array, from: number): string | undefined {
   const keyAt = reader.at;
   const key = reader.text();
   if (!reader.isBroken) return key;
-  // Unlike the rest of this fast codec, this function handles long and non-ASCII keys itself, because the index of a
-  // log needs the key of every event.
+  // The key may be long or not ASCII. Decode it here instead of falling back to the slow general decoder, because a
+  // log's index reads the key of every event.
   const again = new Reader(bytes, keyAt);
   const end = again.end();
   return again.isBroken ? undefined : UTF8.decode(bytes.subarray(again.at, end));

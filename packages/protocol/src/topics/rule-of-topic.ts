@@ -7,7 +7,10 @@ import { type Rule, ruleFor } from "../admission/rules.js";
 import { DEFAULT_MQTT_TOPIC, groupOfFailed, isGroupsTopic, ownerOfTopic } from "./companions.js";
 import { SITES_TOPIC } from "./sites.js";
 
-/** A placeholder type for a list that allows no type at all, because an empty list would allow every type. */
+/**
+ * A placeholder node type. A rule that allows no type lists only this placeholder, because an empty list would allow
+ * every type.
+ */
 const NOBODY = "nobody";
 
 /**
@@ -21,7 +24,9 @@ export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: st
   const own = owner === undefined || groupOfFailed(topic) === undefined ? undefined : ruleFor(rules, topic);
   if (owner === undefined || own === undefined) return owner;
   // A name such as `orders.payment.failed` looks like a dead-letter topic of `orders`. It is treated as an independent
-  // topic if a rule names it exactly, or if a wildcard rule matches it and no rule matches `orders`.
+  // topic in two cases:
+  // - A rule has exactly this name as its topic.
+  // - A wildcard rule matches this name, and no rule matches `orders`.
   return own.topic === topic || rightsRuleFor(rules, owner, mqttTopic) === undefined ? undefined : owner;
 }
 
@@ -39,8 +44,8 @@ export function rightsRuleFor(rules: readonly Rule[], topic: string, mqttTopic?:
 }
 
 /**
- * Returns the rule that applies to the roster's topic if only a wildcard rule matches it. Only the wildcard rule's
- * keepers may write the roster, because its `writers` are meant for the topics of programs.
+ * Adapts a wildcard rule, such as `*`, for the roster's topic, which has no rule of its own. Only the rule's `keepers`
+ * may write the roster, because the rule's `writers` are meant for application topics.
  */
 const ofRoster = ({ topic, keepers, formerKeepers }: Rule): Rule => ({
   ...{ topic, keepers, formerKeepers },
@@ -60,7 +65,8 @@ function narrowed(ofOwner: Rule, own: Rule): Rule {
     // Allow the keepers of both rules, because a name such as `orders.payment.failed` can have two uses. The keepers of
     // `orders` write dead-lettered events to it, and the keepers of `orders.*` may hold it as an ordinary topic.
     keepers: inAny(ofOwner.keepers, own.keepers),
-    // Events from writers that only the more specific rule allows stay readable.
+    // If only the more specific rule allows a type to write, treat that type as a former writer. Its stored events then
+    // stay readable.
     formerWriters: inAny(ofOwner.formerWriters, own.formerWriters, own.writers),
     formerKeepers: inAny(ofOwner.formerKeepers, own.formerKeepers),
   };

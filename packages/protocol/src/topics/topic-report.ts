@@ -5,7 +5,10 @@ import { standstillMs } from "./group-progress.js";
 import { readerName, type TopicFigures } from "./topic-streams.js";
 
 export interface TopicReport {
-  /** The number of events that the node has or had. Undefined if it does not keep the topic. */
+  /**
+   * The number of events that the node has stored, including those that it has since deleted. Undefined if the node
+   * does not keep the topic.
+   */
   events?: number;
   bytes?: number;
   waiting?: number;
@@ -19,7 +22,7 @@ export interface TopicReport {
   archiveWaiting?: number;
   archiveDamagedObjects?: number;
   archiveFailingSeconds?: number;
-  /** The readers that are connected, or were connected for a while, by name. */
+  /** The readers that are expected to keep up, by name (see `TopicReaderFigures.isConstant`). */
   readers?: ReadonlyMap<string, ReaderReport>;
   groups?: ReadonlyMap<string, GroupReport>;
 }

@@ -17,7 +17,7 @@ export const TOPIC_OPERATIONS = {
   give: "mesh.topic.give",
   /** A reader or another keeper reads the events of all writers. */
   read: "mesh.topic.read",
-  /** Two keepers compare what they have. */
+  /** Two keepers compare their positions, to find the events that either of them lacks. */
   compare: "mesh.topic.compare",
   /** A keeper asks another keeper for the incarnations of a writer. */
   starts: "mesh.topic.starts",
@@ -26,9 +26,11 @@ export const TOPIC_OPERATIONS = {
    * `TopicGive`.
    */
   append: "mesh.topic.append",
-  /** Asks for the pass that a writer had. Only closed meshes use this. */
+  /** Asks for the pass that proves that the mesh once admitted a writer. Only closed meshes use this operation. */
   pass: "mesh.topic.pass",
-  /** Asks what a node has of one topic. The answer is a `TopicStatus` as JSON. */
+  /**
+   * Asks for the state of one topic at a node, such as its size and position. The answer is a `TopicStatus` as JSON.
+   */
   status: "mesh.topic.status",
   /** Asks for a node's figures of all topics. The answer is a list of `TopicFigures` as JSON. */
   figures: "mesh.topic.figures",
@@ -39,8 +41,8 @@ export const TOPIC_OPERATIONS = {
   /** An operator asks a keeper to change a group or a named reader of a topic that has a rule. */
   change: "mesh.topic.change",
   /**
-   * Asks which node types have written to the topics that a new rule would cover, so that the rule can keep their
-   * events readable.
+   * Asks which node types have written to the topics that a new rule would cover. The rule can then list these types as
+   * former writers, which keeps their events readable.
    */
   writers: "mesh.topic.writers",
   /** Asks a keeper of the roster to list its sites, to change the roster, or to say whether a topic is complete. */
@@ -69,7 +71,10 @@ export interface TopicStatus {
   readonly position: string;
   /** The keepers with which the last exchange failed. Earlier versions omit this field. */
   readonly troubles?: readonly KeeperTrouble[];
-  /** The sizes of all compressed streams since the topic has opened. Absent if there were none. */
+  /**
+   * The bytes that compressed streams have carried since the node opened the topic, before and after compression.
+   * Absent if no stream was compressed.
+   */
   readonly compression?: { readonly plainBytes: number; readonly framedBytes: number };
   /** The topic's groups and named readers. Only keepers report them. */
   readonly groups?: readonly GroupFigures[];
@@ -139,8 +144,8 @@ export const MAX_FIGURES = { topics: 200, groups: 50 } as const;
 export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "archive"> {
   readonly topic: string;
   /**
-   * The topic's size limit at this node, or undefined if there is none. At the limit, the node deletes old events. A
-   * writer whose old events have reached no keeper refuses new events instead.
+   * The topic's size limit at this node, or undefined if there is none. At the limit, the node deletes old events. If a
+   * writer's old events have not reached a keeper yet, the writer keeps them and refuses new appends.
    */
   readonly maxBytes?: number;
   /** True if the node keeps only the newest value of each key. Earlier versions omit this field. */
@@ -160,8 +165,8 @@ export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "wai
    */
   readonly damagedFiles: number;
   /**
-   * True if the topic may need an alert. Earlier versions omit this field, and do not sort such topics and groups to
-   * the front of their lists.
+   * True if the topic may need an alert. A node lists troubled topics and groups first. Earlier versions neither send
+   * this field nor sort their lists that way.
    */
   readonly isTroubled?: boolean;
   /** The readers of the last week, beginning with the reader that is furthest behind. */
@@ -239,8 +244,8 @@ export interface TopicReaderFigures {
   /** How long the reader has been disconnected. Undefined while it is connected. */
   readonly awayMs?: number | undefined;
   /**
-   * True if the reader is connected, or has been connected for a longer time. For other readers, such as a nightly
-   * script, it is normal to be behind.
+   * True if the reader is expected to keep up: it has a live read open, or once had one for at least one minute. For
+   * other readers, such as a nightly script, it is normal to be behind.
    */
   readonly isConstant?: boolean;
 }
@@ -260,8 +265,8 @@ export interface TopicActivity {
     readonly taken: readonly CountAt[];
   }[];
   /**
-   * The writers, the most recently active first. `atMs` is the arrival time of a writer's last event, and is undefined
-   * if that event arrived before this keeper began recording.
+   * The writers, the most recently active first. `atMs` is the arrival time of a writer's last event. It is undefined
+   * if that event arrived before this keeper began recording the topic's activity.
    */
   readonly writers: readonly { readonly id: string; readonly events: number; readonly atMs?: number | undefined }[];
 }
@@ -273,7 +278,7 @@ export interface TopicGive {
   readonly topic: string;
   /** The writer's encoded position, from which the keeper learns the writer's incarnations. */
   readonly starts: Uint8Array;
-  /** Set if the stream carries results of `derive`, and names their source topic. Earlier versions ignore the field. */
+  /** The source topic, if the stream carries results of `derive`. Earlier versions ignore this field. */
   readonly source?: string | undefined;
   /** Asks for compression with a value of `FRAMES`. If this is not set, the stream is not compressed. */
   readonly frames?: number | undefined;
@@ -288,7 +293,7 @@ export interface TopicRead {
   readonly live: boolean;
   /** True if the caller keeps the topic itself. */
   readonly isKeeper: boolean;
-  /** The read begins with this number of most recent events. */
+  /** If this is set, the read skips all stored events except the newest `last` events. */
   readonly last?: number | undefined;
   /** The read skips the events before this Unix time in ms. */
   readonly sinceMs?: number | undefined;
@@ -343,7 +348,7 @@ export interface TopicLimits {
   readonly compacts: boolean;
 }
 
-/** What a keeper has on disk. */
+/** A keeper's answer on a topic stream. `position` says which events the keeper has stored on disk. */
 export interface TopicSeen {
   readonly position: Uint8Array;
   /** The events that `last` and `sinceMs` skip. The reader counts them as read. */
@@ -351,7 +356,8 @@ export interface TopicSeen {
   /** The events of the position that the keeper has deleted. Earlier versions omit this field. */
   readonly deleted?: Uint8Array;
   /**
-   * How long a writer may gather events while nobody waits for them. Earlier versions omit this field, which means 0.
+   * How long the writer may collect events before it pushes them, provided that nobody is waiting for them. Earlier
+   * versions omit this field, which means 0.
    */
   readonly mayWaitMs?: number;
   /**
@@ -360,8 +366,8 @@ export interface TopicSeen {
    */
   readonly takenEveryMs?: number;
   /**
-   * The number of events that the reader lacks and that retention has deleted. It is sent only for a read that is not
-   * live and asks for the last 0 events. A keeper omits it if the keeper compacts, has no retention limit, or runs an
+   * The number of events that retention has deleted before the reader could read them. The field is sent only for a
+   * read with `live: false` and `last: 0`. A keeper omits it if the keeper compacts, has no retention limit, or runs an
    * earlier version.
    */
   readonly dropped?: number;

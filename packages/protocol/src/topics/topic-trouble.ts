@@ -1,14 +1,15 @@
 /**
- * Pure functions that decide which topics and groups may need an alert. A node lists those first, so that they are not
- * cut off when a list reaches its limit.
+ * Pure functions that decide which topics and groups may need an alert. A node lists these topics and groups first in
+ * its figures, so that they remain if the list is truncated.
  */
 import { standstillMs } from "./group-progress.js";
 import { reportOfFigures } from "./topic-report.js";
 import { type GroupFigures, MAX_FIGURES, type TopicFigures } from "./topic-streams.js";
 
 /**
- * A topic may need an alert above these thresholds: a delay, and the fraction of a writer's size limit that is used
- * while events wait for a keeper. No alert rule of the console has lower thresholds.
+ * A topic may need an alert above either of these thresholds. `DELAY_MS` applies to how long events have waited.
+ * `OWN_SHARE` applies to the used fraction of a writer's size limit, while the writer has unconfirmed events. No alert
+ * rule of the console has a lower threshold.
  */
 const DELAY_MS = 300_000;
 const OWN_SHARE = 0.8;
@@ -30,9 +31,9 @@ export function isTopicTroubled(figures: TopicFigures): boolean {
 }
 
 /**
- * Whether a truncated list may have omitted topics or groups that need an alert. A node sorts such entries to the
- * front, so some may be missing only if the last listed entry still needs an alert. Earlier versions do not sort, so
- * any list that they have truncated may hide such entries.
+ * Whether a truncated list may have omitted troubled topics or groups, which are those that may need an alert. A node
+ * sorts troubled entries to the front. If the last listed entry is not troubled, no omitted entry is troubled either.
+ * Earlier versions do not sort, so any list that they have truncated may hide troubled entries.
  */
 export function mayHideTrouble(topics: readonly TopicFigures[]): boolean {
   if (topics.length >= MAX_FIGURES.topics && topics.at(-1)!.isTroubled !== false) return true;

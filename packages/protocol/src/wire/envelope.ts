@@ -18,7 +18,7 @@ import {
   type Verify,
 } from "./signed.js";
 
-/** A record with its signature, as it travels. `bytes` is the encoded envelope (what is broadcast and synced). */
+/** A node record with its signature. `bytes` is the encoded envelope, which is sent in broadcasts and syncs. */
 export interface SignedRecord extends SignedBytes {
   readonly record: NodeRecord;
 }

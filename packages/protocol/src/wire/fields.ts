@@ -174,7 +174,7 @@ export const flag = (number: number) =>
     (writer, value) => writer.bool(value),
   );
 
-/** An enum field. Values that only later versions know are decoded as `unknown`. */
+/** An enum field. A value that this version does not know is decoded as the fallback that is passed in `unknown`. */
 export const choice = <const T>(number: number, values: readonly T[], unknown: T) =>
   mapped(
     uint(number),

@@ -1,19 +1,21 @@
 /**
- * Frames on a stream: the length as u32 big-endian, then the payload. iroh-gossip and all our own streams use this
- * format.
+ * A frame on a stream consists of its length as u32 big-endian, followed by the payload. iroh-gossip and all our own
+ * streams use this format.
  *
  * The decoder works incrementally, in time linear in the bytes received. A frame that lies within one chunk is returned
- * as a view of it. A frame that spans chunks is collected in a buffer that doubles as needed. The buffer is never
- * larger than the frame, and hardly larger than twice what the peer has sent, so a peer cannot claim memory by
- * announcing a length.
- * Owner: the reader of one stream; ends with the stream.
+ * as a view of that chunk. A frame that spans chunks is collected in a buffer that doubles as needed. The buffer is
+ * never larger than the frame, and at most about twice as large as the bytes received so far. A peer therefore cannot
+ * tie up memory merely by announcing a long frame.
+ *
+ * The code that reads a stream owns one decoder, until the stream ends.
  */
 import { DecodeError } from "../errors.js";
 
 const HEADER_BYTES = 4;
 const FIRST_BUFFER_BYTES = 1024;
 /**
- * `inPieces` applies to frames from this size on. The control frames of byte streams are shorter, and so stay whole.
+ * With `FrameDecoder.inPieces`, only frames of at least this size are returned in pieces. The control frames of byte
+ * streams are shorter, so they are always returned whole.
  */
 const PIECES_FROM_BYTES = 4096;
 
@@ -65,9 +67,9 @@ export class FrameDecoder {
   }
 
   /**
-   * Takes the next chunk and returns the frames that it completes. They may be views of `chunk`, so the caller must not
-   * overwrite it. Throws `FrameTooLargeError` if an announced length exceeds the limit. If the chunk also completed
-   * frames, they are returned first and the next call throws.
+   * Consumes the next chunk and returns the frames that it completes. The frames may be views of `chunk`, so the caller
+   * must not overwrite the chunk. Throws `FrameTooLargeError` if an announced length exceeds the limit. If the chunk
+   * completes valid frames before the oversized frame, this call returns them and the next call throws.
    */
   push(chunk: Uint8Array): Uint8Array[] {
     if (this.#failure !== undefined) throw this.#failure;

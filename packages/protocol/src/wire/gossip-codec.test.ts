@@ -47,7 +47,7 @@ const VECTORS: readonly [name: string, message: TopicMessage, frame: string][] =
   ["Graft(None, 2)", { kind: "graft", id: undefined, round: 2 }, "00000004 01 02 00 02"],
   ["Graft(Some, 1)", { kind: "graft", id: HELLO_ID, round: 1 }, `00000024 01 02 01 ${HELLO_ID} 01`],
   ["IHave", { kind: "ihave", messages: [{ id: HELLO_ID, round: 1 }] }, `00000024 01 03 01 ${HELLO_ID} 01`],
-  // These two frames were derived by hand from the same rules.
+  // These two frames were not captured from iroh-gossip, but derived from its encoding rules.
   [
     "Shuffle",
     { kind: "shuffle", origin: AA, nodes: [{ id: HELLO_ID, data: Uint8Array.of(7) }], ttl: 5 },

@@ -2,10 +2,10 @@
  * Codec for the messages of iroh-gossip (ALPN `/iroh-gossip/1`, postcard). It matches `proto/topic.rs`,
  * `proto/hyparview.rs` and `proto/plumtree.rs` of `n0-computer/iroh-gossip` 0.101.0 byte for byte.
  *
- * The first frame of a stream holds the topic (32 raw bytes). Each further frame is one message. Trailing bytes are
- * ignored, as in Rust's `postcard::from_bytes`, so that later versions can add fields at the end. Decoders throw only
- * `DecodeError` and allocate no more than the input justifies. Encoders throw RangeError for numbers out of range and
- * DecodeError for malformed ids.
+ * The first frame of a stream holds the 32-byte id of the gossip swarm, which iroh-gossip calls a topic. Each further
+ * frame is one message. Trailing bytes are ignored, as in Rust's `postcard::from_bytes`, so that later versions can add
+ * fields at the end. Decoders throw only `DecodeError`, and allocate memory only in proportion to the input's size.
+ * Encoders throw RangeError for numbers out of range and DecodeError for malformed ids.
  */
 import { DecodeError } from "../errors.js";
 import { PostcardReader, PostcardWriter } from "./postcard.js";
@@ -28,13 +28,13 @@ export type TopicMessage =
   | { readonly kind: "ihave"; readonly messages: readonly { readonly id: string; readonly round: number }[] };
 
 /**
- * A reader accepts frames up to this size, and a writer stays below it. All nodes of a network must use the same value
- * (iroh-gossip's default).
+ * The maximum size of a gossip frame, which is iroh-gossip's default. A receiver accepts frames up to this size, and a
+ * sender stays below it. All nodes of a network must use the same value.
  */
 export const MAX_MESSAGE_SIZE = 4096;
 /**
- * The largest broadcast that every node can forward. It is 4,095 bytes, minus 38 bytes of framing, minus the extra byte
- * that a round number of 128 or more needs.
+ * The largest broadcast that every node can forward. Of a frame's 4,095 bytes, the framing takes 38. One more byte is
+ * reserved, because the hop count (`round`) needs a second byte from 128 on.
  */
 export const BROADCAST_MAX_BYTES = 4056;
 /** The most ids that fit into one IHave frame: floor((4096 - 33 - 3) / 35). */
@@ -43,19 +43,25 @@ export const IHAVE_MAX_PER_FRAME = 116;
 export const PEER_DATA_MAX_BYTES = 472;
 
 const ID_BYTES = 32;
-/** The smallest encoding of a list element. The decoder checks a claimed list length against it. */
+/**
+ * The minimum encoded size of a list element. With it, the decoder rejects a list that claims more elements than the
+ * remaining input could hold.
+ */
 const PEER_INFO_MIN_BYTES = 33;
 const IHAVE_MIN_BYTES = 33;
 
 const SWARM = 0;
 const GOSSIP = 1;
 
-/** Encodes the payload of a gossip stream's first frame: the topic (64 hex digits) as 32 bytes. */
+/**
+ * Encodes the payload of a gossip stream's first frame, which is the swarm's id as 32 bytes. `topic` is that id as 64
+ * hex digits.
+ */
 export function encodeTopicHeader(topic: string): Uint8Array {
   return new PostcardWriter(ID_BYTES).id(topic).finish();
 }
 
-/** The topic as 64 hex digits. Ignores trailing bytes, because later versions may add fields. */
+/** Returns the gossip swarm's id as 64 hex digits. Ignores trailing bytes, because later versions may add fields. */
 export function decodeTopicHeader(bytes: Uint8Array): string {
   return new PostcardReader(bytes).id();
 }

@@ -1,6 +1,6 @@
 /**
  * The hello is the first frame that each end sends on a `/meshwork/1` connection. It identifies the process (boot
- * nonce) and names its mesh, its gossip topics and its role. Hellos of later protocol versions stay readable, because
+ * nonce) and names its mesh, its gossip swarms and its role. Hellos of later protocol versions stay readable, because
  * unknown fields are skipped.
  */
 import { DecodeError } from "../errors.js";
@@ -26,12 +26,12 @@ export const MAX_PASS_BYTES = 512;
 export const PROTOCOL_VERSION = 1;
 export const HELLO_LIMITS = { bytes: 4_096, topics: 64, topicBytes: 32, nameBytes: 256, credentials: 8 } as const;
 
-/** First frame both ends send on a `/meshwork/1` connection. */
+/** The first frame that each end sends on a `/meshwork/1` connection. */
 export interface Hello {
   readonly protocolVersion: number;
   readonly bootNonce: string;
   readonly mesh: string;
-  /** The ids of up to 64 gossip topics, each as 64 hex digits. */
+  /** The ids of up to 64 gossip swarms, each as 64 hex digits. */
   readonly topics: readonly string[];
   readonly role: "member" | "observer";
   /** The sender's full name, so that logs can name the peer before its record is known. */
@@ -53,7 +53,8 @@ export interface HelloCredential {
 }
 
 /**
- * Summarizes the rules and revocations that a node has. If a peer's digest differs, the node calls `mesh.rules` there.
+ * Summarizes the rules and revocations that a node has. If a peer's digest differs, the node sends that peer a
+ * `mesh.rules` request to exchange the missing documents.
  */
 export interface RulesVersion {
   /** The serial of the rules, or 0 if the node has none. */

@@ -1,10 +1,11 @@
 /**
- * The merged digest is broadcast when two parts of a split mesh have found each other again (kind 0x02,
- * wire/broadcast.ts; docs/protocol/merged.proto). It names the node that dialled and the node that it found. It also
- * lists the members that one part considered dead. Those of them that are alive publish their records again.
+ * A `MergedDigest` is broadcast when two parts of a split mesh have found each other again (kind 0x02,
+ * wire/broadcast.ts; docs/protocol/merged.proto). It identifies the node that dialled and the node that answered. It
+ * also lists the members that either part considered dead. A live member that finds itself in the list publishes its
+ * record again.
  *
- * The list is a bitmap over the first ten bits of the ids: 128 bytes for any size of mesh. If a live node shares a bit
- * with a dead one, it publishes once more than needed.
+ * The list is a bitmap that is indexed by the first ten bits of an id, so it takes 128 bytes in a mesh of any size. If
+ * a live node shares its bit with a dead node, it merely publishes one unnecessary record.
  */
 import { exactBytes, Message, meshName, nodeId, uint } from "./fields.js";
 import {
@@ -49,7 +50,7 @@ const MERGED = new Message({
   buried: exactBytes(5, BURIED_BYTES, "buried"),
 });
 
-/** The position of an id's bit, which is given by its first ten bits. */
+/** Returns the index of a member's bit in the bitmap `buried`. The index is the first ten bits of the member's id. */
 export function buriedBit(id: string): number {
   return Number.parseInt(id.slice(0, 3), 16) >> 2;
 }

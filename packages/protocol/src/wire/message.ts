@@ -48,7 +48,7 @@ const OUTCOMES = Object.keys(OUTCOME_ERRORS) as ReplyOutcomeKind[];
 export interface RequestFrame extends OneWayFrame {
   /** A number from 1 to 2^53 - 1, which is unique on its stream while the request runs. */
   readonly requestId: number;
-  /** The time left when the frame was made. */
+  /** The time that remained until the request's deadline when the frame was encoded. */
   readonly deadlineMs: number;
 }
 
@@ -187,7 +187,8 @@ export function encodeReply(frame: Omit<ReplyFrame, "body"> & { readonly body?: 
   writer.start(KIND.reply).uint(TAG.requestId, frame.requestId);
   if (frame.outcome !== "ok") writer.uint(TAG.outcome, OUTCOMES.indexOf(frame.outcome));
   if (frame.message !== undefined && frame.message !== "") {
-    // A UTF-16 unit takes at most three bytes in UTF-8, so this many always fit.
+    // A UTF-16 code unit takes at most three bytes in UTF-8, so a message of `fits` code units is always within the
+    // limit.
     const fits = Math.floor(MESSAGE_LIMITS.messageBytes / 3);
     const message = frame.message.length > fits ? `${frame.message.slice(0, fits - 3)}…` : frame.message;
     writer.bytes(TAG.message, encoder.encode(message));
@@ -247,7 +248,10 @@ type Writable<T> = { -readonly [K in keyof T]: T[K] };
 /** Any field of any frame. */
 interface Fields extends Partial<RequestFrame>, Partial<ReplyFrame> {}
 
-/** Decodes the fields by hand. A field table (fields.ts) would cost a twentieth of the total time of a request. */
+/**
+ * Decodes the fields with specialized code. The generic decoder of fields.ts would cost about 5 % of a request's total
+ * time.
+ */
 function readFields(reader: ProtoReader): Fields {
   const fields: Writable<Fields> = {};
   while (!reader.done) {
@@ -302,7 +306,10 @@ function writeCall(call: OneWayFrame): void {
   writer.ascii(TAG.tracestate, tracestate);
 }
 
-/** Drops a trace context that is too long or not ASCII (W3C Trace Context §3.3.1.5), so that the message itself is still delivered. */
+/**
+ * Whether a string can be sent in a header field: it must be printable ASCII of 1 to `maxBytes` bytes. Callers omit a
+ * trace context or error code that fails this check, and still send the message (W3C Trace Context §3.3.1.5).
+ */
 function canCarry(context: string, maxBytes: number): boolean {
   return context !== "" && context.length <= maxBytes && PRINTABLE.test(context);
 }

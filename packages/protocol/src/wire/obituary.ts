@@ -1,12 +1,19 @@
 /**
- * An obituary is the claim of two live members that a third is dead (docs/protocol/obituary.proto). It is broadcast
- * (kind 0x01, wire/broadcast.ts) and also sent in syncs. It applies to one version of the accused: generation and
- * sequence. An accused node that is alive refutes it by publishing a higher sequence.
+ * An obituary is the claim of two live members that a third member is dead (docs/protocol/obituary.proto). It is
+ * broadcast (kind 0x01, wire/broadcast.ts) and also sent in syncs. It refers to one version (generation and sequence)
+ * of the accused member's record. If that member is alive, it refutes the obituary by publishing a record with a higher
+ * sequence.
  *
- * Issuer and witness each sign these bytes: `"meshwork/obituary/1" 0x00`, their role (1 issuer, 2 witness), the mesh
- * (length u8, ASCII), the id of the accused (32 bytes), generation and sequence (u64 BE). The mesh is included so that
- * the obituary is not valid in another mesh. Decoding does not verify signatures; membership/obituary-rules.ts decides
- * who may sign.
+ * The two signers are called the issuer and the witness. Each signs these bytes:
+ *
+ * - `"meshwork/obituary/1" 0x00`
+ * - the signer's role (1 issuer, 2 witness)
+ * - the mesh's name (length u8, ASCII)
+ * - the accused member's id (32 bytes)
+ * - the generation and the sequence (u64 BE)
+ *
+ * The mesh is included so that the obituary is not valid in another mesh. Decoding does not verify signatures;
+ * membership/obituary-rules.ts decides who may sign.
  */
 import { DecodeError } from "../errors.js";
 import { hexInto } from "../ids.js";

@@ -39,7 +39,8 @@ function formatV6(octets: Uint8Array): string {
   if (isMapped) return `::ffff:${octets.subarray(12).join(".")}`;
   const groups = Array.from({ length: 8 }, (_, index) => (octets[2 * index]! << 8) | octets[2 * index + 1]!);
   const text = groups.map((group) => group.toString(16)).join(":");
-  // RFC 5952 shortens the first of the longest runs of zero groups, but never a single zero group.
+  // RFC 5952 replaces the longest run of zero groups with `::`, and picks the first run if there is a tie. A single
+  // zero group is never replaced.
   const [longest] = (text.match(/\b0(?::0)+\b/g) ?? []).sort((a, b) => b.length - a.length);
   return longest === undefined ? text : text.replace(new RegExp(`:?\\b${longest}\\b:?`), "::");
 }

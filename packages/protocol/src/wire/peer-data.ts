@@ -26,8 +26,9 @@ const RELAY_URL_MAX_BYTES = 2048;
 const ADDRESS_MIN_BYTES = 6;
 
 /**
- * Encodes in Rust's order, without duplicates. Omits addresses that do not fit into `maxBytes`, IPv6 first. Throws
- * RangeError for malformed addresses, or if the relay URL alone is too long.
+ * Encodes the addresses without duplicates, sorted like Rust's `BTreeSet<SocketAddr>`. If they do not all fit into
+ * `maxBytes`, IPv6 addresses are omitted first. Throws RangeError for malformed addresses, or if the relay URL alone is
+ * too long.
  */
 export function encodeAddrInfo(info: AddrInfo, maxBytes: number = PEER_DATA_MAX_BYTES): Uint8Array {
   const head = new PostcardWriter().bool(info.relayUrl !== undefined);

@@ -17,7 +17,7 @@ const U32_MAX = 0xffff_ffff;
 const utf8Decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const utf8Encoder = new TextEncoder();
 
-/** Reads values from `bytes` one after another. Used for one decoding call. */
+/** Reads values from `bytes` one after another. Each decoding call creates its own reader. */
 export class PostcardReader {
   readonly #bytes: Uint8Array;
   #offset = 0;

@@ -6,8 +6,8 @@
  * - 0 and 1 are ping and pong, which the transport handles itself;
  * - 2 asks another member to reach the target;
  * - 3 is that member's answer;
- * - 4 delivers an obituary directly: to the accused, which can refute it, and to members that may be about to issue
- *   another.
+ * - 4 delivers an obituary directly. It is sent to the accused member, which can refute it, and to members that might
+ *   otherwise issue a second obituary.
  */
 import { DecodeError } from "../errors.js";
 import { copied, duration, exactBytes, Message, meshName, nodeId, optional, uint } from "./fields.js";
@@ -35,8 +35,8 @@ export type IndirectReply =
   /** The asked member last received data from the target `heardAgoMs` ago. */
   | { readonly outcome: "reached"; readonly heardAgoMs: number }
   /**
-   * The asked member did not reach the target in time. It supplies the second signature for an obituary, either for the
-   * requested version of the target's record or for a newer version that it knows.
+   * The asked member did not reach the target in time, and supplies the second signature for an obituary. The signature
+   * covers the requested version of the target's record, or a newer version if the asked member knows one.
    */
   | {
       readonly outcome: "unreached";

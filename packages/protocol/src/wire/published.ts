@@ -21,7 +21,7 @@ import {
 } from "./signed.js";
 
 /**
- * The maximum body size of a published message. It is what remains of a broadcast after the publisher's id, its
+ * The maximum body size of a published message. It leaves room in a gossip broadcast for the publisher's id, the
  * signature and a trace context.
  */
 export const PUBLISHED_MAX_BODY_BYTES = 3_840;
@@ -38,7 +38,10 @@ const PUBLISHED = new Message({
   traceparent: optional(printableText(3, MESSAGE_LIMITS.traceparentBytes, "traceparent")),
   body: orElse(bytes(15), new Uint8Array(0)),
 });
-/** The length of a `traceparent` of version 00. Longer ones of later versions might not fit. */
+/**
+ * The length of a W3C `traceparent` of version 00. Only this length is sent, because the longer values of later
+ * versions might not fit into the broadcast.
+ */
 const TRACEPARENT_BYTES = 55;
 
 export interface Published {
@@ -53,8 +56,8 @@ export interface Published {
 export interface SignedPublished extends Published, SignedPayload {}
 
 /**
- * Returns the content of the broadcast. The signature covers `topic`, the 32-byte id of the gossip topic, and so is
- * valid for only that topic. Throws MESH_E_BROADCAST_TOO_LARGE.
+ * Returns the content of the broadcast. The signature covers `topic`, the 32-byte id of the gossip swarm, so the
+ * message is not valid in another swarm. Throws MESH_E_BROADCAST_TOO_LARGE.
  */
 export function encodePublished(message: Published, topic: Uint8Array, sign: Sign): Uint8Array {
   const { publisher, nonce, traceparent, body } = message;

@@ -72,7 +72,10 @@ function sameTags(a: Labels["tags"] = {}, b: Labels["tags"] = {}): boolean {
   return pairs.length === Object.keys(b).length && pairs.every(([key, value]) => b[key] === value);
 }
 
-/** Compares without sorting first, because a refreshed record usually lists its names in the same order. */
+/**
+ * Whether both lists have the same names, in any order. The lists are sorted only if a direct comparison fails, because
+ * a refreshed record usually keeps the order.
+ */
 function sameNames(a: readonly string[] = [], b: readonly string[] = []): boolean {
   const isSame = (one: readonly string[], other: readonly string[]) =>
     one.every((name, index) => name === other[index]);

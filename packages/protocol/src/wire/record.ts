@@ -1,9 +1,10 @@
 /**
- * The node record: what a node publishes about itself, in protobuf. docs/protocol/node-record.proto lists field numbers
- * and limits. Gossip and sync both carry it.
+ * The protobuf codec of the node record, in which a node describes itself. docs/protocol/node-record.proto lists the
+ * field numbers and limits. Records are sent both by gossip and in syncs.
  *
- * Required fields are written even if they are zero, so that a missing field is detected. Unknown enum values of later
- * versions read as `alive` and `normal`. Malformed addresses are skipped, because later versions may have other kinds.
+ * Required fields are written even if they are zero, so that a missing field is detected. An unknown status from a
+ * later version is decoded as `alive`, and an unknown load class as `normal`. Addresses that cannot be parsed are
+ * skipped, because later versions may add other kinds of address.
  */
 import { DecodeError, MeshError } from "../errors.js";
 import { isBootNonce, isNodeId } from "../ids.js";
@@ -72,8 +73,8 @@ export interface NodeRecord {
    */
   readonly servesGroups?: boolean;
   /**
-   * True if the node understands incremental cursor records of groups and named readers. Earlier versions understand
-   * only complete records.
+   * True if the node can read incremental cursor records, which hold only the changes to a group's or named reader's
+   * cursor. Earlier versions read only records that hold the whole cursor.
    */
   readonly readsIncrements?: true;
   /**
@@ -177,7 +178,10 @@ export function decodeRecord(payload: Uint8Array): NodeRecord {
   return slim(RECORD.decode(payload, RECORD_LIMITS.payloadBytes, "node record"));
 }
 
-/** Copies the decoded fields into a compact record. It names each field, because `...` takes three times as long. */
+/**
+ * Copies the decoded fields into a compact record. The fields are listed one by one, because an object spread takes
+ * three times as long.
+ */
 function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
   const { relayUrl, cpuUsedCores, ramUsedBytes, credential, tags, topics, admitsGuests, servesRelay } = fields;
   const keeps = fields.keepsAll ? [ALL_TOPICS, ...(fields.keeps ?? [])] : fields.keeps;
@@ -188,8 +192,8 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     type: fields.type,
     generation: fields.generation,
     sequence: fields.sequence,
-    // `slice` returns arrays of the exact size. An array that grew by `push` reserves 17 slots, and nodes keep
-    // thousands of records.
+    // Copy the arrays with `slice`, which allocates exactly the needed size. An array that grew by `push` has room for
+    // at least 17 elements, which wastes memory across thousands of records.
     addresses: fields.addresses.slice(),
     ...(relayUrl === undefined ? {} : { relayUrl }),
     version: fields.version,

@@ -1,6 +1,7 @@
 /**
- * The signed envelope that records, passes, charters and broadcasts share: an encoded payload and an Ed25519 signature. The signature covers a
- * domain, a zero byte, the context and the payload. It is therefore not valid in any other protocol or for another mesh.
+ * Records, passes, charters and broadcasts all use this signed envelope, which holds an encoded payload and an Ed25519
+ * signature. The signature covers a domain string that identifies the kind of message, a zero byte, an optional context
+ * and the payload. The signature is therefore not valid in any other protocol or for another mesh.
  */
 import { DecodeError } from "../errors.js";
 import { bytes, exactBytes, Message } from "./fields.js";
@@ -43,7 +44,7 @@ export interface SignedKind {
 }
 
 export interface SignedBytes extends SignedPayload {
-  /** The whole message, as it travels. */
+  /** The whole encoded message, as it is sent over the network. */
   readonly bytes: Uint8Array;
 }
 

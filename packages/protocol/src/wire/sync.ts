@@ -24,7 +24,10 @@ import { decodeProto, required } from "./protobuf.js";
 import type { RecordVersion } from "./version-order.js";
 
 export const MAX_SYNC_FRAME_BYTES = 65_536;
-/** The most entries per frame, so that no frame exceeds 64 KiB. A version takes up to 50 bytes plus its field headers, an id takes 34. */
+/**
+ * The maximum number of entries per frame, which keeps each frame within 64 KiB. A record version takes up to 50 bytes
+ * plus its field headers, and a bare id takes 34 bytes.
+ */
 export const MAX_IDS_PER_FRAME = 1_024;
 /**
  * The maximum length of `linkSerials`. It holds the serial of the list of links, the charter serials of up to 16 linked
@@ -56,7 +59,10 @@ interface ShowsLinks {
 }
 
 export type SyncFrame =
-  /** Starts a sync. Gives the number of live members, one digest of all of them, and the serial of the sender's charter, if any. */
+  /**
+   * This frame starts a sync. It holds the sender's number of live members, a digest of its whole directory, and the
+   * serial of its charter, if it has one.
+   */
   | ({
       readonly kind: "root";
       readonly mesh: string;
@@ -64,7 +70,7 @@ export type SyncFrame =
       readonly digest: Uint8Array;
       readonly charterSerial?: number | undefined;
     } & ShowsLinks)
-  /** Both directories are equal. Ends the sync. */
+  /** This frame ends the sync, because the two directories are equal. */
   | ({ readonly kind: "equal" } & ShowsLinks)
   | { readonly kind: "refused"; readonly reason: string }
   | ({
@@ -73,7 +79,10 @@ export type SyncFrame =
       readonly bits: DigestBits;
       readonly digests: Uint8Array;
     } & ShowsLinks)
-  /** The versions that the sender holds in the buckets that differ. `last` marks the final frame of this kind. */
+  /**
+   * This frame lists the sender's record versions, for the buckets of ids whose digests differ between the two nodes.
+   * `last` marks the final `ids` frame.
+   */
   | {
       readonly kind: "ids";
       readonly bits: DigestBits;

@@ -14,8 +14,8 @@ import { DecodeError } from "../errors.js";
 /** The maximum size of a telemetry batch. For comparison, a batch of 512 spans has about 130 kB. */
 export const MAX_TELEMETRY_BATCH_BYTES = 768 * 1_024;
 /**
- * A batch is forwarded at most once. A node that knows no telemetry intake can send its batch through a node that knows
- * one.
+ * A batch is forwarded at most once. If a node does not know where to deliver telemetry (the intake), it can send its
+ * batch through a node that does.
  */
 export const MAX_TELEMETRY_HOPS = 1;
 const HEADER_BYTES = 2;

@@ -6,7 +6,9 @@ export interface Machine<Event, Output> {
   handle(event: Event, nowMs: number): { readonly outputs: readonly Output[]; readonly nextAtMs: number };
 }
 
-/** A machine that requests this many ticks in a row without any time passing is assumed to be in an endless loop. */
+/**
+ * If a machine requests this many ticks in a row without any time passing, `runTo` assumes an endless loop and throws.
+ */
 const MAX_TICKS_AT_ONCE = 1_000;
 
 export class Driven<Event, Output> {

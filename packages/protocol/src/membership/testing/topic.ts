@@ -93,8 +93,8 @@ export function makeTopic(setup: TopicSetup = {}): Topic {
 }
 
 /**
- * Simulates a network in which no ping is answered, and every asked member confirms by signature that it cannot reach
- * the suspect either.
+ * Simulates a network in which no ping is answered. Each member that is asked to probe a suspect returns a signed
+ * statement that it could not reach the suspect.
  */
 export function nobodyReaches(output: MembershipOutput, topic: Topic): void {
   if (output.kind === "try") topic.hand({ kind: "tried", ask: output.ask });

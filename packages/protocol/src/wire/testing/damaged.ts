@@ -1,4 +1,7 @@
-/** Damaged messages for property tests of decoders: noise, and valid bytes after a few edits. */
+/**
+ * Generates damaged messages for the property tests of decoders. A damaged message is either random bytes or a valid
+ * message with random edits.
+ */
 import fc from "fast-check";
 import { expect } from "vitest";
 import { DecodeError } from "../../errors.js";

@@ -13,7 +13,7 @@ export interface RustVector {
   readonly value: any;
 }
 
-/** The message in our codec's types. Throws on unknown variants. */
+/** Converts a message from serde's JSON form to a `TopicMessage`. Throws on unknown variants. */
 export function messageOf({ Swarm, Gossip }: RustVector["value"]): TopicMessage {
   if (Gossip === "Prune") return { kind: "prune" };
   const [variant, fields] = Object.entries(Swarm ?? Gossip)[0] as [string, RustVector["value"]];
