@@ -1,4 +1,7 @@
-/** Runs tasks in a worker thread, one after another. Owner: run-parallel.ts. */
+/**
+ * The entry point of the worker threads that run-parallel.ts starts and owns. Each thread runs its tasks one after
+ * another.
+ */
 import { parentPort } from "node:worker_threads";
 import { runScenario, type ScenarioTask } from "./scenarios/tasks.js";
 

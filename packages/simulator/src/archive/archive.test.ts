@@ -7,11 +7,13 @@ import { expect, test } from "vitest";
 import { runArchive } from "./run-archive.js";
 
 const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 500 : 30;
-/** Each test runs few schedules, so that it stays far below its time limit on a busy machine. */
+/**
+ * The number of schedules per test. It is small, so that each test stays far below its time limit on a busy machine.
+ */
 const GROUP = 10;
 /**
- * For each deliberately planted bug, the first seed that the test tries when it looks for a schedule that exposes the
- * bug. The test also tries the following seeds, because a change of the code can make this seed pass.
+ * Maps each deliberately planted bug to a seed whose schedule is known to expose the bug. A change of the code can
+ * alter that schedule, so the test also tries the following seeds.
  */
 const FIRST_SEEDS: Record<ArchiveFault, number> = {
   "follow-named-twin": 43,

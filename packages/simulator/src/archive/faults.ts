@@ -5,8 +5,8 @@ import { BUCKET_FOLDER, type Fault, TOPIC, type World } from "./world.js";
 type Files = ReadonlyMap<string, Uint8Array>;
 
 /**
- * The possible delays of a late upload. The longest delay exceeds the client's timeout of a minute, so such an upload
- * reaches the bucket after uploads that were started later.
+ * The possible delays of an upload. The longest delay exceeds the bucket client's timeout of one minute. The keeper
+ * then gives up on the upload, which still reaches the bucket after newer uploads.
  */
 const LATE_MS = [300, 2_000, 8_000, 70_000];
 /** The delay of an upload in a race between keepers. It is long enough for another keeper to take over meanwhile. */
@@ -59,7 +59,7 @@ export class Faults {
     return { landsAfterMs, hangs: answer === "hangs", fails: answer === "fails" };
   }
 
-  /** Ends some earlier faults, and may begin a new one. */
+  /** Ends a random subset of the active faults, and may inject a new fault. */
   async next(): Promise<void> {
     const { mesh, plan } = this.#world;
     const { random, bucket } = mesh;
@@ -151,8 +151,8 @@ export class Faults {
   }
 
   /**
-   * Replaces the topic's files on a machine. If that destroys the last copy of an event that any keeper has, the event
-   * is added to `destroyed`, so that the checks do not report it as lost.
+   * Replaces the topic's files on a machine. If no keeper has a copy of an event afterwards, the event is added to
+   * `destroyed`. The checks then do not report that event as lost.
    */
   async #setDisk(machine: VirtualMachine, files: Files): Promise<void> {
     const { mesh, keepers, destroyed } = this.#world;

@@ -7,8 +7,8 @@ import { writerOf } from "@meshwork/log";
 import { type Sale, TOPIC, type World } from "./world.js";
 
 /**
- * The possible pauses of a slow reader. A deleted log file stays readable for only 5 s, so the longest pause makes the
- * reader lose access to such a file.
+ * The possible pauses of a slow reader. A deleted log file stays readable for only 5 s. The pause of 7 s therefore
+ * tests a reader whose file disappears in the middle of a read.
  */
 const PAUSES_MS = [0, 0, 0, 1_000, 7_000];
 
@@ -71,8 +71,8 @@ export class Reader {
   }
 
   /**
-   * Reads to the end at this keeper. If the read ends normally, it must have returned every event that the keeper had
-   * received before the read began, including events that are now only in the archive.
+   * Reads the topic to its end at this keeper. A read that ends normally must have returned every event that the keeper
+   * had received before the read began. That includes events that are now only in the archive.
    */
   async readAllOf(keeper: VirtualNode): Promise<void> {
     const asking = keeper.events.topic(TOPIC).position();

@@ -24,7 +24,7 @@ const STEPS = 10;
 const PAUSES_MS = [50, 300, 1_000, 3_000, 6_000];
 const RACE_PAUSE_MS = 6_000;
 const MAX_RUN_MS = 3_600_000;
-/** After the faults, the mesh has this time for each kind of recovery. */
+/** After the faults have ended, each recovery check waits about this long for its condition to become true. */
 const RECOVERY_MS = 400_000;
 /**
  * The most log files that a keeper's disk may hold. The limit leaves room for the events of the newest archive objects,
@@ -47,7 +47,10 @@ export interface ArchiveResult {
   readonly failure: string | undefined;
   readonly events: number;
   readonly objects: number;
-  /** The number of archive objects that were uploaded under the same number as another object. */
+  /**
+   * The number of archive objects that share their sequence number with an earlier object. That happens if two keepers
+   * upload at the same time.
+   */
   readonly twins: number;
   readonly faults: Readonly<Record<string, number>>;
   readonly trace: readonly string[] | undefined;
@@ -154,17 +157,17 @@ async function judgeRecovery(world: World, live: Reader): Promise<void> {
     const files = async () =>
       [...(await backUp(mesh, name, TOPIC)).keys()].filter((file) => file.endsWith(".log")).length;
     const isSmall = async () => (await files()) <= MAX_FILES;
-    // A keeper deletes a file only when later archive objects follow those with the file's events. After a network
-    // partition, events of the oldest file can be in the bucket's last object, so append more events to create later
-    // objects.
+    // A keeper does not delete a log file while the file's events are in the newest archive objects. After a network
+    // partition, even the oldest file can have events in the newest object. Append more events, so that newer objects
+    // are created and the file can be deleted.
     for (let round = 0; round < 3 && !(await isSmall()); round++) {
       world.append(node!, 0);
       await mesh.sleep(30_000);
     }
     if (!(await recovers(world, isSmall))) world.find("disk", `${name} has ${await files()} files`);
   }
-  // Only some schedules wait for the objects to expire. The remaining schedules check at the end that recent events
-  // still exist.
+  // Only 30 % of the schedules with expiry wait for the objects to expire. The other schedules return here, so that the
+  // final check can verify that recent events still exist.
   if (plan.loss !== "expiry" || mesh.random.chance(0.7)) return;
   if (!(await recovers(world, () => settled().length <= 1))) world.find("not-expired", `the bucket has ${numbers()}`);
 }

@@ -2,13 +2,15 @@
  * A simulated host runs one process with its own clock. The process can be frozen (SIGSTOP), slowed, killed and
  * restarted.
  *
- * - Clock: it advances `clockRate` local ms per ms of true time and can start at any value. The host's timers use it.
- * - Frozen: timers stop. After a thaw, overdue timers fire first, then inputs that arrived meanwhile are handled in
- *   order.
- * - Slow: its work takes time on a `processor`, which it may share with other hosts.
- * - Killed: the process loses all its state, and its peers are not notified. `life` is the number of starts.
+ * - The host's clock can start at any value, and advances by `clockRate` ms per ms of true time. The host's timers use
+ *   this clock.
+ * - A frozen host runs no timers. When it resumes, overdue timers fire first. Then the inputs that arrived meanwhile
+ *   are handled in order.
+ * - On a slow host, work takes time on a `processor`, which several hosts may share.
+ * - A killed process loses all its state, and its peers are not notified. `life` counts how often the host has started.
  *
- * Owner: World. The backlog during a freeze is bounded by the timers and messages that the simulation creates.
+ * `World` owns the hosts. The backlog of a frozen host is bounded by the timers and messages that the simulation
+ * creates.
  */
 
 import type { Random } from "@meshwork/protocol/testing";
@@ -132,9 +134,9 @@ export class HostTimer implements Task {
 }
 
 /**
- * An event on its way to a host: a frame, a connection that becomes ready or ends, or a failed dial. It runs as soon as
- * the host has time for it. It is dropped if the host is down by then, or if the event was meant for a process that has
- * since been restarted.
+ * A network event that is on its way to a host. It can be a frame, an opened or closed connection, or a failed dial.
+ * The event is handled as soon as the host has CPU time for it. It is dropped if the host is down by then, or if the
+ * process that it was meant for has been restarted.
  */
 export class Delivery implements Task {
   readonly #host: Host;

@@ -1,9 +1,9 @@
 /**
- * A timer whose deadline changes often. `set` changes the deadline. If an underlying timer is already armed for an
- * earlier time, it is not cancelled. Instead it fires early and then re-arms itself. A state machine can thus postpone
- * its deadline on every input without adding an entry to the event queue each time.
+ * A timer whose deadline changes often. When `set` postpones the deadline, the underlying timer is not cancelled. That
+ * timer fires at the old time, and is then re-armed for the new deadline. A state machine can thus postpone its
+ * deadline on every input without adding an entry to the event queue each time.
  *
- * Owner: the driver of a state machine. The timer ends when its host stops.
+ * The driver of a state machine owns the timer. The timer ends when its host stops.
  */
 import type { Host, HostTimer } from "./host.js";
 

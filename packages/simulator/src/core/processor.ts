@@ -1,8 +1,8 @@
 /**
- * Simulates a slow CPU, which one or several hosts use. It handles their work in order of arrival. If there is more
- * work than it can do, everything on these hosts is delayed.
+ * Simulates a slow CPU, which one or several hosts use. The CPU handles their work in order of arrival. If work arrives
+ * faster than the CPU can handle it, everything on these hosts is delayed.
  *
- * Owner: the scenario, which assigns the processor to hosts. The backlog is bounded by the timers and messages that the
+ * The scenario owns the processor and assigns it to hosts. The backlog is bounded by the timers and messages that the
  * simulation creates.
  */
 import type { Scheduler, Task } from "./task.js";
@@ -12,7 +12,7 @@ export type WorkKind = "timer" | "input" | "connection" | "datagram";
 export class Processor {
   readonly #world: Scheduler;
   readonly #workMs: Readonly<Record<WorkKind, number>>;
-  /** Tasks that have a time slot and wait for it. */
+  /** The tasks for which CPU time has been reserved, and which are waiting for that time to come. */
   readonly #admitted = new Set<Task>();
   #freeAtMs = 0;
   longestBacklogMs = 0;

@@ -6,7 +6,8 @@
 /** The time from the last boot until all nodes have joined. */
 export const JOIN_MS = 10_000;
 /**
- * The time from the last boot until the mesh is quiet. By then, newer records have replaced the records from the boot.
+ * The time from the last node's start until the mesh is quiet. By then, the nodes have replaced the first records that
+ * they published at their start.
  */
 export const SETTLE_MS = 60_000;
 /** The time within which the mesh must recover after all faults have ended. */
@@ -14,8 +15,8 @@ export const HEAL_MS = 60_000;
 
 const LOOK_MS = 250;
 /**
- * The minimum number of polls within a time limit. Polling notices a change up to one interval late, which is then at
- * most 5 % of the limit.
+ * The minimum number of polls within a time limit. Polling notices a change up to one interval late. With 20 polls,
+ * that error is at most 5 % of the time limit.
  */
 const LEAST_LOOKS = 20;
 
@@ -23,8 +24,9 @@ const LEAST_LOOKS = 20;
 export const lookEveryMs = (limitMs: number) => limitMs / LEAST_LOOKS;
 
 /**
- * Runs in steps until `isTrue`, which is checked before each step. Use it for conditions that are too slow to check
- * after every event. Returns how long it took. Undefined if the condition did not become true within the limit.
+ * Advances the simulation in steps until `isTrue` returns true. Use it for conditions that are too slow to check after
+ * every event. Returns the simulated time that has passed, or undefined if the condition did not become true within
+ * `limitMs`.
  */
 export function stepUntil(
   world: { runFor(ms: number): unknown },

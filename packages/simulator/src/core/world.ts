@@ -1,8 +1,8 @@
 /**
- * The world of one simulation run: virtual clock, event queue, hosts and the source of all randomness. It uses one
+ * A `World` holds one simulation run's virtual clock, event queue, hosts and source of all randomness. It uses one
  * thread, no real time and no promises, so that a run depends only on its seed and its scenario.
  *
- * Owner: the scenario.
+ * The scenario creates and owns the world.
  */
 import { EventQueue, Random } from "@meshwork/protocol/testing";
 import { Host } from "./host.js";
@@ -15,7 +15,9 @@ export class World {
   events = 0;
   readonly trace = new Trace();
   readonly hosts: Host[] = [];
-  /** The scenario's own random generator. Other parts use forks of it. */
+  /**
+   * The scenario's own random generator. Hosts and other components each get a separate generator from `random.fork()`.
+   */
   readonly random: Random;
   readonly #queue = new EventQueue<Task>();
 
@@ -46,7 +48,10 @@ export class World {
     });
   }
 
-  /** Runs until `endMs` or until `done` returns true, which is called after each event. Returns whether `done` ended it. */
+  /**
+   * Runs the simulation until `endMs`, or until `done` returns true. `done` is called after each event. Returns true if
+   * `done` has ended the run.
+   */
   runUntil(endMs: number, done?: () => boolean): boolean {
     const queue = this.#queue;
     while (queue.nextMs <= endMs) {

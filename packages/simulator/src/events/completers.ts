@@ -11,8 +11,8 @@ import type { Sale, Writers } from "./writers.js";
 interface Promised {
   readonly answer: Completeness;
   /**
-   * The writers whose earlier events the answer promises to be complete. A node is such a writer only if it was
-   * declared as a writer of the topic, or has already delivered an event.
+   * The writers that the completeness answer covers. It covers a node only if that node was declared as a writer of the
+   * topic, or has already delivered an event.
    */
   readonly writers: ReadonlySet<string>;
 }
@@ -24,8 +24,8 @@ export class Completers implements Workload {
   /** Holds the error of each machine's clock at the last step. */
   readonly #clockErrorsMs = new Map<string, number>();
   /**
-   * The machines whose clock was set back. The check ignores their events, because the manual allows such a machine to
-   * append events that are dated before a time already reported as complete.
+   * The machines whose clock was set back. The check ignores their events. As the manual allows, these machines can
+   * date a new event before a time that was already reported as complete.
    */
   readonly #setBack = new Set<string>();
   #wasKeeperAhead = false;
@@ -86,8 +86,8 @@ export class Completers implements Workload {
       const epochMs = node.host.clock.wallMs() - world.mesh.machine(node.name).clockErrorMs - world.nowMs;
       for await (const { from, time, json } of node.read<Sale>(TOPICS.events, { after, live: false, looks: true })) {
         const { serial, storedAtMs } = this.#writers.offered[json().serial]!;
-        // Skip the events that the completeness answer does not cover. Among them are events without `storedAtMs`,
-        // whose writer crashed after sending them to a keeper but before storing them on its own disk.
+        // Skip the events that the completeness answer does not cover. That includes an event without `storedAtMs`. Its
+        // writer sent it to a keeper, but crashed before storing it on the writer's own disk.
         if (storedAtMs === undefined || !writers.has(writerOf(from.id)) || this.#setBack.has(from.id)) continue;
         if (time <= untilMs || (!this.#wasKeeperAhead && epochMs + storedAtMs < untilMs)) return serial;
       }

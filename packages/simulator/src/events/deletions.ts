@@ -43,8 +43,8 @@ export class Deletions implements Workload {
 
   /**
    * Deletes the topic by signing a rule, or removes that rule again. The rule is removed only after all machines have
-   * received it. A machine that never saw the rule would keep the old events and bring them back, which the manual
-   * allows but the check would report.
+   * received it. A machine that never saw the rule would keep the old events and bring them back. The manual allows
+   * that, but this workload's check would report it as a failure.
    */
   #toggle(): void {
     const authority = this.#authority;
@@ -125,8 +125,8 @@ export class Deletions implements Workload {
 }
 
 /**
- * Programs that each create a different kind of file, all of which the topic's deletion must remove. Each program runs
- * until its node closes or the topic is deleted.
+ * Each of these programs creates a different kind of file, and deleting the topic must remove all these files. A
+ * program runs until its node closes or the topic is deleted.
  */
 const PROGRAMS: readonly ((node: VirtualNode) => Promise<unknown>)[] = [
   (node) => node.table(TOPIC),

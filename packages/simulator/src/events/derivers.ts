@@ -5,7 +5,9 @@ import type { Disturbance } from "./history.js";
 import { isKeeper, isUsable, TOPICS, type Workload, type World } from "./world.js";
 import type { Sale } from "./writers.js";
 
-/** A derived event is assumed to be stored within this time after the function that computes it was called. */
+/**
+ * The check assumes that a derived event is stored within this time after the call of the function passed to `derive`.
+ */
 const STORING_MS = 5_000;
 
 export class Derivers implements Workload {

@@ -10,7 +10,9 @@ import { runEvents } from "./run-events.js";
 
 const IS_FULL = process.env.MESH_TEST_FULL === "1";
 const SCHEDULES = IS_FULL ? 200 : 20;
-/** Each test runs few schedules, so that it stays far below its time limit on a busy machine. */
+/**
+ * The number of schedules per test. It is small, so that each test stays far below its time limit on a busy machine.
+ */
 const GROUP = 5;
 
 test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP + 1))(

@@ -14,8 +14,8 @@ const DAY_MS = 86_400_000;
 const SHORT_MS = 20_000;
 const LONG_MS = 60_000;
 /**
- * The time after which old events must be gone. Events stay for up to twice their retention, nodes check every 10 s,
- * and a wrong clock can be a minute ahead.
+ * The time after which old events must be gone. It allows for three delays. Events stay for up to twice their retention
+ * time. Nodes look for expired events only every 10 s. A wrong clock can be a minute ahead.
  */
 const EXPIRY_MS = 2 * SHORT_MS + 100_000;
 const PAUSE_MS = 4_000;
@@ -41,9 +41,9 @@ export class Expiries implements Workload {
   }
 
   /**
-   * When a keeper starts, adds the events that its log has seen to `#confirmed`. Asking the keepers only at the end of
-   * the run would miss some events. A keeper that starts while the topic has no retention removes its deleted events
-   * from `seen`, in order to fetch them again.
+   * When a keeper starts, this method adds the events that the keeper has received so far (`log.seen`) to `#confirmed`.
+   * Asking the keepers only at the end of the run would miss some events. If a keeper starts while the topic has no
+   * retention, it removes its deleted events from `seen`, in order to pull them again.
    */
   onStart({ name }: VirtualNode): void {
     if (!isKeeper(name)) return;
@@ -89,7 +89,7 @@ export class Expiries implements Workload {
       await mesh.sleep(PAUSE_MS);
     }
     const archive = mesh.machine("archive", { keep: [TOPIC], fileBytes: plan.fileBytes });
-    // A node that joins gets the rules together with its pass.
+    // Give the new keeper the current rules, as a real node would receive them together with its pass.
     archive.rules = world.keepers[0]!.rules;
     mesh.heal();
     endSplit();
@@ -134,8 +134,9 @@ export class Expiries implements Workload {
       let lost = -1;
       await world.settle(async () => {
         const found = new Set(await this.#indexesOn(keeper));
-        // Compute the time from which the keeper measures the age of events. Normally that is the time of the newest
-        // event. A writer with a wrong clock can move it forward, but never beyond the keeper's current time.
+        // Compute the reference time from which the keeper measures the age of events. Normally that is the time of the
+        // newest event. A writer with a wrong clock can move the reference time forward, but never beyond the keeper's
+        // current time.
         const newestMs = world.mesh.machines.every(hasRightClock) ? (this.#written.at(-1)?.atMs ?? 0) : world.nowMs;
         lost = this.#written.findIndex(
           ({ machine, name, atMs }, at) =>

@@ -5,7 +5,7 @@ import { openLog, type SimulatedDisk } from "@meshwork/log/testing";
 import type { Fault } from "./plan.js";
 import { isUsable, TOPICS, type World } from "./world.js";
 
-/** A keeper whose disk was full leads no groups for this long. */
+/** After its disk was full, a keeper refuses to lead groups for this long. */
 const STEP_BACK_MS = 60_000;
 
 export class Faults {

@@ -3,17 +3,20 @@
  * guarantee can be violated.
  */
 export const JUDGES = {
-  /** Every event of a group ends as done or as failed, and a retried event runs again. */
+  /** Every event of a group ends as done or as failed. A failed event runs again when an operator retries it. */
   handled: ["never-ended", "not-run-again"],
   /** An event runs twice only if its worker or leader has died, or if the network was split. */
   repeats: ["ran-twice"],
   /** Two events of a key never run at the same time, and the events of one writer keep their order. */
   order: ["overlapped", "overtook"],
-  /** If a worker has spare capacity, an event whose key is not busy starts within a bounded time. */
+  /**
+   * An event starts within a bounded time if a worker has spare capacity and no other event with the same key is being
+   * processed.
+   */
   blocking: ["free-key-waits"],
   /**
    * When a connected node opens a table, the table has every value that a keeper had confirmed. All copies of the table
-   * end with the same values. The exception is a copy that reports `hasMissedEvents`, which may happen only if the
+   * end with the same values, except for copies that report `hasMissedEvents`. A copy may report that only if the
    * keepers have a size limit.
    */
   tables: ["stale-when-opened", "stale-for-ever", "foreign-value", "differ", "false-alarm"],
@@ -44,14 +47,15 @@ export const JUDGES = {
    */
   complete: ["late-event", "never", "site-unlisted"],
   /**
-   * A leaf finds a home, loses no confirmed event if that home dies, does not upload its events again to a new home,
-   * and cannot rejoin once it is revoked.
+   * A leaf finds a home, and loses no confirmed event if that home dies. It does not upload its events again to a new
+   * home. A revoked leaf cannot rejoin.
    */
   leaves: ["homeless", "confirmed-lost", "uploaded-again", "revoked-got-in"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /**
-   * No single step costs more than a fixed amount of work, and no position approaches the size at which logs refuse it.
+   * No synchronous step of a node exceeds a fixed amount of work. No position grows close to the size at which logs
+   * would refuse it.
    */
   bounded: ["long-step", "heavy-position"],
 } as const;

@@ -7,7 +7,10 @@ import { RECOVERY_MS } from "./history.js";
 import { isKeeper, type World } from "./world.js";
 import type { Offered } from "./writers.js";
 
-/** An event whose key is not busy must start within this time. */
+/**
+ * An event must start within this time if a worker has spare capacity and no other event with the same key is being
+ * processed.
+ */
 const FREE_KEY_MS = 15_000;
 
 /** A worker of the group. Each call of `node.work` creates one worker. */
@@ -45,8 +48,8 @@ export class GroupJudge {
   readonly members = new Set<Member>();
   readonly done = new Set<string>();
   /**
-   * The group has to run the events from this serial number on. For a group with `from: "now"`, the number is infinite
-   * until the group has begun.
+   * The serial number of the first event that the group must process. For a group with `from: "now"`, it is Infinity
+   * until the group's first worker has reached a keeper.
    */
   firstSerial = 0;
   readonly #world: World;
@@ -124,9 +127,13 @@ export class GroupJudge {
   }
 
   /**
-   * Whether a fault since the start of this job allows the group to run the job again. That is the case if the fault
-   * may have kept the leader from learning the job's result. The group must normally survive one of these events
-   * without a repeat: a keeper stops or starts, a connection breaks, or a worker stops gracefully.
+   * Whether a fault since the start of this job allows the group to run the job again. A repeat is allowed if the fault
+   * may have kept the leader from learning the job's result. A single disturbance of these kinds normally excuses no
+   * repeat:
+   *
+   * - A keeper starts, stops or crashes.
+   * - A connection breaks.
+   * - The worker stops gracefully.
    */
   #mayBeRepeated({ member, fromMs, outcome }: Run): boolean {
     const { node, sinceMs, isClosing } = member;
@@ -148,7 +155,8 @@ export class GroupJudge {
   }
 
   /**
-   * Reports events that wait although their key is not busy and a worker has spare capacity. Call this periodically.
+   * Reports events that wait needlessly: a worker has spare capacity, and no other event with the same key is being
+   * processed. Call this periodically.
    */
   judgeWaiting(): void {
     const { history, nowMs } = this.#world;
@@ -156,10 +164,10 @@ export class GroupJudge {
     const hasRoom = (member: Member) =>
       !member.isClosing && member.node.life.isAlive && Math.max(member.sinceMs, member.fullAtMs) < sinceMs;
     // Check only if a worker has spare capacity and there was no recent fault. After a fault, a new leader may wait
-    // `graceMs` for the previous leader's workers, so the fault must be that much older.
+    // `graceMs` for the previous leader's workers. The required fault-free period is therefore longer by `graceMs`.
     if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.members].some(hasRoom)) return;
-    // Skip the check while the group is making progress through a backlog of events without a key. The leader may then
-    // have filled all slots of a worker that still looks idle here, because its jobs are in transit.
+    // Skip the check while the group is working through a backlog of events without a key. A worker can then look idle
+    // to this check although the leader has filled all its slots, because the jobs are still in transit.
     const keyless = this.#stateOf(undefined);
     if (keyless.waiting.size > 0 && keyless.doneAtMs >= sinceMs) return;
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {

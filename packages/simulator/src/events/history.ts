@@ -4,11 +4,14 @@
  */
 import type { VirtualClock } from "@meshwork/log/testing";
 
-/** A mesh has recovered from a disturbance after this time. */
+/** The checks assume that the mesh has recovered this long after a disturbance has ended. */
 export const RECOVERY_MS = 20_000;
 
 export interface Disturbance {
-  /** A machine is "off" before its first start, "crashed" after any sudden end, and "stopped" after an orderly one. */
+  /**
+   * The kind of disturbance. A machine is "off" before its first start, "crashed" after its process has ended abruptly,
+   * and "stopped" after a graceful shutdown.
+   */
   readonly kind:
     | "off"
     | "crashed"
@@ -22,7 +25,7 @@ export interface Disturbance {
     | "forged";
   /** The affected machine, or undefined if the disturbance concerns the whole mesh. */
   readonly machine: string | undefined;
-  /** For a network partition, the machines that were cut off from the rest. */
+  /** For a network partition, the machines that were cut off from all other machines. */
   readonly side?: readonly string[] | undefined;
   readonly fromMs: number;
   /** When the disturbance ended. The value is infinite while the disturbance lasts. */
@@ -46,7 +49,10 @@ export class History {
     };
   }
 
-  /** Returns the disturbances from which the mesh may not have recovered at this time, and all later ones. */
+  /**
+   * Returns the disturbances that may have affected the mesh at `timeMs` or later. A disturbance's effects last until
+   * `RECOVERY_MS` after its end.
+   */
   since(timeMs: number): readonly Disturbance[] {
     return this.#disturbances.filter(({ toMs }) => toMs + RECOVERY_MS > timeMs);
   }

@@ -18,7 +18,10 @@ export class Leaves implements Workload {
     this.#faultChance = world.random.pick([0, 0.05, 0.15]);
   }
 
-  /** Records a disturbance for as long as a leaf has no home, so that the checks excuse its effects. */
+  /**
+   * Records the time during which a leaf has no home as a disturbance, so that the checks excuse anomalies in that
+   * time.
+   */
   onStart({ name, ended }: VirtualNode): void {
     const world = this.#world;
     const { leaf } = world.mesh.machine(name);

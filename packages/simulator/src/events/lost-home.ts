@@ -1,6 +1,7 @@
 /**
- * Tests a leaf against permanent losses, in a separate small mesh. First the leaf's home dies for good just after a
- * confirmation. Then a new keeper becomes its home. Finally the leaf is revoked while it is offline.
+ * Tests how a leaf copes with losing its home and its pass, in a separate small mesh. First the leaf's home dies
+ * permanently, just after it has confirmed an event. Then a new keeper becomes the leaf's home. Finally the leaf is
+ * revoked while it is offline.
  */
 import { bytesOf, recordTraffic, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import { FIND_HOME_MS } from "./leaves.js";

@@ -13,7 +13,7 @@ export class Readers implements Workload {
   readonly #handled = new Set<number>();
   /** Holds the time at which `done` has resolved for each event. */
   readonly #confirmedAtMs = new Map<number, number>();
-  /** Only one program runs under the reader's name at a time. */
+  /** The program that currently reads under the reader's name. Only one such program runs at a time. */
   #running: { readonly node: VirtualNode; readonly stop: AbortController } | undefined;
 
   constructor(world: World) {
@@ -34,8 +34,8 @@ export class Readers implements Workload {
     this.#running = running;
     world.log(`${node.name} reads up to ${most} events`);
     const reading = this.#read(node, most, running.stop.signal).catch((error: MeshError) => {
-      // Ignore the error of the program's own abort. A call of `done` that is still waiting for a keeper rejects with
-      // that error.
+      // Ignore the error if this workload has aborted the read itself. The abort makes a pending call of `done` reject
+      // with the signal's reason.
       if (error === running.stop.signal.reason) return;
       // A named reader's read may fail if a disk is full or the reader's own node is ending. Any other failure violates
       // a guarantee.

@@ -29,8 +29,8 @@ import { Writers } from "./writers.js";
 const STEPS = 40;
 const MAX_RUN_MS = 4 * 3_600_000;
 /**
- * The most event ranges that operations on positions may visit in one synchronous step. Visiting this many takes about
- * 20 ms.
+ * The maximum number of event ranges that `Position` operations may iterate over in one synchronous step. Iterating
+ * over this many ranges takes about 20 ms.
  */
 const MAX_RANGES_OF_STEP = 2_000_000;
 /**
@@ -72,8 +72,8 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
   weighed.heaviest = 0;
   const onUncaught = (error: unknown) => world.find("ends/uncaught", stackOf(error));
   const restore = omit && PLANTED_FAULTS[omit]();
-  // In two out of three runs, force cursors to be stored as deltas to the previous cursor, in either short or long
-  // chains of deltas.
+  // In two of three runs, force each cursor to be stored as a delta to the previous cursor. One of these runs uses
+  // short chains of deltas, and the other uses long chains.
   const restoreIncrements = forceIncrements([0, 3, 40][seed % 3]!);
   await catchingRejections(onUncaught, () =>
     clock

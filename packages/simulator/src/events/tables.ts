@@ -105,9 +105,9 @@ export class Tables implements Workload {
   }
 
   /**
-   * Describes a stale value in the table, if there is one. A value is stale if a change that was confirmed before
-   * `beforeMs` has replaced it. Call this only in an undisturbed mesh, because a table whose `isCurrent` is false
-   * counts as stale.
+   * Describes a stale value in the table, if there is one. A value is stale if a newer change of its key was confirmed
+   * before `beforeMs`. A table whose `isCurrent` is false also counts as stale, so call this method only while no fault
+   * disturbs the mesh.
    */
   #staleIn(handle: Handle, beforeMs: number): string | undefined {
     if (!handle.table.isCurrent) return `${handle.node.name} says that its table is not current`;
@@ -126,8 +126,8 @@ export class Tables implements Workload {
   }
 
   /**
-   * Returns the table's `hasMissedEvents`, which excuses missing values. Only a size limit can make a table miss
-   * events, so this method reports a violation if the flag is set although the keepers have no such limit.
+   * Returns the table's flag `hasMissedEvents`, which excuses missing values. Only a size limit at the keepers can make
+   * a table miss events. If the flag is set without a size limit, this method reports a violation.
    */
   #mayLackValues({ node, table }: Handle): boolean {
     const world = this.#world;

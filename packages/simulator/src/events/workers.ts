@@ -81,8 +81,8 @@ export class Workers implements Workload {
         member,
         await world.call(node, "work", node.work(this.#topic, { ...this.#options, parallel }, handler)),
       );
-      // With `from: "now"`, the group begins when its first worker reaches a keeper. That has happened by now, so the
-      // checks require the group to run all events that are appended from here on.
+      // With `from: "now"`, the group begins when its first worker reaches a keeper. This worker has now reached one,
+      // so the group must process every event that is appended from now on.
       if (this.#options.from === "now" && !node.isClosing && !(judge.hasRun && judge.firstSerial < Number.MAX_VALUE))
         judge.firstSerial = this.#writers.offered.length;
     });
@@ -147,8 +147,8 @@ export class Workers implements Workload {
   }
 
   /**
-   * Resets the checks after `forget`. If it is uncertain whether `forget` succeeded, the group may run earlier events
-   * again, but need not.
+   * Resets the checks after `forget` has been called to delete the group's progress. If it is uncertain whether the
+   * call succeeded, the group is allowed, but not required, to run earlier events again.
    */
   #beginAnew(isCertain: boolean): void {
     const { offered } = this.#writers;
@@ -176,8 +176,9 @@ export class Workers implements Workload {
       this.#judge.judgeWaiting();
       const failed = new Set((await world.readAll(failedTopicOf(this.#topic, group))).map(failedIdOf));
       open = undone().filter(({ id }) => !failed.has(id));
-      // `settle` gives up if this number stops falling. After `forget`, the group may spend a long time on old events
-      // that are not in `open`. To count that work as progress, add the number of all events that are not done yet.
+      // `settle` gives up if the returned number stops falling. After `forget`, the group may spend a long time on old
+      // events that are not in `open`. To count that work as progress, add the number of all events that are not done
+      // yet.
       return open.length === 0 ? 0 : open.length + all.length - this.#judge.done.size;
     }, 150_000);
     // Simulate that the handler's bug is fixed, and that an operator then retries the failed events.

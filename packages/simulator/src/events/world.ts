@@ -11,8 +11,9 @@ import { drawPlan, type Plan } from "./plan.js";
 export const TOPICS = { events: "sales", table: "prices", derived: "toys" } as const;
 
 /**
- * Signed rules set a retention for `expiring` and delete `deleted`. `lookalike` is an independent topic whose name only
- * looks like a dead-letter topic of `deleted`.
+ * The topics that test signed rules. One rule sets a retention for the topic `logs`, and another rule deletes the topic
+ * `trial`. `trial.payment.failed` is an independent topic, although its name looks like that of a dead-letter topic of
+ * `trial`.
  */
 export const RULED = { expiring: "logs", deleted: "trial", lookalike: "trial.payment.failed" } as const;
 
@@ -20,8 +21,8 @@ export const RULED = { expiring: "logs", deleted: "trial", lookalike: "trial.pay
 const CALL_MS = 120_000;
 
 /**
- * How many times a check tries its call. The number is high because handlers that block their process can make a node
- * unavailable for minutes.
+ * How many times a check attempts a call on a node. The number is high because a simulated job handler can block its
+ * node's process, which makes the node unavailable for minutes.
  */
 const JUDGE_ATTEMPTS = 100;
 
@@ -203,7 +204,10 @@ export class World {
     }, machine);
   }
 
-  /** Resolves when nothing is missing, or when `countMissing` has not fallen for `patienceMs`. */
+  /**
+   * Polls `countMissing`, and resolves when it returns 0. It also gives up and resolves if the count has not fallen for
+   * `patienceMs`.
+   */
   async settle(countMissing: () => number | Promise<number>, patienceMs = 90_000): Promise<void> {
     let least = await countMissing();
     for (let pauseMs = 500, sinceMs = this.nowMs; least > 0 && this.nowMs - sinceMs < patienceMs; ) {

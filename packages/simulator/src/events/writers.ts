@@ -99,7 +99,8 @@ export class Writers implements Workload {
       yield sale;
       const pauseMs = random.pick([0, 20, 200, STREAM_MS]);
       await Promise.race([node.life.sleep(pauseMs), node.closing]);
-      // When its node closes, a program either ends its stream, or leaves it open and silent.
+      // When the node closes, the simulated program chooses at random: it ends its stream of events, or leaves the
+      // stream open without yielding again.
       if (node.isClosing) return void (random.chance(0.5) && (await new Promise(() => {})));
       if (pauseMs < STREAM_MS || !history.isCalmSince(this.#world.nowMs - STREAM_MS)) continue;
       // If the event is not on disk yet, only mark it as late. Whether that is a violation is decided when `appendAll`
@@ -129,8 +130,8 @@ export class Writers implements Workload {
       (count) => told(count, "refused"),
       ({ code, message }: MeshError) => {
         const count = Number(/the first (\d+) events are stored/.exec(message)?.[1] ?? 0);
-        // After a disk error, the remaining events may or may not exist, because a keeper can receive an event before
-        // the writer's own write fails. After any other error, they must not exist.
+        // The first `count` events are stored. After a disk error, the later events may exist too, because a keeper can
+        // receive an event before the writer's own write fails. After any other error, the later events must not exist.
         told(count, code === "MESH_E_DATA_DIR" ? "unknown" : "refused");
       },
     );

@@ -1,12 +1,12 @@
 /**
- * A histogram of times in steps of 10 ms. It lets a worker thread send hundreds of thousands of measurements as a few
- * hundred pairs of step and count.
+ * A histogram of durations, with buckets of 10 ms. A worker thread can thus report hundreds of thousands of
+ * measurements as a few hundred bucket counts.
  */
 const STEP_MS = 10;
 
 export class Histogram {
   readonly #counts = new Map<number, number>();
-  /** Events that never happened. */
+  /** The number of measurements in which the awaited event never happened. */
   missing = 0;
   count = 0;
 
@@ -19,7 +19,7 @@ export class Histogram {
     return all;
   }
 
-  /** `Infinity` means that the event never happened. */
+  /** Adds a measured duration. Pass `Infinity` if the awaited event never happened. */
   add(ms: number): void {
     if (ms === Number.POSITIVE_INFINITY) this.missing++;
     else this.#add(Math.ceil(ms / STEP_MS), 1);

@@ -1,12 +1,13 @@
 /**
- * Compares the directories of a cluster with the true state of its nodes. It records which nodes were killed and when
- * each survivor learned of it, how many obituaries were broadcast, and which deaths were false.
+ * Compares the directories of a cluster with the true state of its nodes. It records which nodes were killed, and when
+ * each survivor learned of each death. It also counts the obituary broadcasts and the false deaths.
  *
- * A death is false if a node declares a member dead although, for the whole 4 s before, the member was running and
- * reachable from that node, directly or through a live member. The death is false even if the declaring node was frozen
- * itself. Declaring a member's previous process dead is never false.
+ * In a false death, a node declares a member dead that was running and reachable for the whole preceding 4 s. The
+ * member may have been reachable directly or through another live member. The death is false even if the declaring node
+ * was frozen itself. Declaring a member's previous process dead is never false.
  *
- * Owner: the scenario; one per cluster. This class overwrites the cluster's `watch`.
+ * The scenario owns the instance. There can be only one per cluster, because the constructor overwrites
+ * `cluster.watch`.
  */
 import type { DirectoryChange, DirectoryEntry, NodeRecord } from "@meshwork/protocol";
 import type { Cluster } from "../node/cluster.js";
@@ -44,7 +45,10 @@ export class MembershipWatch {
   suspicions = 0;
   /** How often a node has marked a member as dead, rightly or wrongly. */
   marks = 0;
-  /** How long each node that had not been killed was missing from a directory after it was declared dead. */
+  /**
+   * Each measurement is the time for which a node was missing from one directory, after it was declared dead without
+   * having been killed.
+   */
   readonly absencesMs = new Histogram();
   readonly #absentSinceMs = new Map<string, number>();
   readonly #mistakes = new Set<string>();
@@ -152,16 +156,18 @@ export class MembershipWatch {
       this.#mistakes.add(`${keyOf(accused, record.generation)}.${record.sequence}`);
       this.#absentSinceMs.set(`${node}/${accused}`, nowMs);
     }
-    // A death is false only if the accused node was reachable, normally from the node that marked it as dead. But an
-    // observer merely applies the obituaries of members, and may reach both sides of a split. So for an observer, test
-    // the path from the member that issued the obituary.
+    // A death is false only if the accused node was reachable. Normally, the path is tested from the node that marked
+    // the accused as dead. But an observer merely applies the obituaries of members, and may reach both sides of a
+    // split. For an observer, the path is therefore tested from the member that issued the obituary.
     const from = this.#cluster.observes(node) ? (by[0] ?? node) : node;
     if (this.#reachable(from, accused, record, FALSE_DEATH_MS)) {
       this.falseDeaths.push({ observer: node, accused, by, atMs: nowMs });
     }
   }
 
-  /** True if the process that published this record was running and reachable for the whole time. */
+  /**
+   * True if the process that published this record was running, and reachable from `node`, throughout the last `forMs`.
+   */
   #reachable(node: number, accused: number, { bootNonce }: NodeRecord, forMs: number): boolean {
     const { world, network } = this.#cluster;
     const sinceMs = world.nowMs - forMs;

@@ -1,4 +1,7 @@
-/** Reads the overlay graph from the nodes' active views, without changing anything. */
+/**
+ * Builds the overlay graph, whose edges connect gossip neighbours, from the nodes' active views. The nodes are not
+ * changed.
+ */
 import type { Cluster } from "../node/cluster.js";
 
 /** A member is identified by its host index or by its node id. */

@@ -1,10 +1,10 @@
 /**
  * A simulated connection between two hosts, with its lanes. A lane is one direction of a stream, and is ordered and
- * reliable. A lost frame is retransmitted after a timeout that doubles each time, and delays only its own lane (QUIC
- * streams, RFC 9000 §2, RFC 9002 §6.2).
+ * reliable. A lost frame is retransmitted after a timeout that doubles each time. As in QUIC, the loss delays only the
+ * frame's own lane (RFC 9000 §2, RFC 9002 §6.2).
  *
- * Owner: `Network`, which stores the open connections of each host. A connection and all its lanes end when both hosts
- * have dropped it. The lanes of a finished stream are removed earlier, by the node that opened the stream.
+ * `Network` owns the open connections of each host. A connection and all its lanes end when both hosts have dropped the
+ * connection. The lanes of a finished stream are removed earlier, by the node that opened the stream.
  */
 import type { Host } from "../core/host.js";
 import type { HelloExchange } from "./hello-exchange.js";

@@ -1,9 +1,9 @@
 /**
  * Simulates the handshake between nodes that admit only some peers. The dialling node sends its `hello` message first.
- * The accepting node checks that message before it answers with its own, as `packages/transport` does (hello.ts). The
- * dialling node then checks the answer.
+ * The accepting node checks that message before it answers with its own hello, as `packages/transport` does (hello.ts).
+ * The dialling node then checks the answer.
  *
- * Owner: the connection, which has one exchange.
+ * Each `Connection` owns at most one `HelloExchange`.
  */
 import type { Host } from "../core/host.js";
 

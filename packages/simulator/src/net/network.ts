@@ -1,15 +1,16 @@
 /**
- * The simulated QUIC network. To nodes it looks like the real transport: they address peers, each pair has one
- * connection, dials take round trips and can fail, and streams keep their order while datagrams do not.
+ * The simulated QUIC network, which behaves like the real transport. Each pair of nodes has at most one connection. A
+ * dial takes several round trips and can fail. Streams deliver their frames in order, but datagrams can be reordered.
  *
  * - A killed process sends nothing. Its peers drop their connections to it after QUIC's idle timeout. When the process
  *   restarts, its first connection reveals the restart and replaces the old connection.
- * - A cut path is just as silent. Each end times out independently. An end that has timed out answers later frames with
- *   a reset. A restarted process does not answer frames that were meant for the previous process.
+ * - If a path is cut, neither end is notified, and each end times out independently. An end that has timed out answers
+ *   later frames with a reset. A restarted process does not answer frames that were meant for the previous process.
  * - Two simultaneous dials result in one connection. The messages with which the real transport chooses that connection
  *   are not simulated.
  *
- * Owner: the scenario. Connections end when they are lost, closed or unused. Frames that wait for a dial are bounded.
+ * The scenario owns the network. A connection ends when it is lost, closed or unused. At most `DIAL_QUEUE_FRAMES`
+ * frames can wait for a dial.
  */
 import { DialTimes } from "@meshwork/protocol";
 import { Delivery, type Host } from "../core/host.js";
@@ -21,7 +22,10 @@ import { INITIAL_PTO_MS, Paths } from "./paths.js";
 import type { NetProfile } from "./profile.js";
 import type { LossReason, Program, Traffic } from "./program.js";
 
-/** The same value as the transport's `dialQueueFrames`. */
+/**
+ * The maximum number of frames that may wait for a dial to finish. The real transport's `dialQueueFrames` has the same
+ * value.
+ */
 const DIAL_QUEUE_FRAMES = 256;
 const SCAN_INTERVAL_MS = 1_000;
 /**
@@ -201,7 +205,10 @@ export class Network {
     this.#end(from).connections.get(peer)?.dropLane(lane);
   }
 
-  /** Connects if there is no connection. `onConnected` or `onDialFailed` follows. */
+  /**
+   * Dials the peer, unless a connection or a dial already exists. The program learns the result through `onConnected`
+   * or `onDialFailed`.
+   */
   dial(from: number, to: number): void {
     if (from === to) throw new RangeError(`host ${from} dials itself`);
     const end = this.#end(from);
@@ -211,7 +218,7 @@ export class Network {
     this.world.after(0, () => this.#attemptDial(end.host, to, 0, begunAtMs));
   }
 
-  /** Closes the connection. Frames sent before still arrive. Only the peer gets an `onLost`. */
+  /** Closes the connection. Frames that have already been sent still arrive. `onLost` is called only at the peer. */
   close(index: number, peer: number): void {
     const end = this.#end(index);
     const connection = end.connections.get(peer);
@@ -336,7 +343,7 @@ export class Network {
     const other = this.#end(peer);
     const dial = end.dials.get(peer);
     const known = end.connections.get(peer);
-    // A slow host may have given up the dial by now.
+    // A slow host may handle the finished handshake only after its dial has timed out. In that case, fail the dial.
     if (dial !== undefined && this.world.nowMs - dial.sinceMs >= this.profile.lateDialTimeoutMs) {
       if (known === undefined) this.#loseLater(this.world.nowMs, peer, host.index, connection, "closed");
       this.#dialFailed(host, host.life, peer);
@@ -435,7 +442,9 @@ export class Network {
     this.world.schedule(atMs, new Delivery(host, kind, work, connection.at(host).life));
   }
 
-  /** Schedules the end of the connection at one end, as reported by the other end. */
+  /**
+   * Schedules the loss of the connection at the host `index`, for the time at which the peer's close or reset arrives.
+   */
   #loseLater(atMs: number, index: number, peer: number, connection: Connection, why: LossReason): void {
     const tell = () => {
       if (why === "closed") this.world.trace.fold(this.world.nowMs, index, FOLD.closed);
@@ -451,8 +460,8 @@ export class Network {
   }
 
   /**
-   * Starts to scan all connections for silence. To save time, the scanning stops once the connections that a fault
-   * affected must have timed out.
+   * Starts to scan all connections periodically for idle timeouts. To save time, the scans stop after `SCAN_AFTER_MS`,
+   * when every connection that the fault affected has timed out.
    */
   #watchForSilence(): void {
     this.#scanUntilMs = this.world.nowMs + SCAN_AFTER_MS;

@@ -1,8 +1,8 @@
 /**
- * The paths between hosts: latency, loss and faults. Paths are directed, so a partition or cut can block one direction
- * only.
+ * Models the latency, packet loss and faults of the paths between hosts. Paths are directed, so a partition or cut can
+ * block just one direction.
  *
- * Owner: Network. The scenario sets and clears faults.
+ * `Network` owns the instance. The scenario sets and clears the faults.
  */
 import { hashedUnit, type Random } from "@meshwork/protocol/testing";
 import type { World } from "../core/world.js";
@@ -41,7 +41,7 @@ export class Paths {
   readonly #random: Random;
   readonly #latencySeed: number;
   #now = INTACT;
-  /** Directed pairs whose frames are delayed, and until when. */
+  /** Maps each delayed path, encoded as `from * PAIR_FACTOR + to`, to the time until which its frames are held back. */
   readonly #clogs = new Map<number, number>();
   /** The number of `healAll` calls. A flapping path stops flapping when this number changes. */
   #heals = 0;
@@ -68,7 +68,7 @@ export class Paths {
     return latencyMinMs + unit * (latencyMaxMs - latencyMinMs);
   }
 
-  /** How long a packet takes that is not lost. */
+  /** Returns the travel time of one packet, including random jitter but no retransmissions. */
   transitMs(from: number, to: number): number {
     const plain = this.latencyMs(from, to);
     return this.jitterMs === 0 ? plain : plain + this.#random.next() * this.jitterMs;
@@ -83,16 +83,17 @@ export class Paths {
   }
 
   /**
-   * QUIC's probe timeout (RFC 9002 §6.2.1): the smoothed round trip, four times its variation, and the peer's
-   * acknowledgement delay. It doubles after each timeout without an answer, up to the keep-alive interval. The
-   * acknowledgement of a keep-alive shows that earlier packets were lost (§6.1).
+   * Returns QUIC's probe timeout, after which a packet is retransmitted (RFC 9002 §6.2.1). It is the sum of the
+   * smoothed round-trip time, four times its variation, and the peer's acknowledgement delay. It doubles after each
+   * timeout without an answer. The keep-alive interval is its upper limit, because an acknowledged keep-alive also
+   * reveals that earlier packets were lost (§6.1).
    */
   ptoMs(from: number, to: number, unanswered = 0): number {
     const firstMs = 2 * this.latencyMs(from, to) + 4 * Math.max(1, this.jitterMs) + MAX_ACK_DELAY_MS;
     return unanswered === 0 ? firstMs : Math.min(firstMs * 2 ** unanswered, this.profile.keepAliveMs);
   }
 
-  /** How much retransmissions delay one frame. */
+  /** Draws at random how often one frame is lost, and returns the delay that its retransmissions add. */
   retransmissionMs(from: number, to: number): number {
     if (this.loss <= 0 || !this.lost()) return 0;
     let delayMs = this.ptoMs(from, to);
@@ -132,7 +133,7 @@ export class Paths {
     });
   }
 
-  /** Until when frames from `from` to `to` are delayed. 0 if they are not. */
+  /** Returns the time until which a fault holds back the frames on this path, or 0 if the path has no such fault. */
   cloggedUntilMs(from: number, to: number): number {
     if (this.#clogs.size === 0) return 0;
     const key = from * PAIR_FACTOR + to;
@@ -141,7 +142,10 @@ export class Paths {
     return untilMs;
   }
 
-  /** Partitions the network. `cut(a, b)` says whether packets from side a to side b are lost. By default all are. */
+  /**
+   * Partitions the network. `side` assigns each host to a side, and `sideCut(a, b)` says whether packets from side a to
+   * side b are lost. By default, all packets between different sides are lost.
+   */
   partition(side: (host: number) => number, sideCut = ALL_CUT): void {
     this.#change({ side, sideCut, cuts: this.#now.cuts });
   }

@@ -16,7 +16,10 @@ export const QUIC = {
   loss: 0,
   /** The share of datagrams that arrive twice. */
   duplication: 0,
-  /** Round trips until the dialling host can send: QUIC's handshake and the hellos. */
+  /**
+   * The number of round trips before the dialling host can send. They cover QUIC's handshake and the exchange of
+   * hellos.
+   */
   handshakeRoundTrips: 2,
   /** The timeout of a dial that gets no answer. */
   dialTimeoutMs: 5_000,
@@ -25,8 +28,8 @@ export const QUIC = {
   /** How long a peer may be silent until QUIC ends the connection. */
   idleTimeoutMs: 30_000,
   /**
-   * The interval between keep-alives. The idle timeout runs from the last packet received, so a cut is noticed up to
-   * this much sooner than `idleTimeoutMs` after it began.
+   * The interval between keep-alives. The idle timeout counts from the last received packet, which can be this old when
+   * a path is cut. With the defaults, a cut is therefore noticed after 25 to 30 s.
    */
   keepAliveMs: 5_000,
   /**

@@ -22,7 +22,7 @@ export interface Program {
   holds(peer: number): boolean;
 }
 
-/** Frames and application bytes of one host since the start of the run. */
+/** Counts the frames and application bytes that one host has transferred since the start of the run. */
 export interface Traffic {
   sentFrames: number;
   sentBytes: number;

@@ -2,8 +2,8 @@
  * Drives a node's `Admission` as `packages/node` does. It checks peers by their hello, adopts and forwards newer
  * charters, and disconnects peers that are no longer admitted.
  *
- * Owner: SimNode. It ends when its host stops. Bounds: one hello for each peer that was admitted since the host
- * started.
+ * `SimNode` owns the driver, which ends when its host stops. The driver stores one hello for each peer that it has
+ * admitted since the host started.
  */
 import { Admission, CHARTER_LEAD, CharterRepeats, type PassRole } from "@meshwork/protocol";
 import type { Gate } from "../net/hello-exchange.js";
@@ -45,7 +45,7 @@ export class AdmissionDriver implements Gate {
     return this.#stored.pass;
   }
 
-  /** The serial of the node's charter, or undefined if the node follows no authority. */
+  /** The serial of the node's charter, or undefined if the node is not configured with an authority. */
   get serial(): number | undefined {
     return this.admission.root === undefined ? undefined : this.admission.serial;
   }

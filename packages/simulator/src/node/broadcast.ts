@@ -4,7 +4,7 @@
  * - LDH (last delivery hop): the most hops that the broadcast needed to reach a node;
  * - the number of missed deliveries, and the duration.
  *
- * Owner: Cluster, until `untrack`.
+ * `Cluster` keeps these statistics until its method `untrack` is called.
  */
 export class BroadcastStat {
   readonly from: number;

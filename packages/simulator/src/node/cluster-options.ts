@@ -29,7 +29,9 @@ export interface ClusterOptions {
    * directory, like a node of another gossip implementation.
    */
   readonly isMember?: (index: number) => boolean;
-  /** Selects observers. They have a directory of the mesh but publish no record in it, like a node that observes another mesh. */
+  /**
+   * Returns whether a host is an observer. An observer has a directory of the mesh, but publishes no record of its own.
+   */
   readonly observes?: (index: number) => boolean;
   /**
    * Makes nodes without `membership` probe their neighbours, so that they notice a dead neighbour after 3.7 s instead
@@ -62,7 +64,7 @@ export interface SimMembershipOptions {
 
 /** What a node keeps on disk. It survives restarts. */
 export interface StoredMembership {
-  /** The authority that the node follows, or undefined if it follows none. */
+  /** The public key of the authority that the node trusts, or undefined if the node has no authority. */
   readonly root: string | undefined;
   readonly pass: Uint8Array | undefined;
   charter: Uint8Array | undefined;

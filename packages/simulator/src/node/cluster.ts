@@ -2,7 +2,7 @@
  * A simulated cluster. It holds the hosts, their identities and their running nodes, and collects statistics about
  * them. Scenarios use it to boot, kill, freeze, restart and partition nodes, and to send broadcasts.
  *
- * Owner: the scenario. `untrack` drops the statistics of broadcasts.
+ * The scenario owns the cluster. The statistics of broadcasts accumulate until the scenario calls `untrack`.
  */
 import {
   type Admission,
@@ -125,7 +125,7 @@ export class Cluster implements ClusterContext {
     return first;
   }
 
-  /** Starts the host and joins through `contacts`. */
+  /** Starts a node on the host. The node joins the mesh through the hosts in `contacts`. */
   boot(index: number, contacts: readonly number[]): SimNode {
     if (this.nodes[index] !== undefined) throw new RangeError(`host ${index} is running`);
     const host = this.world.hosts[index]!;
@@ -137,13 +137,18 @@ export class Cluster implements ClusterContext {
     return node;
   }
 
-  /** Boots all hosts at the same instant through the first one, like iroh-gossip's `Bootstrap::Single`. */
+  /**
+   * Adds `count` hosts and starts them at the same instant. They all join through the first new host, as in
+   * iroh-gossip's `Bootstrap::Single`.
+   */
   bootAll(count: number): void {
     const first = this.addHosts(count);
     for (let index = first; index < first + count; index++) this.boot(index, index === first ? [] : [first]);
   }
 
-  /** Boots hosts one after another, each through a random running host. */
+  /**
+   * Adds `count` hosts and starts them one after another. Each joins through a random host that was started before it.
+   */
   bootSequentially(count: number, spacingMs: number): void {
     const first = this.addHosts(count);
     for (let index = first; index < first + count; index++) {
@@ -175,7 +180,7 @@ export class Cluster implements ClusterContext {
     for (const index of indexes) this.kill(index);
   }
 
-  /** Stops the host after an announced leave. */
+  /** Stops the host gracefully: its node first announces that it is leaving. */
   stop(index: number): void {
     this.nodes[index]?.leave();
     this.network.stop(index);
@@ -255,11 +260,12 @@ function contentKind(content: Uint8Array): TrafficKind {
  * Copies records directly into all directories while a large mesh boots. A real boot of n nodes needs 2n broadcasts and
  * as many directory syncs, which would take too long to simulate.
  *
- * Nodes join the overlay one after another as usual. Each record that they publish is in every directory at once, each
- * new node receives all existing records, and syncs find no differences. Afterwards every node publishes at a random
- * time within its first refresh period, as in a mesh that has been running for a long time.
+ * Nodes join the gossip swarm one after another as usual. Each published record is copied into every directory at once,
+ * and each new node receives all existing records. Syncs therefore find no differences. After the boot, every node
+ * republishes its record at a random time within its first refresh interval. This spreads the refreshes as in a mesh
+ * that has been running for a long time.
  *
- * Owner: Cluster, while such a mesh boots.
+ * `Cluster` owns the copier, which exists only during `bootLongUp`.
  */
 class DirectoryCopier {
   readonly #cluster: Cluster;

@@ -1,6 +1,6 @@
 /**
- * The packets that simulated nodes send besides gossip, with their sizes on the wire. Some packets use separate
- * streams, and the rest are datagrams.
+ * Defines the packets that simulated nodes send besides gossip, and their sizes on the wire. Syncs and indirect probes
+ * use their own streams, and pings are normally datagrams.
  */
 import { encodeProbeFrame, type LaneFrame, type TopicMessage } from "@meshwork/protocol";
 
@@ -19,7 +19,7 @@ export const PING: ProbePacket = { ping: true, asNeighbor: false };
 export const NEIGHBOR_PING: ProbePacket = { ping: true, asNeighbor: true };
 export const PONG: ProbePacket = { ping: false, asNeighbor: false };
 
-/** Traffic is counted by these kinds and by those of gossip messages. */
+/** The categories under which the traffic statistics count packets other than gossip messages. */
 export type PacketKind = "ping" | "pong" | "sync" | "ask" | "answer" | "tell";
 
 /** The kinds by which sent bytes are counted: gossip messages, the content of broadcasts, and other packets. */

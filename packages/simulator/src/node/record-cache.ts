@@ -7,8 +7,8 @@ const RECORDS_CAPACITY = 65_536;
  * gossip delivers the same bytes to every node, and directory syncs deliver the same records again. A record that
  * differs in any byte has its own object.
  *
- * Owner: Cluster. A cached broadcast is garbage-collected together with its bytes. Above `RECORDS_CAPACITY`, the oldest
- * record is evicted.
+ * `Cluster` owns the cache. A cached broadcast is garbage-collected together with its bytes. Above `RECORDS_CAPACITY`,
+ * the oldest record is evicted.
  */
 export class RecordCache {
   readonly #broadcasts = new WeakMap<Uint8Array, Broadcast>();

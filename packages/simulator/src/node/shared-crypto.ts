@@ -1,11 +1,11 @@
 /**
- * Shares hashes and signature checks between all nodes of a run. BLAKE3 and Ed25519 are really computed, but only once
- * per payload. This is safe in a simulator, because its nodes forward the same bytes, and a payload that differs is
- * computed again. Signatures that were made in this run count as valid without a check. Only forgeries and signatures
- * that left the cache are verified.
+ * Shares hashes and signature checks between all nodes of a run. The real BLAKE3 and Ed25519 algorithms are used, but
+ * only once per payload. This does not change any result, because nodes forward identical bytes, and a different
+ * payload is computed separately. Signatures that were made in this run count as valid without a check. A signature is
+ * really verified only if it is forged or has been evicted from the cache.
  *
- * Hashes are cached by payload object, verifications by signature and message. Owner: Cluster. The verification cache
- * is bounded and drops its older half when it is full.
+ * Hashes are cached by payload object. Verification results are cached by signature and message, and that cache drops
+ * its older half when it is full. `Cluster` owns the instance.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from "node:crypto";
 import type { Random } from "@meshwork/protocol/testing";

@@ -1,9 +1,10 @@
 /**
- * A simulated node. It drives the gossip router of `protocol` like `packages/node` does. If enabled, it also runs
- * membership or only the failure detector. All decisions are those of the real node's code.
+ * A simulated node. It drives the gossip router of `packages/protocol` in the same way as `packages/node` does.
+ * Depending on the cluster's options, it also runs the whole membership protocol, or only the failure detector. All
+ * decisions are made by the same code as in a real node.
  *
- * Owner: Cluster; one for each start of a host. Bounds: up to 64 peers wait for a connection to be pinged. The other
- * state of a peer ends with its connection.
+ * `Cluster` creates a new `SimNode` for each start of a host. At most 64 pings can wait for a connection to their peer.
+ * All other state about a peer is dropped when the peer's connection ends.
  */
 import {
   encodeTopicMessage,
@@ -29,7 +30,7 @@ const GOSSIP_LANE = 0;
 /** The number of the stream for pings that must arrive reliably, and therefore cannot be sent as datagrams. */
 const PING_LANE = 1;
 const MAX_PINGS_WAITING = 64;
-/** The same value as in the real node's gossip driver. */
+/** The maximum number of gossip neighbours of an observer. The real node's gossip driver uses the same value. */
 const OBSERVER_ACTIVE_VIEW = 2;
 
 export class SimNode implements Program, NodeContext {
@@ -72,8 +73,8 @@ export class SimNode implements Program, NodeContext {
     this.gate = stored && new AdmissionDriver(this, membership?.mesh ?? "sim", stored);
     const isOne = membership !== undefined && cluster.isMember(host.index);
     this.membership = isOne ? new SimulatedPort(this, membership).peer : undefined;
-    // A member's own failure detection covers only other members. If some hosts are not members, members therefore need
-    // a `LinkDetector` too, to notice when such a neighbour dies.
+    // A member's own failure detection covers only other members. If the cluster also has non-members, each member
+    // needs a `LinkDetector` as well, to notice the death of a neighbour that is not a member.
     const othersAreNone = !isOne || isMember !== undefined;
     this.links = othersAreNone && options.probeLinks === true ? new LinkDetector(this) : undefined;
     this.#listens = this.membership !== undefined || this.links !== undefined;
@@ -88,7 +89,7 @@ export class SimNode implements Program, NodeContext {
     return this.host.index;
   }
 
-  /** Joins the mesh's gossip channel through these hosts, as a real node does after its last boot step. */
+  /** Joins the mesh's gossip swarm through these hosts, as a real node does after its last boot step. */
   boot(contacts: readonly number[]): void {
     const peers = contacts.map((contact) => this.cluster.idOf(contact));
     const options = this.cluster.observes(this.index) ? { activeViewCapacity: OBSERVER_ACTIVE_VIEW } : {};
@@ -98,7 +99,7 @@ export class SimNode implements Program, NodeContext {
     if (targets.length > 0) this.membership?.tell({ kind: "seeds", targets });
   }
 
-  /** Announces that the node is leaving, and quits the gossip channel. The host may be stopped afterwards. */
+  /** Announces that the node is leaving, and quits the gossip swarm. The host may be stopped afterwards. */
   leave(): void {
     this.membership?.tell({ kind: "leaving" });
     this.handle({ kind: "quit" });
@@ -128,7 +129,10 @@ export class SimNode implements Program, NodeContext {
     return life.lifeMs(nowMs);
   }
 
-  /** Works like the transport's `heartbeat`. With `dial`, connects first if there is no connection. If that fails, the ping is dropped. */
+  /**
+   * Pings the peer if a ping is due, like the real transport's `heartbeat`. If `dial` is true and there is no
+   * connection, the node connects first. If that dial fails, the ping is dropped.
+   */
   ping(peer: number, dial: boolean, asNeighbor: boolean): void {
     const { network } = this.cluster;
     const id = this.cluster.idOf(peer);
@@ -153,7 +157,7 @@ export class SimNode implements Program, NodeContext {
     return this.#lives.get(peer);
   }
 
-  /** Closes the connection to the peer. All parts of this node treat it as a loss. */
+  /** Closes the connection to the peer, and reports the peer as lost to this node's gossip and membership. */
   disconnect(peer: number): void {
     if (!this.cluster.network.connected(this.index, peer)) return;
     this.cluster.network.close(this.index, peer);
@@ -302,7 +306,7 @@ export class SimNode implements Program, NodeContext {
  * s. It runs the `Membership` state machine as an observer that knows no members, and executes only the outputs that
  * concern neighbours.
  *
- * Owner: SimNode. It monitors exactly the peers in the node's active view.
+ * `SimNode` owns the detector, which monitors exactly the peers in the node's active view.
  */
 class LinkDetector {
   readonly #node: SimNode;

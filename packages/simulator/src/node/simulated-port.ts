@@ -1,8 +1,8 @@
 /**
- * Implements `PeerPort`, the I/O interface of a `MeshPeer`, on the simulated network, and adds hooks for scenarios.
- * `MeshPeer` itself is the same code that real nodes run.
+ * Connects a `MeshPeer` to the simulated network, by implementing its I/O interface `PeerPort`. The port also provides
+ * hooks for scenarios. `MeshPeer` itself is the same code that real nodes run.
  *
- * Owner: SimNode. The port ends when its host stops. Bounds: those of the `MeshPeer`.
+ * `SimNode` owns the port, which ends when its host stops. The limits of the `MeshPeer` also bound the port's memory.
  */
 import {
   type DirectoryChange,
@@ -29,8 +29,8 @@ const VERSION = "0.1.0";
 export const bootNonceOf = (life: number): string => life.toString(16).padStart(16, "0");
 
 /**
- * A node with the admission check that `SimulatedPort` consults. `gate` is undefined if the cluster has no `admission`
- * option.
+ * A simulated node together with its `gate`, which decides which peers the node admits. `gate` is undefined if the
+ * cluster has no `admission` option.
  */
 interface GatedNode extends NodeContext {
   readonly gate: AdmissionDriver | undefined;
@@ -154,8 +154,9 @@ export class SimulatedPort implements PeerPort {
   }
 
   /**
-   * Closes the connection to a peer's previous process, because a killed process cannot close it. Real nodes find such
-   * connections with a ping (`SilentConnections`).
+   * If a peer's new record shows that the peer has restarted, closes the connection to the peer's previous process. A
+   * killed process cannot close its connections itself. Real nodes find these dead connections with a ping
+   * (`SilentConnections`).
    */
   #closeFormer(change: DirectoryChange): void {
     if (change.kind !== "joined" && change.kind !== "updated") return;

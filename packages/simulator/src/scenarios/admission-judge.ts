@@ -3,12 +3,13 @@
  * checks each decision to admit or refuse a peer.
  *
  * 1. No directory of a closed mesh lists an id without a valid pass.
- * 2. If the charters at both ends admit a node, it is refused at most once, before the charters have been exchanged.
+ * 2. A peer that the charters at both ends admit is refused at most once. That one refusal can happen before the two
+ * nodes have exchanged their charters.
  * 3. A node drops a revoked id from its directory within 5 s of being connected to a node that has the new charter.
  * 4. A node never returns to an older charter.
  * 5. Nodes with different authorities never connect, and never list each other.
  *
- * Whether a pass is valid depends on the charter of the node that is being checked. Owner: the scenario.
+ * Whether a pass is valid depends on the charter of the node that is being checked. The scenario owns the instance.
  */
 import type { Standing } from "@meshwork/protocol";
 import { lookEveryMs } from "../core/times.js";
@@ -23,8 +24,8 @@ const MAX_REFUSALS = 1;
 export class AdmissionJudge {
   readonly violations: string[] = [];
   /**
-   * The longest time for which a directory kept listing a revoked id while its node was connected to a node that knew
-   * of the revocation.
+   * The longest time that any node took to drop a revoked id from its directory. The time counts from when the node was
+   * connected to a peer that knew of the revocation.
    */
   longestListedMs = 0;
   refusals = 0;
@@ -33,8 +34,8 @@ export class AdmissionJudge {
   /** How many times in a row each node has refused a peer that it should have admitted. */
   readonly #wronged = new Map<string, number>();
   /**
-   * For each node and revoked id, the time since which the node has listed the id despite being connected to a node
-   * that knows of the revocation.
+   * This map has an entry for each node and each revoked id that the node still lists. The value is the time since
+   * which the node has been connected to a peer that knows of the revocation.
    */
   #listedSinceMs = new Map<string, number>();
   /** Hosts whose directory changed since the last check. */
@@ -120,9 +121,9 @@ export class AdmissionJudge {
   }
 
   /**
-   * Checks that a node stops listing a revoked id soon after it is connected to a node that knows of the revocation.
-   * This concerns only nodes with an outdated charter, because invariant 1 already forbids a node to list an id that
-   * its own charter revokes.
+   * Checks invariant 3: once a node is connected to a peer that knows of a revocation, the node soon stops listing the
+   * revoked id. Only nodes with an outdated charter need this check. For a node whose own charter revokes the id,
+   * invariant 1 already applies.
    */
   #checkRevoked(): void {
     const before = this.#listedSinceMs;
@@ -141,8 +142,8 @@ export class AdmissionJudge {
   }
 
   /**
-   * Returns the graph of gossip neighbours without the edges that cross a network partition. Nodes keep listing such
-   * neighbours until they notice the partition.
+   * Returns the graph of gossip neighbours without the edges that cross a network partition. Those edges must be
+   * filtered out, because nodes keep listing unreachable neighbours until they notice the partition.
    */
   #reachableLinks(): OverlayGraph {
     const { members, views } = overlayOf(this.#cluster);

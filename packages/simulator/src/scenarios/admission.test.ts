@@ -1,6 +1,6 @@
 /**
- * A few seeds of the admission scenario. `npm run sim -- admission` runs more. Each further test switches off one guard, and the
- * scenario must report the invariant that the guard protects.
+ * Runs the admission scenario with three seeds; `npm run sim -- admission` runs more seeds. Each of the other tests
+ * disables one safeguard, and expects the scenario to report a violation of the matching invariant.
  */
 import type { Admission, Standing } from "@meshwork/protocol";
 import { describe, expect, test } from "vitest";

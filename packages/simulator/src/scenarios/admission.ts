@@ -1,10 +1,10 @@
 /**
- * Simulates closed meshes under random faults. An authority changes its charter while the network is partitioned, nodes
- * restart or stay offline for a long time, and nodes without a pass try to join. Some hosts belong to another
- * authority's mesh of the same name. Clocks are up to ten years apart.
+ * Simulates closed meshes under random faults. An authority keeps changing its charter. Meanwhile the network is
+ * partitioned, nodes restart or stay offline for a long time, and nodes without a pass try to join. Some hosts belong
+ * to another authority's mesh of the same name. Clocks are up to ten years apart.
  *
- * `AdmissionJudge` checks the invariants throughout. Then all faults end. Within a minute, all members must have the
- * newest charter, and their directories must list exactly the nodes that this charter admits.
+ * `AdmissionJudge` checks the invariants throughout the run. Within a minute after the last fault, all members must
+ * have the newest charter. Their directories must then list exactly the nodes that this charter admits.
  */
 import type { Issuer } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";

@@ -127,8 +127,8 @@ test("small meshes whose views cannot all be full become as idle as others", () 
       return (requests() - before) / (10 * count);
     }),
   );
-  // The rate stays low because only one or two nodes have their neighbour requests refused. Each of them is refused ten
-  // times, plus the requests that were already pending.
+  // The traffic rate stays low because only one or two nodes have their Neighbor requests refused. Such a node stops
+  // asking after ten refusals, although the requests that it has already sent may be refused too.
   expect(most(rates)).toBeLessThan(6);
 });
 
@@ -152,8 +152,8 @@ describe("links", () => {
   };
 
   /**
-   * Makes one neighbour relation after another one-sided, so that `holder` lists `loser` but not the reverse. `mend`
-   * then repairs or drops the relation. Returns how often each final state occurred.
+   * Repeatedly makes a neighbour relation one-sided: the node `holder` lists the node `loser`, but `loser` does not
+   * list `holder`. The callback `mend` then repairs or drops the relation. Returns how often each final state occurred.
    */
   const partAndMend = (count: number, mend: Mend): Map<string, number> => {
     const ends = new Map<string, number>();

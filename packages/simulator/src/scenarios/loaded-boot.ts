@@ -18,7 +18,7 @@ export interface LoadedMachineOptions {
   /** The processor time for each end of a new connection, and for each frame. */
   readonly connectionMs: number;
   readonly inputMs: number;
-  /** How long to wait for the mesh to recover. */
+  /** How long the scenario waits for all directories to become correct. */
   readonly limitMs: number;
 }
 
@@ -61,12 +61,12 @@ export function runLoadedBoot(options: LoadedMachineOptions) {
   const wholeAfterMs = stepUntil({ runFor }, isWhole, { stepMs: STEP_MS, limitMs });
   return {
     /**
-     * The time from the last boot until every directory is complete and the overlay is one component. Undefined if that
-     * exceeded the limit.
+     * The time from the last node's start until every directory is complete and the graph of gossip neighbours is
+     * connected. Undefined if that took longer than `limitMs`.
      */
     wholeAfterMs,
     longestBacklogMs: processor.longestBacklogMs,
-    /** The most simultaneous dials of all nodes together. */
+    /** The peak number of pending dials, summed over all nodes. */
     mostDials,
     neighborRequests: cluster.sentByKind.get("neighbor") ?? 0,
     connections: processor.done.connection / 2,

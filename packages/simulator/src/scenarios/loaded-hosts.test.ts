@@ -1,4 +1,7 @@
-/** Tests an overloaded machine: its processes only run now and then, so all timers are always late. */
+/**
+ * Tests failure detection on an overloaded machine, whose processes get CPU time so rarely that all their timers fire
+ * late.
+ */
 import { expect, test } from "vitest";
 import { MembershipWatch } from "../measure/membership-watch.js";
 import { Cluster } from "../node/cluster.js";

@@ -1,4 +1,7 @@
-/** The cases of the membership scenario (membership.ts): what happens to a settled mesh, and how long it is observed. */
+/**
+ * Defines the cases of the membership scenario (membership.ts). Each case applies one kind of event, such as a crash or
+ * a split, to a stable mesh, and measures the effect.
+ */
 import { refreshIntervalMs } from "@meshwork/protocol";
 import { stepUntil } from "../core/times.js";
 import { untilWhole } from "../measure/divergent.js";
@@ -7,8 +10,8 @@ import type { Stage } from "./membership-stage.js";
 
 const CRASHES = 10;
 /**
- * How long the mesh is observed after a crash and after a restart. This is three times as long as the nodes may take to
- * notice either.
+ * How long the mesh is observed after a crash and after a restart. The nodes are required to notice a crash or a
+ * restart within a third of this time.
  */
 const AFTER_CRASH_MS = 15_000;
 const AFTER_RETURN_MS = 15_000;
@@ -30,30 +33,33 @@ const HEAL_LIMIT_MS = 120_000;
 const NO_TIMES = new Histogram().data();
 
 /**
- * The empty values of the results that only some cases measure. membership.ts adds the results that all cases have. All
- * results are plain data, so that a worker thread can send them.
+ * The default values of the case-specific results. Each case overrides the fields that it measures. membership.ts adds
+ * the results that all cases have. All results are plain data, so that a worker thread can send them.
  */
 export const NO_FINDINGS = {
   /**
-   * The crash cases measure the times until the last survivor knows of each death, and until each survivor knows of it.
+   * The crash cases measure how long survivors take to learn of a death. `everywhereMs` has one time per death, for the
+   * slowest survivor. `detections` has one time for each death and survivor.
    */
   everywhereMs: NO_TIMES,
   detections: NO_TIMES,
   floodsPerDeath: [] as readonly number[],
   /**
-   * `completeMs` is the time from a newcomer's first neighbour until it knows the whole mesh. `knownMs` is the time
-   * from its start until every directory lists it.
+   * `completeMs` is the time from when a new node gets its first neighbour until its directory lists the whole mesh.
+   * `knownMs` is the time from the new node's start until every directory lists that node.
    */
   completeMs: NO_TIMES,
   knownMs: NO_TIMES,
-  /** The time from the end of a split until the overlay is one component and all directories are equal. */
+  /**
+   * The time from the end of a split until the graph of gossip neighbours is connected and all directories are equal.
+   */
   healedMs: NO_TIMES,
   /** Application bytes sent and received, per node and second. */
   bytesPerNodeSecond: undefined as number | undefined,
   bytesByKind: {} as Readonly<Record<string, number>>,
   /**
-   * The network cases measure how often nodes froze, how many were declared dead for it, and how long they were missing
-   * from directories.
+   * The cases `ordinary-network` and `bad-network` count how often nodes froze (`freezes`), and how many live nodes
+   * were declared dead (`mistakes`). `absencesMs` measures how long those nodes were missing from directories.
    */
   freezes: 0,
   mistakes: 0,
@@ -83,9 +89,9 @@ export const CASES: Readonly<Record<MembershipCase, (stage: Stage) => CaseFindin
 };
 
 /**
- * Measures the traffic of an idle mesh. Nodes of a newly booted mesh publish in waves, so the measurement covers whole
- * refresh periods. In a mesh that has been running for long (`longUp`), they publish at random times, and ten minutes
- * are enough.
+ * Measures the traffic of an idle mesh. In a newly booted mesh, all nodes refresh their records at about the same time,
+ * so the measurement must cover whole refresh intervals. In a long-running mesh (`longUp`), the refreshes are spread
+ * evenly, and ten minutes are enough.
  */
 function idle(stage: Stage): CaseFindings {
   const periodMs = refreshIntervalMs(stage.nodes);
@@ -118,7 +124,7 @@ function massCrash(stage: Stage): CaseFindings {
   return deaths(stage);
 }
 
-/** Adds loss, jitter and freezes for an hour. Nobody dies. */
+/** Runs the mesh with packet loss, jitter and short process freezes, by default for an hour. No node is killed. */
 function network(stage: Stage, conditions: typeof ORDINARY | typeof BAD): CaseFindings {
   const { loss, jitterMs, freezeMs, freezeEveryMs } = conditions;
   const { cluster, watch, networkMs } = stage;
@@ -141,7 +147,9 @@ function network(stage: Stage, conditions: typeof ORDINARY | typeof BAD): CaseFi
   return { ...traffic, freezes, mistakes: watch.mistakes, absencesMs: watch.absencesMs.data() };
 }
 
-/** Partitions some members from the rest for a while. */
+/**
+ * Cuts `minority` members off from all other members for `SPLIT_MS`, and then measures how long the mesh takes to heal.
+ */
 function split(stage: Stage, minority: number): CaseFindings {
   const apart = new Set(stage.pickMembers(minority));
   const { paths } = stage.cluster.network;

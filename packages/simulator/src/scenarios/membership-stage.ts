@@ -6,7 +6,10 @@ import type { SimMembershipOptions } from "../node/cluster-options.js";
 import type { TrafficKind } from "../node/packets.js";
 
 const JOIN_SPACING_MS = 50;
-/** The time between two boots with `longUp`. It is so short that the joins overlap. */
+/**
+ * The time between two node starts if the option `longUp` is set. It is so short that several nodes are joining at
+ * once.
+ */
 const LONG_UP_SPACING_MS = 20;
 /** The pause between two cases. */
 const REST_MS = 30_000;
@@ -20,26 +23,29 @@ export interface StageOptions {
   /** The number of additional observers, such as gateways of other meshes and consoles. Their directories must be correct, too. */
   readonly observers?: number;
   /**
-   * Copies records directly into the directories during the boot, because a real boot of a large mesh takes longer than
-   * all cases (`DirectoryCopier`).
+   * If true, records are copied directly into the directories during the boot (see `DirectoryCopier`). Simulating the
+   * real boot of a large mesh would take longer than running all the scenario's cases.
    */
   readonly longUp?: boolean;
   /** How long the cases `ordinary-network` and `bad-network` last; an hour by default. */
   readonly networkMs?: number;
   /**
-   * Plants a bug in the membership protocol. Only tests can use this option, because the command runs scenarios on
+   * Plants a bug in the membership protocol. Only tests can use this option, because `npm run sim` runs scenarios on
    * worker threads, which cannot receive functions.
    */
   readonly spoil?: SimMembershipOptions["spoil"];
 }
 
-/** A settled mesh with helpers for the cases. */
+/** A simulated mesh that has finished booting, with helper methods for the cases in membership-cases.ts. */
 export class Stage {
   readonly cluster: Cluster;
   readonly nodes: number;
   readonly longUp: boolean;
   readonly networkMs: number;
-  /** Records the deaths and their detection during the current case. `rest` creates a new watch for the next case. */
+  /**
+   * Records the deaths and their detection during the current case. The method `rest` replaces this object before the
+   * next case.
+   */
   watch: MembershipWatch;
 
   constructor({ seed, nodes, observers = 0, longUp, networkMs, spoil }: StageOptions) {
@@ -78,7 +84,11 @@ export class Stage {
     return this.cluster.world.random.sample(this.indexes(), count);
   }
 
-  /** Runs for this time. Returns the application bytes per node and second: all sent and received bytes, and the sent bytes by kind. */
+  /**
+   * Runs the mesh for `durationMs`, and measures its application traffic in bytes per node and second.
+   * `bytesPerNodeSecond` counts both sent and received bytes. `bytesByKind` counts only sent bytes, for each kind of
+   * message.
+   */
   traffic(durationMs: number): { bytesPerNodeSecond: number; bytesByKind: Record<string, number> } {
     const { cluster } = this;
     const total = () =>

@@ -1,4 +1,7 @@
-/** Short runs of every membership case in small meshes. `membership.full.test.ts` and `npm run sim -- membership` run larger ones. */
+/**
+ * Runs every case of the membership scenario briefly, in small meshes. `membership.full.test.ts` and `npm run sim --
+ * membership` use larger meshes.
+ */
 import { describe, expect, test } from "vitest";
 import { Histogram } from "../measure/histogram.js";
 import { type CaseResult, type MembershipOptions, runMembership } from "./membership.js";

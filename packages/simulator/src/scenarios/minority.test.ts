@@ -1,6 +1,6 @@
 /**
- * Tests a few nodes that are cut off from the rest of their mesh. They cannot check all unreachable members at once,
- * because a second node must confirm each death, and they can ask only each other.
+ * Tests three nodes that a partition cuts off from the other members of their mesh. A second node must confirm each
+ * death, and the three nodes can ask only each other. They therefore cannot check all unreachable members at once.
  */
 import { expect, test } from "vitest";
 import { QUIC } from "../net/profile.js";

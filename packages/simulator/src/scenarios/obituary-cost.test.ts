@@ -1,6 +1,6 @@
 /**
- * Tests that a node does not contact a member after learning of its death. If every node sent the dead member a
- * Disconnect, every node would have to dial it, and all these dials would succeed at once when the member returned.
+ * Tests that a node does not contact a member after learning of the member's death. To send the dead member a
+ * Disconnect, every node would have to dial it. If the member then returned, all these dials would succeed at once.
  */
 import { expect, test } from "vitest";
 import { Cluster } from "../node/cluster.js";
@@ -29,7 +29,8 @@ test("after a death or a leave, only healing dials the node that is gone", () =>
     expect(world.runFor(10_000, isKnown)).toBe(true);
     world.runFor(5_000);
     network.send = send;
-    // The dead node's neighbours may have sent to it before they learned of its death.
+    // Allow up to five dials, because the dead node's neighbours may have sent it a message before they learned of its
+    // death.
     expect(dialled.length).toBeLessThanOrEqual(5);
   }
 });

@@ -1,6 +1,6 @@
 /**
- * The random faults that the swarm scenario (swarm.ts) and the soak in virtual time inject. Each fault ends by itself,
- * or with `healAll`.
+ * Defines the random faults for the swarm scenario (swarm.ts) and for the simulated soak test. Each fault ends by
+ * itself, or when `healAll` is called.
  */
 import type { Random } from "@meshwork/protocol/testing";
 import { Processor } from "../core/processor.js";

@@ -1,10 +1,10 @@
 /**
  * Reproduces the broadcast rounds of iroh-gossip's own tests (`tests/sim.rs`, `simulations/all.toml`). All nodes join
- * the first node at the same instant, and the rounds begin after 20 times the maximum latency. A round ends when all
- * nodes have all its messages, or after 5 s.
+ * through the first node at the same instant. The rounds begin after a warm-up of 20 times the maximum latency. A round
+ * ends when every node has received all broadcasts of that round, or after 5 s.
  *
  * Each round measures the relative message redundancy (RMR), the last delivery hop (LDH), the missed deliveries and the
- * duration. The results are summarized as in iroh-gossip, whose tests set limits on the means.
+ * duration. The results are summarized as in iroh-gossip, whose tests set limits on the mean values.
  */
 import type { GossipConfig } from "@meshwork/protocol";
 import { PLAIN } from "../net/profile.js";

@@ -15,7 +15,10 @@ const KILL_SHARE = 0.3;
 const BROADCASTS = 5;
 const BROADCAST_LIMIT_MS = 5_000;
 const LOOK_MS = 1_000;
-/** When broadcasts are tried after the failure, and how long the directories may take to recover. */
+/**
+ * Test broadcasts are sent `TRIED_AFTER_MS` after the mass failure. The directories must recover within
+ * `HEAL_LIMIT_MS`.
+ */
 const TRIED_AFTER_MS = 30_000;
 const HEAL_LIMIT_MS = 180_000;
 
@@ -26,7 +29,7 @@ export interface ScaleOptions {
   readonly directories: number;
   readonly joinSpacingMs: number;
   /**
-   * Plants a bug in the membership protocol. Only tests can use this option, because the command runs scenarios on
+   * Plants a bug in the membership protocol. Only tests can use this option, because `npm run sim` runs scenarios on
    * worker threads, which cannot receive functions.
    */
   readonly spoil?: SimMembershipOptions["spoil"];
@@ -65,14 +68,14 @@ export function runScale(options: ScaleOptions) {
     look();
   return {
     componentsAfterBoot,
-    /** Directories that do not list exactly the running members. */
+    /** The number of directories that did not list exactly the running members after the boot. */
     divergentAfterBoot,
     deliveredBefore: before.delivered,
     lastDeliveryMs: before.lastMs,
     killed: victims.length,
     /**
-     * The time from the failure until the overlay was one component again and stayed so. Undefined if that exceeded the
-     * limit.
+     * The time from the failure until the graph of gossip neighbours was connected again and stayed connected.
+     * Undefined if that exceeded the time limit.
      */
     connectedAfterMs,
     deliveredAfter30s: after.delivered,
@@ -87,7 +90,10 @@ export function runScale(options: ScaleOptions) {
 
 export type ScaleResult = ReturnType<typeof runScale>;
 
-/** Broadcasts from random nodes, one after another. Returns the share of nodes reached and the slowest last delivery. Takes up to 25 s of virtual time. */
+/**
+ * Sends five broadcasts from random nodes, one after another. Returns the mean fraction of nodes that they reached, and
+ * the longest time that any delivery took. The function takes up to 25 s of virtual time.
+ */
 export function broadcasts(cluster: Cluster, label: string): { delivered: number; lastMs: number } {
   const { world } = cluster;
   const running = cluster.running();

@@ -62,6 +62,6 @@ test("without faults, 20 nodes have complete directories, and each broadcast is 
   for (const node of cluster.running()) expect(node.membership?.directory.size).toBe(20);
   const { hashesComputed, verificationsComputed } = cluster.crypto;
   const published = cluster.running().reduce((sum, node) => sum + node.membership!.machine.version.sequence, 0);
-  expect(hashesComputed).toBe(published + 1); // plus one for the topic
+  expect(hashesComputed).toBe(published + 1); // the extra hash is the id of the gossip swarm
   expect(verificationsComputed).toBe(0); // all signatures were made in this run
 });

@@ -1,24 +1,27 @@
 /**
- * Tests gossip and membership under random faults. Each seed chooses its own mesh size, network and kinds of faults;
- * each kind is either on or off for a run (Groce et al., "Swarm Testing", ISSTA 2012). The faults are injected for a
- * while, and invariants are checked throughout. Then all faults end, and within `HEAL_MS` the survivors must be one
- * mesh again. These are TigerBeetle's safety phase and liveness phase.
+ * Tests gossip and membership under random faults. Each seed determines a mesh size, a network, and which kinds of
+ * faults are enabled (Groce et al., "Swarm Testing", ISSTA 2012). In the first phase, faults are injected and
+ * invariants are checked. In the second phase, all faults end, and the survivors must form one mesh again within
+ * `HEAL_MS`. TigerBeetle's simulator calls these the safety phase and the liveness phase.
  *
- * Invariants, checked every 5 s of virtual time:
- * 1. A node's own id is in none of its views, and the views are disjoint and within their capacities.
- * 2. A node's eager and lazy peers (Plumtree) are all its neighbours.
+ * These invariants are checked every 5 s of virtual time:
+ * 1. A node's active and passive views are disjoint, stay within their capacities, and never contain the node itself.
+ * 2. Each of a node's eager and lazy peers (Plumtree) is one of its neighbours.
  * 3. While a node's process runs, the record versions in its directory never decrease.
  * 4. A directory holds only members that exist, and a node's own record comes from its current process.
- * 5. Collections are within their bounds.
+ * 5. No collection exceeds its size limit.
  *
- * At any time, no running and reachable node may be declared dead or expire (measure/membership-watch.ts). The
- * exception is a split of the whole mesh and the 20 s after it: two nodes on one side then rightly declare nodes on the
- * other side dead, and their obituaries may reach that side. The state machines also check their own invariants, and
- * throw if one is violated.
+ * A running and reachable node must never be declared dead or expire (measure/membership-watch.ts). This check is
+ * suspended during a partition of the mesh, and for 20 s afterwards. Nodes on one side then rightly declare nodes on
+ * the other side dead, and these obituaries may reach the other side. The state machines also check their own
+ * invariants, and throw if one is violated.
  *
- * The mesh has recovered when the overlay is connected, no neighbour relation has been one-sided for more than 23 s,
- * every directory holds exactly the newest records of the running nodes, nobody is suspected, and broadcasts reach all
- * nodes.
+ * The mesh has recovered when all of the following hold:
+ * - The graph of gossip neighbours is connected.
+ * - No neighbour relation has been one-sided for more than 23 s.
+ * - Every directory holds exactly the newest records of the running nodes.
+ * - No node is suspected.
+ * - Broadcasts reach all nodes.
  */
 import { compareListing, DEFAULT_GOSSIP_CONFIG, OBSERVER_PLACES } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
@@ -38,7 +41,7 @@ const INVARIANTS_EVERY_MS = 5_000;
  * one-sided after this time, the repair has failed.
  */
 const ONE_SIDED_MS = 23_000;
-/** How long after the end of a partition the obituaries that were issued during it can still have an effect. */
+/** Obituaries that were issued during a partition can still take effect for this long after the partition has ended. */
 const AFTER_SPLIT_MS = 20_000;
 
 export interface SwarmOptions {
@@ -60,7 +63,7 @@ class Swarm {
   readonly #cluster: Cluster;
   readonly #watch: MembershipWatch;
   readonly #kinds: readonly FaultKind[];
-  /** The number of members. The hosts after them are observers. */
+  /** The number of members. The hosts from this index on are observers. */
   readonly #nodes: number;
   readonly #hosts: number;
   readonly #spoil: (cluster: Cluster) => void;
@@ -75,8 +78,8 @@ class Swarm {
    */
   readonly #seen = new Map<string, { generation: number; sequence: number }>();
   /**
-   * The processes whose directory, at the last check, still held the record that the same node published before its
-   * restart. The new record must replace it within two seconds.
+   * The restarted nodes whose own directory still held their record from before the restart at the last check. A node
+   * must replace that old record within two seconds.
    */
   #outdated = new Set<string>();
   readonly #splits: { readonly fromMs: number; readonly untilMs: number }[] = [];
@@ -171,8 +174,8 @@ class Swarm {
     const isSpare = cluster.observes(one) || cluster.members().length > Math.max(2, this.#nodes / 2);
     const durationMs = random.between(100, 20_000);
     this.#faults++;
-    // A delay on a path must end with the fault phase. Healing the path would not be enough, because frames in transit
-    // already have their late arrival time.
+    // Limit a path's delay so that it ends with the fault phase. Healing the path at that point would not be enough,
+    // because frames in transit are already scheduled for their late arrival.
     const clogMs = Math.min(durationMs, Math.max(0, this.#faultyUntilMs - world.nowMs));
     injectFault(kind, { cluster, random, one, other, isSpare, durationMs, clogMs });
     if (kind === "partition" || kind === "one-way-partition")

@@ -1,4 +1,7 @@
-/** Scenarios as plain JSON data, so that worker threads can run them: a name, its options and its result. */
+/**
+ * Describes each scenario run as plain JSON data, so that it can be sent to a worker thread. A task consists of the
+ * scenario's name and its options, and the result is plain data too.
+ */
 import { runArchive } from "../archive/run-archive.js";
 import { runEvents } from "../events/run-events.js";
 import { runTopics } from "../topics/run-topics.js";

@@ -104,7 +104,7 @@ export class EventLedger {
 
   /**
    * Runs a deletion and checks that it was allowed. `isKept` is true if the machine deletes the events because a keeper
-   * has them, and false if it deletes them because of its own limit.
+   * has confirmed them. It is false if the machine deletes them because of its own retention limit.
    */
   async delete(machine: TopicMachine, isKept: boolean, work: () => Promise<number>): Promise<number> {
     const deletion = { machine, isKept, before: await this.stored([machine]) };
@@ -126,8 +126,9 @@ export class EventLedger {
       if (own.has(value)) continue;
       if (!deletion.isKept) this.#expired.add(value);
       if (all.has(value) || this.#excused.has(value)) continue;
-      // The last copy of the event is gone. That is no failure if a keeper's retention limit has deleted the keeper's
-      // copy, even concurrently, or if a disk fault has destroyed a copy that the deleting machine still relied on.
+      // The last copy of the event is gone. That fails the run, except in two cases:
+      // - A keeper has deleted its copy because of its retention limit, or is doing so now.
+      // - A disk fault has destroyed another copy, and the deleting machine could not know that yet.
       const isExpiring = [...this.#deletions].some((other) => !other.isKept && other.before.has(value));
       const harmedMsAgo = this.#world.clock.nowMs() - (this.#harmedAtMs.get(value) ?? Number.NEGATIVE_INFINITY);
       if (isExpiring || this.#expired.has(value) || this.#damaged.has(value) || harmedMsAgo < ANSWER_MS)
@@ -139,10 +140,11 @@ export class EventLedger {
 }
 
 /**
- * Returns the values of the events that can be read from a disk. It scans the files instead of asking the log. Each
- * event begins with a unique value.
+ * Returns the values of the events that can be read from a disk. An event's value is the unique string at the start of
+ * its body. The function scans the files instead of asking the log.
  *
- * `owner` is the node that owns the disk. Its own events need no valid signature, because it can sign them again.
+ * `owner` is the node that owns the disk. That node's own events count even without a valid signature, because the node
+ * can sign them again.
  */
 async function valuesOn(topic: string, owner: string, disk: SimulatedDisk): Promise<Set<string>> {
   const copy = disk.copy();

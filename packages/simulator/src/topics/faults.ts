@@ -137,8 +137,8 @@ export async function replaceDisks(
   machine: TopicMachine,
   backup: Disks | undefined,
 ): Promise<void> {
-  // Usually skip wiping a writer's disk. Events that only the writer has are allowed to be lost with it, so the fault
-  // tests little.
+  // Skip 70 % of the faults that would wipe a writer's disk. Such a fault tests little, because the checks excuse the
+  // loss of events that existed only on that disk.
   if (backup === undefined && machine.options.role === "writer" && world.random.chance(0.7)) return;
   processes.crash(machine);
   const disks = backup === undefined ? world.newDisks() : copyOf(backup);

@@ -30,7 +30,10 @@ const newEvent = (world: TopicWorld) => Buffer.from(world.newValue());
 
 const unlimited = ({ keepers }: TopicWorld) => keepers.filter(({ options }) => options.maxBytes === undefined);
 
-/** Checks that a read to the end returns every event of the keepers that the reader knows, in any order. */
+/**
+ * Checks that a read to the end of the topic is complete. It must return every event that is stored at any keeper known
+ * to the reader. The order is not checked.
+ */
 async function checkWholeRead(world: TopicWorld, machine: TopicMachine, topic: string): Promise<void> {
   const values = new Set<string>();
   for await (const events of readWhole(machine.running!.get(topic)!)) for (const { value } of events) values.add(value);
@@ -74,7 +77,8 @@ async function checkRefusalByAll({ world, processes }: Simulation, topic: string
 
 /**
  * Makes one keeper refuse an event that the other keepers store, and then crashes the writer. Once that keeper accepts
- * events again, it must fetch the event, although no change on another node prompts it.
+ * events again, it must pull the event on its own initiative. Nothing changes on the other nodes that would trigger the
+ * pull.
  */
 async function checkRefusalByOne({ world, ledger, processes }: Simulation, topic: string): Promise<void> {
   const event = newEvent(world);

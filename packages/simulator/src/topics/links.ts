@@ -10,7 +10,7 @@ import { ChannelEnd, type Link, SILENCE_MS } from "@meshwork/replicator/testing"
 import type { Surroundings, TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
 
-/** A machine that has started again resets old streams after this time. */
+/** This long after a machine has restarted, its peers see the streams to its previous process fail with a reset. */
 const RESET_MS = 50;
 
 export class Links {

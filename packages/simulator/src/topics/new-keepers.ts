@@ -12,7 +12,7 @@ const HISTORY = 12;
 const PADDING = "x".repeat(250);
 /** With this limit, a keeper that gets `2 * HISTORY` events deletes the first half of them. */
 const MAX_BYTES = 8_000;
-/** With this pause before each chunk, a pull takes longer than all timeouts of a writer. */
+/** The pause before each chunk of a slow pull. It makes the whole pull outlast every timeout of a writer. */
 const SLOW_PULL_MS = 12_000;
 
 class Story {
@@ -50,7 +50,7 @@ class Story {
     for (let n = 0; n < count; n++) await this.append(1, 10_000, "a keeper confirms an event");
   }
 
-  /** Fails unless the keeper has exactly these events after a while, in this order. */
+  /** Waits for `afterMs`, and then fails the run unless the keeper has exactly these events, in this order. */
   async expectAt(keeper: TopicMachine, values: readonly string[], afterMs = 180_000): Promise<void> {
     const { world, ledger } = this.simulation;
     await world.pass(afterMs);
@@ -119,7 +119,7 @@ async function loseOldKeeper(simulation: Simulation): Promise<void> {
 
 /**
  * Adds a keeper after the old keeper's retention has deleted events that the writer still has. The new keeper must
- * receive those events only if its retention limit is larger.
+ * receive those events if its retention limit is larger than the old keeper's, and must not receive them otherwise.
  */
 async function replaceLimitedKeeper(simulation: Simulation): Promise<void> {
   const { world, ledger } = simulation;

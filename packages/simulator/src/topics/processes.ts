@@ -12,7 +12,7 @@ import type { Surroundings, TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
 import { nameOf } from "./trace.js";
 
-/** A crash is known everywhere after this time. */
+/** The time after which the other machines learn that a machine has crashed. */
 const NOTICED_MS = 4_000;
 
 export class Processes {

@@ -10,7 +10,7 @@ import type { Links } from "./links.js";
 import type { Running, TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
 
-/** Within this time after its start, a keeper has learned of all other keepers. */
+/** The checks assume that a keeper learns of all other keepers within this time after it has started. */
 const INTRODUCED_MS = 2_000;
 
 export class Programs {
@@ -62,10 +62,12 @@ export class Programs {
   }
 
   /**
-   * Fails the run because an event was read twice, unless the design allows the duplicate. A position records only the
-   * last three incarnations of a writer. If no reachable keeper knows any of them, the reader's keeper cannot tell
-   * which events were read, and sends some again. That can happen if this keeper has lost its disk and has not caught
-   * up, because the other keepers are unreachable or its new disk is full.
+   * Fails the run because an event was read twice, unless the design allows the duplicate.
+   *
+   * A position records only the last three incarnations of a writer. If no reachable keeper knows any of these
+   * incarnations, the serving keeper cannot tell which events were read. It then sends some events again, which is
+   * allowed. This happens if the serving keeper has lost its disk and cannot catch up. The other keepers may be
+   * unreachable, or its new disk may be full.
    */
   #readTwice(machine: TopicMachine, topic: string, writer: string, value: string): void {
     const { keepers, clock, healedAtMs } = this.#world;

@@ -2,13 +2,14 @@
  * Simulates machines that store topics for each other under random faults. They run the same logs and replicators as
  * real nodes.
  *
- * For some minutes of virtual time, machines crash, lose disks and are restored from old backups, connections are cut,
- * streams hang, disks are slow, full or damaged, and keepers come and go. Then all faults end, and the following must
- * hold:
+ * Faults are injected for some minutes of virtual time. Machines crash, lose disks and are restored from old backups.
+ * Connections are cut and streams hang. Disks are slow, full or damaged, and keepers come and go. Then all faults end,
+ * and the following must hold:
  *
- * - Each reader and each keeper without a retention limit has every confirmed event, unless all disks that had it were
- *   lost, or a limit deleted it. No reader got an event twice, unless none of the keepers that it reached could
- *   interpret its position (docs/topic-logs.md).
+ * - Every confirmed event has reached each reader, and each keeper that has no retention limit. An event is excused if
+ *   all disks that held it were lost, or if a retention limit deleted it.
+ * - No reader has received an event twice. A duplicate is excused if no reachable keeper could interpret the reader's
+ *   position (docs/topic-logs.md).
  * - No node has deleted an event's last copy, and no copy was confirmed before it was on a keeper's disk.
  * - If nothing changes, nobody sends anything. Without faults, events are confirmed and read quickly.
  * - A new keeper receives the history from the other keepers, and does not receive events that they have deleted
@@ -124,9 +125,9 @@ async function findLosses(simulation: Simulation): Promise<void> {
   // nothing new.
   await replaceDisks(simulation, world.keepers[0]!, undefined);
   await world.pass(30_000);
-  // Make two kinds of writer append, because they notice a keeper's loss only on their next push. A writer of a linked
-  // mesh searches for keepers only when it has new events. A clone is not notified of losses, because the directory
-  // lists only one machine for each node id.
+  // Writers of a linked mesh and cloned writers notice that a keeper has lost events only on their next push, so make
+  // them append. A writer of a linked mesh searches for keepers only when it has new events. A clone is not notified of
+  // losses, because the directory lists only one machine for each node id.
   for (const machine of world.writers)
     if (machine.options.isRemote || machine.options.address !== machine.options.id)
       for (const topic of world.topics) void programs.append(machine, 0, topic);

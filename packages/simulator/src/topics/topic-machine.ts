@@ -58,9 +58,12 @@ export interface MachineOptions {
   readonly role: Role;
   /** True if the machine is in a linked mesh, and so has to search for keepers. */
   readonly isRemote: boolean;
-  /** A keeper deletes the oldest events above this size. */
+  /** The size limit of a keeper's log. When the log grows beyond this size, the keeper deletes its oldest events. */
   readonly maxBytes?: number | undefined;
-  /** A writer deletes confirmed events above this size. */
+  /**
+   * The size limit of a writer's log. When the log grows beyond this size, the writer deletes events that a keeper has
+   * confirmed.
+   */
   readonly maxOwnBytes?: number;
 }
 
@@ -223,7 +226,8 @@ export class TopicMachine {
   }
 
   /**
-   * Whether the keepers know enough of a writer's incarnations to tell which of its events the saved position contains.
+   * Whether the keepers can tell which of a writer's events this reader's saved position contains. To do so, they must
+   * know the incarnations to which the position refers.
    */
   isClear(topic: string, writer: string, keepers: readonly TopicMachine[]): boolean {
     const incarnations = new Incarnations();

@@ -7,7 +7,9 @@ import { expect, test } from "vitest";
 import { runTopics } from "./run-topics.js";
 
 const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 200 : 40;
-/** Each test runs few schedules, so that it stays far below its time limit on a busy machine. */
+/**
+ * The number of schedules per test. It is small, so that each test stays far below its time limit on a busy machine.
+ */
 const GROUP = 5;
 
 test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP + 1))(
@@ -22,8 +24,9 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
 );
 
 /**
- * For each invariant of `topic-core.ts` and docs/topic-logs.md, the seed of a schedule that fails without the
- * invariant. If a change of the code makes that seed pass, the test tries the following seeds.
+ * This list has one seed for each invariant of `topic-core.ts` and docs/topic-logs.md. The seed's schedule fails if the
+ * nodes violate that invariant. A change of the code can alter the schedule, so the test also tries the following
+ * seeds.
  */
 const NEEDED_BY = [8, 2, 1, 3, 1, 5, 4, 1, 1, 1, 105, 2, 112, 4, 1, 15, 5];
 const MOST_SEEDS = 50;

@@ -1,6 +1,6 @@
 /**
- * A small run of the backbone scenario. `npm run sim -- backbone` runs 1,000 meshes. Each further test breaks a node's check of guests, and the scenario
- * must report the rule that the check protects.
+ * Runs the backbone scenario with 20 meshes; `npm run sim -- backbone` runs it with 1,000 meshes. Each of the other
+ * tests plants a bug in the way nodes admit guests, and expects the scenario to report the violated invariant.
  */
 import { CHARTER_LEAD, decodeCharter } from "@meshwork/protocol";
 import { describe, expect, test } from "vitest";

@@ -9,7 +9,8 @@
  * | documents of other meshes | Nodes store them in `MeshLinks`, and spread them by broadcast and sync. |
  * | revocations | Speakers deliver the backbone's charter to their own mesh, and that mesh's charter to other meshes. |
  *
- * A speaker delivers a charter to one node of each mesh that it reaches. It does not spread its callers' documents.
+ * A speaker delivers a charter to one node of each mesh that it reaches. A speaker does not forward the vouchers and
+ * charters that its callers present.
  *
  * `BackboneJudge` checks the invariants. A run also measures a speaker's traffic, and how long dead speakers stay in
  * directories.
@@ -32,8 +33,8 @@ const SPLIT_MS = 20_000;
 const HEAL_LIMIT_MS = 120_000;
 const SHARE = { churn: 0.05, cut: 0.05, removed: 0.005 } as const;
 /**
- * The most meshes that one kind of fault affects. The number is capped because every death and return reaches all
- * speakers, which takes most of the time of a large run.
+ * The maximum number of meshes that one kind of fault affects. Each death or restart of a speaker is broadcast to all
+ * speakers, and simulating these broadcasts takes most of a large run's time.
  */
 const MAX_AFFECTED = 10;
 /** The number of meshes to which each revoked node tries to connect. */
@@ -43,8 +44,8 @@ export interface BackboneOptions {
   readonly seed: number;
   readonly meshes: number;
   /**
-   * Breaks a node's check of guests on purpose. Only tests can use this option, because the command runs scenarios on
-   * worker threads, which cannot receive functions.
+   * Plants a bug in the way a node admits guests. Only tests can use this option, because `npm run sim` runs scenarios
+   * on worker threads, which cannot receive functions.
    */
   readonly spoil?: (gate: GuestGate) => void;
 }
@@ -53,7 +54,7 @@ export function runBackbone(options: BackboneOptions) {
   return new Scenario(options).run();
 }
 
-/** A removed node that still tries to connect to other meshes. */
+/** A revoked node that still tries to connect to other meshes. */
 interface Intruder {
   readonly mesh: number;
   readonly host: number;
@@ -109,7 +110,7 @@ class Scenario {
       calls: this.#judge.calls,
       /** The longest time that a caller waited for dead nodes. */
       longestWaitMs: this.#longestWaitMs,
-      /** Application bytes sent and received, per speaker and second, without calls. */
+      /** The application bytes that an average speaker sends and receives per second while no calls are made. */
       bytesPerSpeakerSecond,
       /** The time from the death of a speaker until the last directory had removed it. */
       speakerGoneAfterMs: this.#speakerGoneAfterMs,
@@ -121,8 +122,8 @@ class Scenario {
       /** How often a speaker was declared dead although it was reachable. */
       falseDeaths: this.#falseDeaths(),
       /**
-       * How many dials of removed nodes were refused, and how many were admitted because the new charter had not
-       * arrived yet.
+       * `refused` counts the dials by revoked nodes that were refused. `admittedBefore` counts those that succeeded
+       * because the new charter had not arrived yet.
        */
       refused: this.#judge.refused,
       admittedBefore: this.#judge.admittedBefore,
@@ -231,7 +232,10 @@ class Scenario {
     this.#everyMeshCalls();
   }
 
-  /** Cuts some meshes off. During the split, single nodes on both sides and whole meshes are removed. */
+  /**
+   * Partitions the backbone, so that some meshes are cut off. During the partition, it revokes individual nodes on both
+   * sides, and also revokes whole meshes.
+   */
   #split(): number | undefined {
     const { paths } = this.#speakers.cluster.network;
     const cutOff = this.#random.sample(this.#meshes(), this.#count(SHARE.cut) + 1);
@@ -314,8 +318,8 @@ class Scenario {
   }
 
   /**
-   * Delivers all charters again, for the meshes that were cut off. Then checks that no removed node is admitted
-   * anywhere.
+   * Delivers the charters again, so that they also reach the meshes that the partition had cut off. Then checks that no
+   * revoked node is admitted anywhere.
    */
   #endRemovals(): void {
     for (const { mesh } of this.#intruders) if (!this.#removedMeshes.has(mesh)) this.#bringCharter(mesh);

@@ -2,8 +2,8 @@
  * Holds a node's documents about other meshes, and decides whether the node admits a guest from one of those meshes.
  * All decisions are delegated to `MeshLinks`, as in real nodes.
  *
- * Owner: a host of the scenario. The gate survives restarts, because real nodes keep these documents on disk. Bounds:
- * those of `MeshLinks`.
+ * Each host of the scenario owns one gate. The gate survives restarts, because real nodes keep these documents on disk.
+ * `MeshLinks` limits the number of stored documents.
  */
 import { CHARTER_LEAD, LINKS_LEAD, MeshLinks, type MeshLinksOptions, VOUCHER_LEAD } from "@meshwork/protocol";
 

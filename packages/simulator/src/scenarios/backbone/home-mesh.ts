@@ -2,7 +2,7 @@
  * A closed mesh that takes part in the backbone. Its nodes run the real gossip, membership and admission code. The
  * first two nodes are speakers, so their processes also run a node in the backbone.
  *
- * Owner: the scenario.
+ * The scenario owns all `HomeMesh` instances.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { Cluster } from "../../node/cluster.js";

@@ -4,10 +4,10 @@
  *
  * 1. A caller finds every live member that a reachable mesh offers to it.
  * 2. No node admits a guest after receiving the charter that revokes that guest or the guest's mesh.
- * 3. That charter reaches the other nodes of the same mesh within 5 s.
+ * 3. Once a revoking charter has reached one node of a mesh, it reaches that mesh's other nodes within 5 s.
  * 4. A guest that has not been revoked is never refused.
  *
- * Owner: the scenario.
+ * The scenario owns the instance.
  */
 import { CHARTER_LEAD, decodeCharter } from "@meshwork/protocol";
 
@@ -27,9 +27,11 @@ export interface Place {
 export class BackboneJudge {
   readonly violations: string[] = [];
   calls = 0;
-  /** The number of dials by removed nodes that were refused. */
+  /** How often a revoked node dialled a peer and was refused. */
   refused = 0;
-  /** The number of dials by removed nodes that were admitted because the new charter had not arrived yet. */
+  /**
+   * How often a revoked node dialled a peer and was admitted, because the new charter had not reached that peer yet.
+   */
   admittedBefore = 0;
   readonly #now: () => number;
   /**

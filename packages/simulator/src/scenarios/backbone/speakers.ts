@@ -1,8 +1,8 @@
 /**
- * The backbone, which is an ordinary closed mesh. Each speaker runs one node in it, besides the node in its home mesh.
- * The members run the real gossip, membership and admission.
+ * Simulates the backbone, which is an ordinary closed mesh. Each speaker runs one node in the backbone, in addition to
+ * its node in its own mesh. The backbone's nodes run the real gossip, membership and admission code.
  *
- * Owner: the scenario.
+ * The scenario owns the instance.
  */
 import type { Admission } from "@meshwork/protocol";
 import { MembershipWatch } from "../../measure/membership-watch.js";
@@ -58,8 +58,8 @@ export class Speakers {
   }
 
   /**
-   * Answers a guest's query for the speakers of `mesh`. Returns the speakers that the queried speaker's directory
-   * lists, as host indexes in their home mesh. Returns undefined if the guest is refused.
+   * Simulates a guest that asks the backbone node `speaker` which nodes represent `mesh`. The answer comes from that
+   * node's directory, and consists of host indexes within `mesh`. Returns undefined if the guest is refused.
    */
   ask(speaker: number, guest: GuestHello, mesh: number): number[] | undefined {
     const { gate, membership } = this.cluster.nodes[speaker]!;
