@@ -1,6 +1,6 @@
 /**
- * `startConsole` runs the console's HTTP server on top of a mesh node. No node depends on the console. Everything that it holds is bounded and ends
- * with `close()`.
+ * `startConsole` runs the console's HTTP server on top of a mesh node. No node depends on the console. All of the
+ * console's collections have size limits, and `close()` releases its resources.
  */
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
@@ -41,12 +41,12 @@ export interface ConsoleOptions extends ConsoleTokens, Omit<ModelOptions, "clock
    * or `maxBytes` is 0, they are kept only in memory.
    */
   readonly journal?: { readonly directory: string; readonly maxBytes?: number };
-  /** Finds the process that holds a taken port, e.g. the supervisor's `findPortOwner`. */
+  /** Finds the process that is already listening on a port. The supervisor's `findPortOwner` is an example. */
   readonly portOwner?: (port: number) => { readonly pid: number; readonly command: string } | undefined;
   readonly limits?: HttpLimits & {
     /**
-     * A factor for how many traces, edges between nodes, events and history entries the console keeps in memory.
-     * Default 1.
+     * Multiplies the limits on what the console keeps in memory: traces, edges between nodes, events and history
+     * entries. Default 1.
      */
     readonly keep?: number;
     /** The maximum body size of an OTLP request. Default 4 MiB. */
@@ -186,7 +186,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
       server.closeAllConnections();
       for (const socket of accepted) socket.destroy();
     }, CLOSE_GRACE_MS);
-    // `server.close()` waits only for the connections that the server accepted itself.
+    // Wait separately for the sockets from `accept()`, because `server.close()` waits only for the connections that the
+    // server accepted itself.
     const ended = [...accepted].map((socket) => new Promise<void>((resolve) => socket.once("close", () => resolve())));
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     await closeParts();

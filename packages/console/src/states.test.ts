@@ -154,8 +154,8 @@ test("a suspicion in a node's span becomes its view and an event, but does not c
     live: true,
     observers: [{ observer: gateway.name, state: "suspected" }],
   });
-  // None of these causes another event: a repeated view, a death, a span of the console itself, an unknown observer, a node's view of itself, and a
-  // span without a peer.
+  // None of these spans logs another event. The first repeats a suspicion, and the second reports a death. The others
+  // come from the console itself, come from an unknown node, concern their own sender, or name no peer.
   await harness.sendSpans([
     peerSpan("mesh.peer.suspected", gateway, broker),
     peerSpan("mesh.peer.dead", gateway, remote),

@@ -120,7 +120,7 @@ test("twenty clients may read at once, the next one is refused, and all streams 
   streams[0]!.close();
   await expect.poll(async () => (await harness.get<ClusterSummary>("/api/cluster")).streamClients).toBe(19);
   await harness.console.close();
-  // The streams are ended, not reset, so reading to the end does not throw.
+  // The console closes the streams cleanly instead of resetting the connections, so reading to the end does not throw.
   const drain = async (stream: (typeof streams)[number]) => {
     while ((await stream.next()) !== undefined);
   };
@@ -153,10 +153,11 @@ test("a client that stops reading does not delay others, and later gets one delt
   socket.setEncoding("utf8");
   const woken = new Promise<void>((resolve) => {
     socket.on("data", (chunk: string) => {
-      // The text may be split across two chunks.
+      // Prepend the end of the previous chunk, because the string that is searched for may span two chunks.
       const text = before + chunk;
       bigRows += text.split('"kind-5999"').length - 1;
-      // Anything sent after the client reads again proves that it is still served.
+      // "woken" is sent after the client has resumed reading. Its arrival proves that the console still serves this
+      // client.
       if (text.includes('"woken"')) resolve();
       before = text.slice(-10);
     });

@@ -66,7 +66,7 @@ function sampleOf(line: string): Sample {
   return { name: name!, labels, value };
 }
 
-/** The value of the sample with these labels, which may have others too. Returns undefined if there is none. */
+/** Returns the value of the sample that has at least these labels, or undefined if no sample matches. */
 export function sampleValue(
   families: ReadonlyMap<string, ParsedFamily>,
   name: string,

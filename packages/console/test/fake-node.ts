@@ -100,7 +100,7 @@ export class FakeNode {
   watchers = 0;
   readonly #listeners = new Set<(change: DirectoryChange) => void>();
   readonly #watching = new Map<string, Set<(stats: NodeStats) => void>>();
-  /** `entries` are only the other nodes, as in a real directory. */
+  /** `entries` lists the other members. As in a real directory, it does not include the node itself. */
   constructor(entries: DirectoryEntry[] = []) {
     this.own = entryOf("mesh1", "console", 0xc0);
     this.id = this.own.id;
@@ -122,7 +122,7 @@ export class FakeNode {
     return this.paths.get(id);
   }
 
-  /** Nodes that used the same ticket, by id. */
+  /** Maps a node's id to the other nodes that joined with the same ticket. */
   readonly companions = new Map<string, { id: string; name: string; mesh: string }[]>();
   /** The one mesh that has links, with its links. */
   linked: { mesh: string; links: { name: string; offers: string[]; pass?: Uint8Array }[] } = { mesh: "", links: [] };

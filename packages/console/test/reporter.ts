@@ -12,7 +12,7 @@ export interface Figures {
   /** Connected peers by kind of path. */
   readonly paths?: Readonly<Record<string, number>>;
   readonly relay?: RelayStats;
-  /** How many messages found a queue full, by the queue's name. */
+  /** How many messages arrived at a full queue, by the queue's name. */
   readonly overflows?: Readonly<Record<string, number>>;
   readonly disk?: DiskFigures;
   /** The topics that the node keeps, and the topics to which it only writes, by name. */

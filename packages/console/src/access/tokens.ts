@@ -1,6 +1,6 @@
 /**
- * The tokens that decide what a client of the console may do. The owner's token allows all requests, and each other
- * token allows one kind. Tokens are compared in constant time.
+ * Checks the tokens that decide what a client of the console may do. The owner's token allows all requests. The other
+ * two tokens allow only reading or only sending telemetry. Tokens are compared in constant time.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
@@ -11,7 +11,7 @@ export interface ConsoleTokens {
   readonly token: string;
   /** This token allows only reading. */
   readonly readToken?: string | undefined;
-  /** This token allows only sending telemetry. It is the token that nodes get. */
+  /** Nodes use this token, which allows only sending telemetry. */
   readonly telemetryToken?: string | undefined;
 }
 
@@ -21,7 +21,7 @@ const REASONS = { read: "it only reads", send: "it only sends telemetry" } as co
 
 const readers = new WeakSet<IncomingMessage>();
 
-/** Whether the request came with the token that only reads. */
+/** Whether the request was authenticated with the read-only token. */
 export function mayOnlyRead(request: IncomingMessage | undefined): boolean {
   return request !== undefined && readers.has(request);
 }
@@ -33,7 +33,8 @@ export function tokenCheck({ token, readToken, telemetryToken }: ConsoleTokens) 
     { access: "read", token: readToken },
     { access: "send", token: telemetryToken },
   ] as const;
-  // `timingSafeEqual` needs inputs of equal length. Digests also hide the length of the token.
+  // Compare digests instead of the tokens, because `timingSafeEqual` needs inputs of equal length. Digests also hide
+  // the length of the token.
   const known = tokens.flatMap(({ access, token }) => (token === undefined ? [] : [{ access, digest: digest(token) }]));
   return (request: IncomingMessage, needed: Access): void => {
     const given = digest(/^Bearer ([!-~]{1,512})$/i.exec(request.headers.authorization ?? "")?.[1] ?? "");

@@ -1,8 +1,9 @@
 /**
- * Checks the alert rules regularly: collects the mesh's figures, evaluates the rules on them, and passes the verdicts
- * to the AlertTracker. A check runs every 2 s while a client watches the console, and every 10 s otherwise. It also
- * runs at once when a client begins to watch, or when a keeper joins or departs. Owner: startConsole; ends with
- * `close`.
+ * Checks the alert rules regularly. A check collects the mesh's figures, evaluates the rules, and passes the verdicts
+ * to the `AlertTracker`. It runs every 2 s while a client watches the console, and every 10 s otherwise. It also runs
+ * at once when a client begins to watch, or when a keeper joins or departs.
+ *
+ * `startConsole` creates the `AlertWatch`, and stops it with `close`.
  */
 import { type IntervalHistogram, monitorEventLoopDelay } from "node:perf_hooks";
 import type { DirectoryChange } from "@meshwork/node";

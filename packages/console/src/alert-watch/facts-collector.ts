@@ -1,9 +1,9 @@
 /**
- * Collects the figures on which the alert rules are evaluated. They come from data that the console has anyway: records
- * of the directory, the reports that nodes push once a minute, and the stats that nodes send while a client watches.
- * The console queries nodes only for the figures of topics and of the keepers' disks.
+ * Collects the figures on which the alert rules are evaluated. Most figures come from data that the console has anyway:
+ * the directory's records, and the nodes' reports and stats. Nodes push a report once a minute, and send stats while a
+ * client watches the console. The console queries nodes only about topics and the keepers' disks.
  *
- * Owner: AlertWatch. Holds three `CounterWindow`s per live node, which are removed when the node departs.
+ * `AlertWatch` owns the collector, which holds three `CounterWindow`s for each node until that node departs.
  */
 
 import { CounterWindow } from "../alerts/counter-window.js";
@@ -245,9 +245,9 @@ function newest(...figures: readonly (Figure | undefined)[]): Figure | undefined
 }
 
 /**
- * Counts a node's connections beyond one per peer. A connection that has been replaced, and stays open only for its
- * last streams, is not counted. Nodes of older versions do not report such connections separately, so their count
- * includes them.
+ * Counts a node's connections beyond one per peer. Replaced connections, which stay open only until their streams end,
+ * are not counted. Nodes of older versions do not report which connections are replaced, so all connections of those
+ * nodes are counted.
  */
 function surplus(said: {
   readonly connections?: number;
@@ -290,8 +290,8 @@ function rateOf(window: CounterWindow, newest: Figure | undefined, nowMs: number
 }
 
 /**
- * Returns the live members that at least two other nodes doubt, i.e. report as suspected or dead. A node's doubt is
- * ignored if two nodes doubt that node too.
+ * Returns the live members that at least two other nodes report as suspected or dead. A report is ignored if two nodes
+ * also report its sender as suspected or dead.
  */
 function doubtedOf(rows: readonly NodeRow[], doubtersOf: (id: string) => readonly string[]): NodeRow[] {
   const doubters = new Map(rows.map((row) => [row.id!, doubtersOf(row.id!)]));

@@ -1,7 +1,9 @@
 /**
- * Asks each keeper about its disk once a minute, so that a full disk raises its alert without telemetry or an open page.
+ * Asks each keeper about its disk once a minute. A full disk therefore raises an alert even if telemetry is off and no
+ * dashboard is open.
  *
- * Owner: FactsCollector. Bounds: one entry for each live keeper, and `MAX_ASKED_AT_ONCE` new questions in each round.
+ * `FactsCollector` owns this object, which holds one entry for each live keeper. Each round starts at most
+ * `MAX_ASKED_AT_ONCE` queries.
  */
 import type { MeshNode, NodeStats } from "@meshwork/node";
 import { areStats } from "../schemas/member-answers.js";
@@ -23,7 +25,7 @@ export class KeeperDisks {
     this.#node = node;
   }
 
-  /** Asks the keepers whose turn it is, and forgets all nodes that are not in the list. */
+  /** Queries the keepers whose next check is due, and forgets all nodes that are not in `keepers`. */
   askDue(keepers: readonly string[], nowMs: number): void {
     this.#checks = new Map(keepers.map((id) => [id, this.#checks.get(id) ?? { dueAtMs: nowMs }]));
     const due = [...this.#checks].filter(([, { dueAtMs }]) => dueAtMs <= nowMs);

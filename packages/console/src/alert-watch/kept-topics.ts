@@ -1,8 +1,9 @@
 /**
- * Remembers which topics have had a keeper, so that the console notices when a topic's last keeper leaves, dies, or
- * restarts without the topic. It reads only the directory, and queries no node.
+ * Remembers which topics have had a keeper. This lets the console notice when a topic's last keeper leaves, dies, or
+ * restarts without the topic. The class reads only the directory, and queries no node.
  *
- * Owner: FactsCollector. Bound: `MAX_TOPICS`; a topic without a keeper is evicted to make room for a new topic.
+ * `FactsCollector` owns this object, which holds at most `MAX_TOPICS` topics. At that limit, a new topic evicts a topic
+ * that has no keeper.
  */
 import type { MeshNode } from "@meshwork/node";
 import { isSitesTopic, patternOf } from "@meshwork/protocol";

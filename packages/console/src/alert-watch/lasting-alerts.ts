@@ -1,7 +1,8 @@
 /**
  * Keeps two kinds of alerts open when the console no longer has figures for them. Normally, an alert resolves as soon
- * as no rule returns a verdict for it. That would be wrong if events wait on the disk of a node that does not answer,
- * or if a topic lost its keeper before the console restarted.
+ * as no rule returns a verdict for it. In two cases, the problem persists without a verdict:
+ * - Events wait on the disk of a node that does not answer.
+ * - A topic lost its keeper before the console restarted.
  */
 import { keepsTopic } from "@meshwork/protocol";
 import type { AlertCode } from "../alerts/catalogue.js";
@@ -29,7 +30,8 @@ function stillWaiting({ live, topicChecks, rosters }: ConsoleModel, last: Verdic
   const sites = rosters.copies.find(({ mesh }) => mesh === last.mesh)?.sites ?? [];
   if (sites.some(({ name, state }) => name === last.node && state === "retired")) return [];
   const id = [...live.rows()].find((row) => row.name === last.node && isWell(row))?.id;
-  // The node has answered without listing the topic, so it no longer stores the topic.
+  // Let the alert resolve if the node has answered. Its answer did not list the topic, so no events of the topic wait
+  // there any more.
   if (id && topicChecks.answerOf(id) !== undefined) return [];
   return [{ ...last, judgement: "unknown", value: null, figureAgeMs: null }];
 }

@@ -5,7 +5,7 @@
  * Keepers report at different times, and a busy topic grows in between. So a keeper counts as behind only if it lacks
  * events that another keeper had in an earlier report.
  *
- * Owner: FactsCollector. Bound: `MAX_COUNTS` event counts for each topic that a live keeper reports.
+ * `FactsCollector` owns this object, which holds at most `MAX_COUNTS` event counts for each topic of each live keeper.
  */
 import { knowsMore, reportOfFigures, type TopicReport } from "@meshwork/protocol";
 import type { ArchiveFacts, GroupFacts, ReaderFacts, TopicFacts } from "../alerts/facts.js";
@@ -18,9 +18,8 @@ const SETTLED_MS = 30_000;
 /** How long a report counts as current. A node sends two more reports within this time. */
 const FRESH_MS = 150_000;
 /**
- * How many past event counts are stored per keeper and topic. A keeper's report, which can be `FRESH_MS` old, is
- * compared with the counts that other keepers had `SETTLED_MS` before that report. The stored counts must reach back
- * that far.
+ * How many past event counts are stored per keeper and topic. A keeper's report can be `FRESH_MS` old, and is compared
+ * with other keepers' counts that are another `SETTLED_MS` older. The stored counts must cover the sum of both times.
  */
 const MAX_COUNTS = FRESH_MS / SETTLED_MS + 2;
 

@@ -1,12 +1,14 @@
 /**
- * Turns verdicts into alerts. A condition that is bad for long enough raises an alert. If it is good for long enough, the alert is resolved. In
- * between, a user can acknowledge the alert. If the figure becomes unknown, the alert stays open without a figure.
+ * Turns verdicts into alerts. A condition that is bad for long enough raises an alert. Once the condition is good for
+ * long enough, the alert is resolved. A user can acknowledge an open alert. If the measured figure becomes unknown, the
+ * alert stays open without a figure.
  *
- * A user can also dismiss an alert. It is then resolved although its condition may last. The condition raises the next alert only after it has ended.
+ * A user can also dismiss an alert, which resolves it even if the problem persists. The problem then raises a new alert
+ * only if it ends and comes back.
  *
- * Owner: ConsoleModel. At most `MAX_OPEN` alerts are unresolved; further ones are only counted. Conditions that are not yet bad for long enough are
- * bounded by the number of verdicts. Open pages get the alerts that were resolved within the last hour, at most `MAX_RESOLVED`. Older ones are kept
- * for a week, at most `MAX_PAST`.
+ * `ConsoleModel` owns the tracker, which holds at most `MAX_OPEN` unresolved alerts and only counts further alerts. For
+ * each verdict, it also holds at most one condition that has not raised an alert yet. Dashboards receive up to
+ * `MAX_RESOLVED` alerts that were resolved within the last hour. Up to `MAX_PAST` older alerts are kept for a week.
  */
 
 import type { EventInput } from "../history/event-log.js";
@@ -45,8 +47,8 @@ export class AlertTracker {
   readonly #clock: ConsoleClock;
   readonly #onEvent: (event: EventInput) => void;
   /**
-   * A condition must stay bad for some time before it raises an alert. This map holds when each condition that is still
-   * waiting became bad, by alert code and subject.
+   * A condition must stay bad for some time before it raises an alert. Until then, this map holds the time at which the
+   * condition became bad, by alert code and subject.
    */
   #pending = new Map<string, number>();
   /** Unresolved alerts, by code and subject. */
@@ -172,7 +174,8 @@ export class AlertTracker {
     }
     const before = alert.verdict;
     const isDue = Math.floor(nowMs / TOLD_MS) > Math.floor(alert.judgedMs / TOLD_MS);
-    // Good and unknown verdicts have no cause, so the alert keeps the cause and the details of the last bad verdict.
+    // Only a bad verdict explains the problem. After any other verdict, the alert keeps the cause and the details of
+    // the last bad verdict.
     alert.verdict = judgement === "bad" ? verdict : { ...before, judgement, value, limit, figureAgeMs };
     alert.judgedMs = nowMs;
     if (

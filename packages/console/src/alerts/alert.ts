@@ -1,4 +1,6 @@
-/** An alert, and the form in which the journal keeps it over a restart of the console. */
+/**
+ * Defines an alert, and the format in which the journal stores alerts so that they survive a restart of the console.
+ */
 import type { AlertCode } from "./catalogue.js";
 import type { Verdict } from "./verdict.js";
 
@@ -7,9 +9,9 @@ export const REASONS = { cleared: "back to normal", gone: "the node or mesh is g
 export type Resolution = keyof typeof REASONS;
 
 /**
- * How long an alert about a dead node or a departed keeper stays open if it was restored from the journal. Such an
- * alert normally lasts as long as the directory lists the departure, which is a day. After a restart of the console,
- * the directory no longer lists it.
+ * How long an alert about a dead node or a departed keeper stays open after it was restored from the journal. Normally,
+ * these alerts last as long as the directory lists the departure, which is a day. A restarted console has lost that
+ * list, so it uses this time instead.
  */
 const DEATH_KEPT_MS = 86_400_000;
 /**
@@ -36,8 +38,8 @@ export interface Alert {
 }
 
 /**
- * An alert as the journal stores it. Times are stored as ages, because the clock of the next run begins at another
- * value.
+ * An alert as the journal stores it. Times are stored as ages, because values of the monotonic clock are meaningless
+ * after a restart.
  */
 export interface PastAlert {
   readonly id: number;

@@ -1,5 +1,6 @@
 /**
- * The alert rules: a stable code, what the alert means, what to do, and how long a condition must be bad to raise the alert and good to resolve it.
+ * The catalogue of alert rules. Each rule has a stable code, an explanation and advice. Two delays say how long a
+ * problem must last to raise the alert, and how long it must be gone to resolve the alert.
  */
 export interface AlertRule {
   readonly title: string;

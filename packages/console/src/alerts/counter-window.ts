@@ -1,6 +1,7 @@
 /**
- * Measures how much a counter grew within a window. A counter that has become smaller belongs to a new process, so the window starts over. Samples
- * that are less than a sixth of the window apart are skipped, so at most seven are held. Owner: FactsCollector, one per node and counter.
+ * Measures how much a counter grew within a time window. If the counter decreases, its process has restarted, so the
+ * earlier samples are discarded. Samples must be a sixth of the window apart, which limits the window to seven samples.
+ * `FactsCollector` owns one window per node and counter.
  */
 export class CounterWindow {
   readonly #windowMs: number;

@@ -27,7 +27,7 @@ export interface NodeFacts {
   readonly connectionsOpenedPerMinute: Figure | undefined;
   /** Spans that were lost within the last five minutes. */
   readonly telemetryDropped: Figure | undefined;
-  /** How many messages found a queue of the node full within the last five minutes. */
+  /** How many messages arrived at a full queue of the node within the last five minutes. */
   readonly overflows: Figure | undefined;
   /** The free space on the disk that holds the node's data directory. */
   readonly diskFreeBytes: Figure | undefined;
@@ -54,18 +54,18 @@ export interface NodeFacts {
   readonly oneSidedTo: { readonly holds: readonly string[]; readonly heldBy: readonly string[] };
 }
 
-/** A kept topic on the disk of a node, as the node last reported it. */
+/** The state of a topic on one node's disk, as that node last reported it. */
 export interface TopicFacts {
   readonly node: string;
   readonly mesh: string;
   readonly topic: string;
   readonly ageMs: number;
-  /** Events of the node that no keeper has, and how long the oldest one has waited. */
+  /** How many of the node's events have not reached a keeper, and how long the oldest of them has waited. */
   readonly waiting: number;
   readonly waitingMs: number;
   /** The size of the events that wait for a keeper, as a fraction of the disk space allowed for them. */
   readonly ownShare: number;
-  /** How many events this keeper still lacks that another keeper had a minute earlier. */
+  /** How many events this keeper lacks, compared with the counts that other keepers reported at least 30 s earlier. */
   readonly lacks: number;
   readonly lateReaders: number;
   readonly damagedFiles: number;
@@ -128,8 +128,8 @@ export interface MeshFacts {
   /** Live members in the console's directory. */
   readonly live: number;
   /**
-   * The names of the live members that at least two other nodes suspect or consider dead. A node's opinion is ignored
-   * if two nodes suspect that node or consider it dead.
+   * The names of the live members that at least two other nodes report as suspected or dead. A report is ignored if two
+   * nodes also report its sender as suspected or dead.
    */
   readonly doubted: readonly string[];
   /**

@@ -1,6 +1,6 @@
 /**
- * The alert rules for groups that share the work of a topic. Named readers have no such rules, because they may be idle
- * on purpose, like a script that runs once a night.
+ * The alert rules for groups that share the work of a topic. These rules do not apply to named readers, which may be
+ * idle on purpose, like a script that runs once a night.
  */
 import type { GroupFacts, TopicFacts } from "./facts.js";
 import { above, type Verdict, verdict } from "./verdict.js";

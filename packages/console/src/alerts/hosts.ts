@@ -5,7 +5,7 @@
 import type { Figure, NodeFacts } from "./facts.js";
 
 export interface Disk {
-  /** The address of the host, or the id of a node that publishes none. */
+  /** The address of the host. If a node publishes no address, its id is used instead. */
   readonly host: string;
   /** The sorted names of the nodes that use the disk, or of all nodes of the host if its disks are unknown. */
   readonly names: readonly string[];

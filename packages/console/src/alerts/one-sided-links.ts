@@ -4,8 +4,9 @@
  * reported only if the reports of both ends have shown it as one-sided for `LASTING_MS`. Time without reports does not
  * count, so a slow machine raises no alert.
  *
- * Owner: FactsCollector. Holds an entry per one-sided link, which is removed when the link or an end is gone, or when
- * the link is two-sided. An entry keeps its state while an end is silent.
+ * `FactsCollector` owns this object, which holds one entry per one-sided link. An entry is removed when the link
+ * becomes two-sided, or when the link or one of its nodes is gone. While either node sends no reports, the entry stays
+ * unchanged.
  */
 export const LASTING_MS = 30_000;
 

@@ -1,6 +1,7 @@
 /**
- * The alert rules as pure functions of the facts. Each rule has a bad and a good limit. Between them an alert keeps its state, so that a figure near
- * the limit does not flap. The AlertTracker decides how long a condition must last.
+ * The alert rules, as pure functions of the measured figures. Each rule has one limit that raises its alert and another
+ * limit that clears it. Between these limits the alert keeps its state, which prevents flapping. The `AlertTracker`
+ * decides how long a condition must last.
  */
 
 import type { DeathFacts } from "../live/deaths.js";
@@ -43,7 +44,10 @@ const LIMITS = {
   loopDelayGoodMs: 50,
   /** A disk alert clears when the free space reaches this multiple of the limit. */
   diskCleared: 1.25,
-  /** How long events may wait for a keeper, and how much of their space they may fill. */
+  /**
+   * How long a writer's events may wait for a keeper. `ownShare` is the fraction of the allowed disk space that the
+   * waiting events may fill.
+   */
   waitingMs: 600_000,
   ownShare: 0.8,
   /** The limits for the age of a reader's oldest unread event. */
@@ -231,8 +235,10 @@ function ghosts({ holds, heldBy }: NodeFacts["oneSidedTo"]): string {
 }
 
 /**
- * Checks whether the mesh has split. There are three signs: directories of different size, members that only some nodes
- * consider suspected or dead, and nodes that still report although the console's directory considers them gone.
+ * Checks whether the mesh has split. A split has three signs:
+ * - The nodes' directories differ in size.
+ * - Some nodes report a live member as suspected or dead.
+ * - Nodes still send reports although the console's directory lists them as gone.
  */
 function split({ mesh, live, doubted, cutOff }: MeshFacts, nodes: readonly NodeFacts[]): Verdict {
   const told = nodes.filter((node) => node.mesh === mesh && node.ownMeshListed !== undefined);

@@ -141,7 +141,8 @@ const MAX_UNDER_WAY = 4;
 
 /**
  * `POST /api/nodes/{name}/profile` records a CPU profile of any node over the mesh. If the caller disconnects, the node
- * stops profiling. Each profile needs up to 16 MiB of the console's memory, so only a few may run at once.
+ * stops profiling. Each profile needs up to 16 MiB of the console's memory, so at most `MAX_UNDER_WAY` profiles run at
+ * once.
  */
 export function profileRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   let underWay = 0;

@@ -14,7 +14,10 @@ export interface ApiContext {
   readonly version: string;
 }
 
-/** Returns the controller if this console may use it. Throws MESH_E_READ_ONLY, MESH_E_NO_CHAOS. */
+/**
+ * Returns the controller of chaos runs or test runs. Throws MESH_E_READ_ONLY if the console is read-only, and
+ * MESH_E_NO_CHAOS if the controller is missing.
+ */
 export function requireEnabled<T>({ options: { readOnly } }: ConsoleModel, controller: T | undefined): T {
   if (readOnly) throw new ConsoleError("MESH_E_READ_ONLY");
   if (controller === undefined) throw new ConsoleError("MESH_E_NO_CHAOS");

@@ -40,7 +40,7 @@ beforeEach(async () => {
     clock: { nowMs: () => performance.now() + aheadMs, wallMs: () => Date.now() },
     limits: { alertJudgeMs: 20 },
     demo: { start: async () => {}, stop: async () => {}, running: () => false },
-    // Spans in the format of the fakes, metrics as nodes send them.
+    // The test sends spans in a fake format, but metrics in the real format that nodes use.
     decoders: { ...fakeDecoders, decodeMetricsRequest: realIntake.decodeMetricsRequest },
   });
   contract = new ApiContract(await harness.get("/api/openapi.json"));

@@ -1,10 +1,11 @@
 /**
- * Makes the API's OpenAPI document (`GET /api/openapi.json`) from the route definitions. Each route lists its own error codes (`fails` in
- * schemas/endpoint-parts.ts). Codes that every request can get are added here. A response that the document does not allow is a defect, which
- * testing/contract.ts finds.
+ * Builds the API's OpenAPI document (`GET /api/openapi.json`) from the route definitions. Each route lists its own
+ * error codes (`fails` in schemas/endpoint-parts.ts). This file adds the error codes that apply to every request. In
+ * tests, testing/contract.ts reports any response that does not match the document.
  *
- * To add an endpoint, define it in `endpoints/`, or beside its schemas in `../schemas/`. This document and the client follow from the definition. Then add its
- * handler to a file `*-routes.ts`, and call it in `document.test.ts`, which fails until you do.
+ * To add an endpoint, define it in `endpoints/`, or beside its schemas in `../schemas/`. The document and the client's
+ * types are derived from that definition. Then add a handler to a file `*-routes.ts`. Finally, call the endpoint in
+ * `document.test.ts`, which fails until you do.
  */
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { ANY_CONFLICT, ERROR_CODES, fails } from "../schemas/endpoint-parts.js";

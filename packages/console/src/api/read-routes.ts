@@ -84,7 +84,7 @@ export function readRoutes(routes: OpenAPIHono, context: ApiContext): void {
   function nameInEvents(ref: string): string {
     const { row, ambiguous } = live.find(ref);
     const past = row === undefined && ambiguous === undefined ? model.events.nameOf(ref) : undefined;
-    // A process without a name has no events yet.
+    // A process without a name has no events yet, so return "", which matches no event.
     return past ?? rowOf(model, ref).name ?? "";
   }
 
@@ -101,7 +101,7 @@ export function readRoutes(routes: OpenAPIHono, context: ApiContext): void {
   });
 }
 
-/** Whether the name belongs to a mesh that the console's node can call, but does not watch. */
+/** Whether the name belongs to a mesh that the console's node can call, but does not observe. */
 function isOnlyCalled(node: MeshNode, name: string): boolean {
   return node.meshes().some(({ mesh, as }) => as !== "member" && as !== "observer" && name.startsWith(`${mesh}.`));
 }
@@ -153,8 +153,8 @@ const CONCURRENCY = 8;
 const TIMEOUT_MS = 1_500;
 
 /**
- * `GET /api/nodes/{name}/seen` asks the other members of a node's mesh how they see it. The outcome of an action is thus confirmed by the nodes, not
- * by the launcher.
+ * `GET /api/nodes/{name}/seen` asks the other members of a node's mesh which state they list for that node. After an
+ * action such as a kill, this shows whether the mesh has noticed it, which the launcher cannot know.
  */
 export function seenRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   routes.openapi(endpoints.seen, async (c) => {

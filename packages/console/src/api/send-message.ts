@@ -1,4 +1,7 @@
-/** Answers `POST /api/send`. The commands of a leaf call it directly, because a leaf runs no console. */
+/**
+ * Sends the message of a `POST /api/send` request. When the `mesh` command runs as a leaf, it has no console, and
+ * calls this function directly.
+ */
 import type { z } from "@hono/zod-openapi";
 import type { MeshNode } from "@meshwork/node";
 import type { SendRequest, SendResult } from "../schemas/schemas.js";
@@ -34,8 +37,8 @@ export async function sendMessage(
 }
 
 /**
- * Resolves a target to its full name. Returns `target` unchanged if the directory does not list it, as for a node of a
- * mesh that the console can call but does not observe.
+ * Resolves a target to its full name. Returns `target` unchanged if the directory does not list it. That happens if the
+ * console can call the target's mesh but does not observe it.
  */
 function nameOf({ directory }: MeshNode, target: string): string {
   try {

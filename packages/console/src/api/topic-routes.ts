@@ -115,8 +115,8 @@ function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
 }
 
 /**
- * Reads a topic, and replaces a timeout with an error that names a likely cause. A read does not begin until the events
- * that this node has appended have reached a keeper, which can take long if the keepers' disks are full.
+ * Reads a topic, and replaces a timeout with an error that names a likely cause. Before a read begins, this node's own
+ * events must have reached a keeper. That can take long if the keepers' disks are full.
  */
 async function* read(node: MeshNode, mesh: string, topic: string, options: ReadTopicOptions) {
   keepersOf(node, mesh, topic);

@@ -8,7 +8,7 @@
 import type { Answer, Call, GetCall, Input, InputArguments } from "./calls.js";
 
 export interface ConsoleApiOptions {
-  /** The origin of the console. The dashboard passes "", because the console itself serves it. */
+  /** The origin of the console. The dashboard passes "", because it is served from the same origin as the API. */
   readonly url: string;
   readonly token: string;
   readonly fetch?: typeof fetch;
@@ -28,7 +28,9 @@ export interface CallOptions {
 }
 
 declare const ANSWER: unique symbol;
-/** Path and query of a GET call, with the type of its answer. Only `targetOf` makes one. */
+/**
+ * The path and query of a GET call, tagged with the type of the call's response. Only `targetOf` creates a `Target`.
+ */
 export type Target<A> = string & { readonly [ANSWER]: A };
 
 /** The response header with the number of synthetic members. It is sent only if the console has any. */
@@ -41,7 +43,7 @@ export class ConsoleApi {
 
   constructor(options: ConsoleApiOptions) {
     this.#options = options;
-    // Browsers refuse a `fetch` that is called as a method of another object.
+    // Wrap `fetch` in a function, because browsers throw if `fetch` is called as a method of another object.
     this.#fetch = options.fetch ?? ((input, init) => fetch(input, init));
   }
 
@@ -131,7 +133,7 @@ export class ConsoleApi {
   }
 }
 
-/** The path and query of a GET call, for callers that need them before the call. */
+/** Returns the path and query of a GET call without sending the request. */
 export function targetOf<C extends GetCall>(call: C, ...[input]: InputArguments<C>): Target<Answer<C>> {
   return filledIn(call, input)[1] as Target<Answer<C>>;
 }
@@ -165,9 +167,9 @@ function reasonOf(error: unknown): string {
 }
 
 /**
- * A failed call of the API. Its code is stable:
- * - the console's own code, if it answered with one
- * - MESH_E_NO_CONSOLE, if nothing answers at the address, or something other than a console
+ * The error of a failed API call. Its `code` is stable, and is one of these:
+ * - the error code in the console's response
+ * - MESH_E_NO_CONSOLE, if no console answers at the address
  * - MESH_E_TIMEOUT, if no answer came in time
  */
 export class ApiFailure extends Error {

@@ -19,7 +19,7 @@ import { siteFindings } from "./site-findings.js";
 export interface HealthFacts {
   /** Names of the live nodes, without consoles. */
   readonly live: ReadonlySet<string>;
-  /** True if the node that reports the health is a member that reaches no other node. */
+  /** True if the reporting node is a member of a mesh but cannot reach any other node. */
   readonly isAlone?: boolean;
   readonly suspected: readonly Affected[];
   /** The keepers that have not reported the state of their topics. */
@@ -124,7 +124,7 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
     forMs,
     state: isAcknowledged ? "known" : state,
     further: findings.length - 1,
-    // Use only the first sentence of the advice. The Alerts tab shows the rest.
+    // Use only the first sentence of the advice. The Alerts tab shows the full advice.
     advice: mayBeCutOff ? ALONE_ADVICE : worst.advice.split(/(?<=\.) /)[0]!,
     ...(call !== undefined && { call }),
     ...(about !== undefined && { about }),
@@ -199,8 +199,8 @@ const isOfChaos = ({ code, forMs }: Finding, chaosMs: number): boolean =>
 function byUrgency(a: Finding, b: Finding): number {
   const order = ({ isAcknowledged, state, code = "" }: Finding) =>
     4 * Number(isAcknowledged) + 2 * Number(state === "warn") + Number(!ABOUT_DATA.has(code));
-  // A finding that only says that the state of sites is unknown ranks after a concrete fault, because that fault may be
-  // its cause.
+  // Rank a concrete fault before the finding that the sites' state is unknown, because the fault may explain why the
+  // state is unknown.
   const isVague = ({ view, code }: Finding) => Number(view === "sites" && code === undefined);
   return order(a) - order(b) || isVague(a) - isVague(b) || b.forMs - a.forMs;
 }

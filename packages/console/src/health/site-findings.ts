@@ -1,10 +1,10 @@
 /**
- * Pure functions that decide which problems of sites (findings) the console's health summary reports.
+ * Pure functions that list the problems of sites, called findings, for the console's health summary.
  *
- * 1. All silent sites together are one finding. If their alerts are acknowledged or dismissed, the finding stays, but
- * no longer affects the summary's colour.
- * 2. It is also a finding if no keeper of a roster answers, or if a keeper started too recently to know whether a site
- * is silent.
+ * 1. One finding covers all silent sites. If their alerts are acknowledged or dismissed, the finding stays, but no
+ * longer affects the summary's colour.
+ * 2. Other findings report that no keeper of a roster answers, or that a keeper started too recently to know whether a
+ * site is silent.
  */
 import { ALERT_RULES } from "../alerts/catalogue.js";
 import type { AlertView } from "../schemas/api-types.js";

@@ -1,7 +1,7 @@
 /**
- * The latest events, for the page and `GET /api/events`. Events of earlier runs of the console have no valid ids, so
- * they are listed only if a caller asks for a period. Owner: ConsoleModel. When the log is full, the oldest events are
- * dropped.
+ * Holds the latest events for the dashboard and `GET /api/events`. Events from before the console's last restart have
+ * no valid ids, and are listed only if the caller passes `maxAgeMs`. `ConsoleModel` owns the log. When the log is full,
+ * the oldest events are dropped.
  */
 
 import { dropOldest } from "@meshwork/protocol";
@@ -110,7 +110,8 @@ export class EventLog {
   }
 
   /**
-   * Completes a unique prefix to the name of a node that has events. Also finds nodes that departed before this run.
+   * Completes a unique prefix to the name of a node that has events. Also finds nodes that departed before the
+   * console's last restart.
    */
   nameOf(prefix: string): string | undefined {
     const names = new Set([...this.#past, ...this.#rows].map(({ node }) => node));
@@ -136,8 +137,8 @@ function isAbout({ node, by }: Row, name: string): boolean {
 }
 
 /**
- * Keeps the last events of each node, even if busier nodes have filled the main log. Owner: EventLog. Holds at most
- * `PER_NODE` events per node. Above `maxNodes`, the node whose last event is oldest is evicted.
+ * Keeps the last `PER_NODE` events of each node, even if busier nodes have filled the main log. `EventLog` owns this
+ * object. If it holds more than `maxNodes` nodes, it evicts the node that has gone longest without an event.
  */
 const PER_NODE = 10;
 

@@ -1,9 +1,9 @@
 /**
- * Stores the figures of each node over the last day, one point a minute. Nodes report them whether or not a client
- * watches the console.
+ * Stores the figures of each node over the last day, one point a minute. Nodes report these figures whether or not a
+ * client watches the console.
  *
- * Owner: ConsoleModel. Bounds: 1,440 points for each node, 256 nodes; the node that reported least recently is evicted
- * first.
+ * `ConsoleModel` owns this history, which holds at most 1,440 points for each of 256 nodes. The node that reported
+ * least recently is evicted first.
  */
 import { setNewest } from "@meshwork/protocol";
 import type { FigurePoint, HistoryMark } from "../schemas/api-types.js";
@@ -50,7 +50,7 @@ export class FigureHistory {
     const { last } = series;
     const grown = (pick: (figures: Figures) => number) => {
       const by = last === undefined ? -1 : pick(figures) - pick(last);
-      // A restarted node counts from 0 again.
+      // If the counter has decreased, the node has restarted and counts from 0 again. The growth is then unknown (NaN).
       return by < 0 ? Number.NaN : by;
     };
     const minutes = (atMs - (before?.atMs ?? atMs)) / 60_000;
@@ -115,9 +115,10 @@ const DAY_MS = 86_400_000;
 const MARKED = /^(node\.(dead|restarted|suspected)|chaos\.injected)$/;
 
 /**
- * The deaths, restarts, suspicions and injected faults of each node in the last day. They annotate the node's charts.
+ * Holds the deaths, restarts, suspicions and injected faults of each node in the last day, as annotations for the
+ * node's charts.
  *
- * Owner: ConsoleModel. Bound: 1,024 marks; the oldest is dropped first.
+ * `ConsoleModel` owns this list, which keeps the newest 1,024 annotations.
  */
 export class NodeMarks {
   #marks: Omit<HistoryMark, "ageMs">[] = [];

@@ -1,14 +1,15 @@
 /**
- * Records the last 24 hours as a list of changes: members and their states, gossip links, and marks, which are the
- * annotations on the timeline. To rebuild the state at a past moment, the changes up to that moment are applied to a
- * base state.
+ * Records the last 24 hours as a list of changes to members and gossip links. The list also holds the timeline's
+ * annotations, called marks. To rebuild the state at a past moment, the changes up to that moment are applied to a base
+ * state.
  *
- * A timestamp is the wall-clock time of the console's start plus the monotonic time since, so timestamps never jump.
+ * Timestamps never jump, because they add the elapsed monotonic time to the wall-clock time of the console's start.
  * Nodes report their links only while a client watches the console. For all other times, the history uses the
  * neighbours listed in the nodes' records.
  *
- * Owner: ConsoleModel. An entry is removed after `WINDOW_MS`, or if it is the oldest one above `maxEntries` or
- * `maxBytes`. Its change is then applied to the base state, which has no more rows than the tables of the live state.
+ * `ConsoleModel` owns the history. The oldest entry is removed after `WINDOW_MS`, or earlier if the history exceeds
+ * `maxEntries` or `maxBytes`. The entry's change is then applied to the base state, which is no larger than the live
+ * state was at that time.
  */
 
 import type { ConsoleClock } from "../ports/clock.js";
@@ -179,7 +180,7 @@ export class History {
     this.sweep();
   }
 
-  /** Removes entries that are too old or above a bound. */
+  /** Removes expired entries, and then the oldest entries until the history fits its size limits. */
   sweep(): void {
     const { maxEntries, maxBytes } = this.#limits;
     const oldestMs = this.#nowMs() - WINDOW_MS;

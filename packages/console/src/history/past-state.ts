@@ -1,6 +1,6 @@
 /**
- * Members and links at one moment, and the changes that can be applied to them. Owner: History. A state is as large as
- * the live tables were at that moment.
+ * Holds the members and gossip links at one moment, and applies changes to them. `History` owns each `PastState`, which
+ * is as large as the console's live tables were at that moment.
  */
 import type { HistoryState, LinkView, NodeView } from "../schemas/api-types.js";
 import { isDeparted } from "../schemas/node-states.js";
@@ -22,7 +22,10 @@ export type Change =
 
 export class PastState {
   readonly members = new Map<string, Member>();
-  /** Maps a member's key to the neighbours that its record named in its own mesh. */
+  /**
+   * Maps a member's key to the neighbours that are listed in the member's record. They belong to the gossip of the
+   * member's own mesh.
+   */
   readonly neighbors = new Map<string, readonly string[]>();
   readonly links = new Map<string, Link>();
   watched = false;

@@ -17,7 +17,10 @@ export function hasBody(request: IncomingMessage): boolean {
   return request.headers["transfer-encoding"] !== undefined || (length !== undefined && length !== "0");
 }
 
-/** Throws MESH_E_REQUEST_TOO_LARGE, MESH_E_REQUEST_TIMEOUT, or MESH_E_INVALID_INPUT if the caller disconnected. */
+/**
+ * Throws MESH_E_REQUEST_TOO_LARGE or MESH_E_REQUEST_TIMEOUT if a limit is exceeded, and MESH_E_INVALID_INPUT if the
+ * caller disconnects.
+ */
 export function readBody(request: IncomingMessage, limits: BodyLimits): Promise<Buffer> {
   const tooLarge = () => new ConsoleError("MESH_E_REQUEST_TOO_LARGE", `the limit is ${limits.maxBytes} bytes`);
   if (Number(request.headers["content-length"] ?? 0) > limits.maxBytes) return Promise.reject(tooLarge());

@@ -1,8 +1,9 @@
 /**
- * Checks that run before every route. Any web page can send requests to loopback addresses, so these need protection too:
- * - The Host header must name this console, against DNS rebinding.
+ * These checks run before every route. Even a console on a loopback address needs them, because any web page can send
+ * requests there.
+ * - The Host header must name this console, which prevents DNS rebinding.
  * - Requests with a foreign Origin and cross-site fetches are refused. There is no CORS.
- * - Everything but the health check and the page's own files needs a bearer token.
+ * - Every request needs a bearer token, except for the health check and the dashboard's static files.
  */
 import type { IncomingMessage } from "node:http";
 import { hostsOf, isLoopbackHost } from "@meshwork/node/parts";

@@ -1,8 +1,8 @@
 /**
- * The OTLP/HTTP intake: `POST /v1/traces` and `/v1/metrics`, protobuf or JSON, gzip or plain.
+ * Receives OTLP/HTTP telemetry at `POST /v1/traces` and `/v1/metrics`, as protobuf or JSON, with or without gzip.
  *
- * It reads the raw request, because a body costs half as much there as behind the router (82 against 141 µs for 130 KB). It records no spans of its
- * own: each exported batch would cause the next one.
+ * This intake bypasses the router, which nearly halves the time to read a body (82 instead of 141 µs for 130 KB). It
+ * records no spans of its own, because exporting those spans would cause new spans without end.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { promisify } from "node:util";
@@ -26,7 +26,10 @@ export interface IntakeOptions {
   /** Limit of a body, both compressed and decompressed. */
   readonly maxBytes: number;
   readonly bodyTimeoutMs: number;
-  /** Limit of all bodies in progress together. Above it the intake answers MESH_E_INTAKE_FULL. */
+  /**
+   * The maximum total size of the bodies that are being read at once. Above this size, the intake answers
+   * MESH_E_INTAKE_FULL.
+   */
   readonly maxBytesUnderWay: number;
 }
 
@@ -150,8 +153,8 @@ function textOf(bytes: Buffer): string {
 const FIELD = { traces: "rejectedSpans", metrics: "rejectedDataPoints" } as const;
 
 /**
- * What the intake left out of a request that it otherwise accepted. OTLP/HTTP calls this a partial success: the answer has status 200 and says how
- * many spans or points were rejected, so that the exporter does not send them again.
+ * Counts the spans or points that the intake rejected in an otherwise accepted request. OTLP/HTTP calls this a partial
+ * success. The response states the count, and has status 200 so that the exporter does not retry.
  */
 class PartialSuccess {
   rejected = 0;

@@ -2,10 +2,11 @@
  * Limits how many requests a client may send. A client is an IPv4 address or an IPv6 /64 network.
  *
  * Each kind of request has its own token bucket, so that no kind can starve another. Refused requests have a bucket
- * too. A foreign web page that floods the console with unauthenticated requests therefore cannot block authenticated
- * clients.
+ * too. A foreign web page therefore cannot block authenticated clients by flooding the console with unauthenticated
+ * requests.
  *
- * Owner: the HTTP server. It holds at most `MAX_CLIENTS` clients per kind and drops the least recently used one first.
+ * The HTTP server owns the limiter. It tracks at most `MAX_CLIENTS` clients per kind, and evicts the least recently
+ * seen client first.
  */
 
 import { clientOfAddress } from "@meshwork/node/parts";

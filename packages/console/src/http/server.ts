@@ -1,6 +1,7 @@
 /**
- * The HTTP server. It applies limits and the guard, then passes a request on to the page's files, the stream, the intake or the router. It uses
- * node:http directly, so that timeouts and back-pressure are those of the socket. Owner: startConsole.
+ * The console's HTTP server, which `startConsole` owns. It applies the limits and the access checks of guard.ts. It
+ * then dispatches the request to the static files, the live stream, the telemetry intake or the API's router. It uses
+ * node:http directly in order to control the socket's timeouts and back-pressure.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
@@ -86,7 +87,8 @@ export function createHttpServer(options: HttpServerOptions): Server {
   const { limits } = options;
   const headersTimeout = limits.headerTimeoutMs ?? 10_000;
   const bodyTimeoutMs = limits.bodyTimeoutMs ?? 10_000;
-  // `overrideGlobalObjects` would replace the process's own `Request` and `Response`, which the exporters use too.
+  // Turn off `overrideGlobalObjects`. That option would replace the global `Request` and `Response`, which the
+  // telemetry exporters use too.
   const route = getRequestListener(options.app.fetch, { overrideGlobalObjects: false });
 
   const raw = rawRoutes(options);
@@ -173,8 +175,8 @@ export function createHttpServer(options: HttpServerOptions): Server {
     },
     (request, response) => {
       countWhenDone(options.metrics.http, request, response);
-      // On a timeout, close the connection only if the client is not reading, and not if the route is still computing
-      // its response. This listener stops Node from closing the connection itself.
+      // On a timeout, close the connection only if the client has stopped reading. Leave it open if the route is still
+      // computing its response. Without this listener, Node would close the connection in both cases.
       response.on("timeout", (socket: Socket) => {
         if (socket.writableLength > 0) socket.destroy();
       });
@@ -192,7 +194,7 @@ export function createHttpServer(options: HttpServerOptions): Server {
   return server;
 }
 
-/** The W3C headers of a caller that records a trace. */
+/** Returns the request's W3C trace context headers, if the caller sent any. */
 function traceHeadersOf({ headers }: IncomingMessage): { readonly traceparent?: string; readonly tracestate?: string } {
   const { traceparent, tracestate } = headers;
   if (typeof traceparent !== "string") return {};
@@ -212,8 +214,8 @@ function countWhenDone(http: ConsoleMetrics["http"], request: IncomingMessage, r
 type RawHandler = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
 
 /**
- * Returns the endpoints that bypass the router because they need the raw request or socket, by path: intake, stream and
- * metrics. api/document.ts describes them.
+ * Maps paths to the handlers of the telemetry intake, the live stream and the metrics. These endpoints bypass the
+ * router, because they need the raw request or socket. api/document.ts adds them to the OpenAPI document.
  */
 export function rawRoutes({ hub, intake, metrics }: HttpServerOptions) {
   return new Map<string, readonly ["GET" | "POST", RawHandler]>([
@@ -237,8 +239,8 @@ const PROTOBUF = "application/x-protobuf";
 const LINGER_MS = 1_000;
 
 /**
- * Answers a request with an error. The body is JSON, except for exporters that send protobuf: OTLP/HTTP answers them with a `Status` in protobuf,
- * whose message they can log.
+ * Answers a request with an error, normally as JSON. If a telemetry exporter sent protobuf, the body is a protobuf
+ * `Status`, as OTLP/HTTP specifies. The exporter can then log the error message.
  */
 function refuse(request: IncomingMessage, response: ServerResponse, error: unknown): void {
   if (response.headersSent || response.destroyed) {

@@ -1,13 +1,13 @@
 /**
- * Serves the console's live stream. Each client receives a snapshot, then on average at most four deltas (updates) a
- * second, and a ping after 2 s without changes. A new console event triggers a delta at once, up to eight times in a
- * row. Each such delta postpones the next regular delta.
+ * Serves the console's live stream. Each client first receives a snapshot, and then on average at most four deltas
+ * (updates) a second. After 2 s without changes, it receives a ping. A new console event triggers an early delta at
+ * once, up to eight times in a row. Each early delta postpones the next regular delta.
  *
  * If a client's socket buffer is full, nothing is sent until the buffer drains. The client then receives one delta with
  * everything that it missed. Deltas are computed from the current state (version-clock.ts), so the console holds at
- * most one message per client. A client whose buffer does not drain for 60 s is disconnected.
+ * most one message per client. A client is disconnected if its buffer does not drain for 60 s.
  *
- * Owner: startConsole. A client is removed when its connection closes, or by `close()`.
+ * `startConsole` owns the `StreamHub`. A client is removed when its connection closes, or when `close()` is called.
  */
 import { randomBytes } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -24,9 +24,9 @@ const SLOW_TICKS = 4;
 const GATHER_MS = 20;
 const MAX_URGENT = 8;
 /**
- * A new console event makes the stream send its next update early. A token bucket limits these early updates, and gains
- * one token per this interval. Each early update postpones the next regular update by `TICK_MS`, so the average rate
- * does not rise.
+ * A new console event makes the stream send its next update early. A token bucket limits these early updates, and this
+ * is the time in which it regains one token. Each early update postpones the next regular update by `TICK_MS`, so the
+ * average rate does not rise.
  */
 const URGENT_REFILL_MS = TICK_MS;
 const PING_MS = 2_000;
@@ -84,7 +84,10 @@ export class StreamHub {
     return this.#clients.size;
   }
 
-  /** Takes over the response. Throws MESH_E_TOO_MANY_STREAMS, MESH_E_INVALID_INPUT before it writes anything. */
+  /**
+   * Starts streaming to `response`. May throw MESH_E_TOO_MANY_STREAMS or MESH_E_INVALID_INPUT, but only before anything
+   * is written.
+   */
   open(request: IncomingMessage, response: ServerResponse): void {
     if (this.#clients.size >= this.#options.maxClients)
       throw new ConsoleError("MESH_E_TOO_MANY_STREAMS", `the limit is ${this.#options.maxClients}`);
@@ -173,7 +176,7 @@ export class StreamHub {
     const { model } = this.#options;
     model.live.syncIfDue();
     const nowMs = model.clock.nowMs();
-    // Clients that are up to date have the same cursor, so their delta is made and serialised only once.
+    // Cache the serialised deltas, because all clients that are up to date need the same delta.
     const made = new Map<string, string | undefined>();
     for (const client of [...this.#clients]) {
       if (client.draining) {

@@ -1,9 +1,9 @@
 /**
- * The three journals that the console stores on disk. The first holds spans, which take most of the space and fill it
- * within hours under traffic. The second holds the timeline and the nodes' figures of the last day. The third holds the
- * alerts of the last week.
+ * The console stores three journals on disk. The first holds spans. It is the largest, and fills up within hours under
+ * traffic. The second holds the timeline and the nodes' figures of the last day. The third holds the alerts of the last
+ * week.
  *
- * Owner: startConsole, which ends it with `close`. `SHARES` divides `maxBytes` among the journals.
+ * `startConsole` opens and closes the journals. `SHARES` divides `maxBytes` among them.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,7 +17,9 @@ const SHARES = { spans: 0.5, history: 0.45, alerts: 0.05 };
 const ALERTS_KEPT_MS = 7 * 86_400_000;
 const SPANS = "spans";
 const ALERT = "alert";
-/** The kind of entry that records that a mesh has a roster. Like alerts, these entries are rare and stay for a week. */
+/**
+ * An entry of this kind records that a mesh has a roster. Like alerts, these entries are rare and are kept for a week.
+ */
 const ROSTER = "roster";
 const SPANS_LINE = /^\{"atMs":[^,]+,"kind":"spans",/;
 
@@ -61,7 +63,7 @@ export class ConsoleJournal {
 
   /** Yields the most recent spans in chronological order. */
   *spans(): Generator<JournalEntry> {
-    // Files of earlier versions hold other entries, too.
+    // Filter by kind, because earlier versions wrote all kinds of entries to this journal.
     for (const entry of this.#spans.read(RESTORED_SPAN_BYTES)) if (entry.kind === SPANS) yield entry;
   }
 

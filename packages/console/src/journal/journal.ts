@@ -6,8 +6,8 @@
  * the directory was removed. The console then continues without a journal, reports the failure once, and retries every
  * minute. Entries from that period are not stored.
  *
- * Owner: ConsoleJournal, which ends it with `close`. Bounds: `maxBytes` and `maxAgeMs`; the oldest file is removed
- * first.
+ * `ConsoleJournal` opens and closes each journal. When a journal exceeds `maxBytes` or `maxAgeMs`, its oldest files are
+ * deleted.
  */
 import { appendFileSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { appendFile } from "node:fs/promises";

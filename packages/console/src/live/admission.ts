@@ -1,4 +1,7 @@
-/** Reports the admission rules of the console's meshes and the nodes that hold a pass. Both come from the console's own node. */
+/**
+ * Reports the admission rules of the console's meshes, and lists the nodes that hold a pass. All of this data is read
+ * from the console's own node.
+ */
 import type { MeshNode } from "@meshwork/node";
 import type { AuthorityFiles } from "../ports/supervisor-client.js";
 import type { AdmissionView, MeshRules, PassView } from "../schemas/api-types.js";

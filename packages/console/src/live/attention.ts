@@ -1,7 +1,7 @@
 /**
- * Tracks whether a client watches the console. A client watches while it has an open stream, and for 10 s after each
- * API request. The console subscribes to the nodes' stats only then, because a subscription makes each node send a
- * frame per interval.
+ * Tracks whether a client watches the console. A client counts as watching while it has an open stream, and for 10 s
+ * after each API request. The console subscribes to the nodes' stats only while a client watches, because the
+ * subscriptions cause constant traffic.
  */
 const READER_MS = 10_000;
 

@@ -1,6 +1,7 @@
 /**
- * Finds nodes that are gone although they did not leave and were not stopped. The launcher notices the end of a process
- * at once, and the mesh notices it within seconds. The console's directory remembers deaths for a day.
+ * Finds nodes that have disappeared without announcing their departure and without being stopped by a user. The
+ * launcher notices the end of a process at once, and the mesh notices it within seconds. The console's directory
+ * remembers deaths for a day.
  */
 import type { MeshNode } from "@meshwork/node";
 import { failureOf } from "../ports/supervisor-client.js";
@@ -11,13 +12,13 @@ import type { NodeRow } from "./node-row.js";
 /** The most deaths that are reported. Each death opens an alert, and these alerts must not crowd out all others. */
 const MAX_DEATHS = 64;
 
-/** A node that is gone although it did not leave. */
+/** Describes a node that has disappeared without announcing its departure. */
 export interface DeathFacts {
   readonly id: string;
   readonly name: string;
   readonly mesh: string;
   readonly forMs: number;
-  /** True if other nodes declared the death. False if the node's record ran out in the console's directory. */
+  /** True if other nodes declared the death. False if the node's record expired in the console's directory. */
   readonly isDeclared: boolean;
   /** Describes how the node's process ended, or says that it still runs. Absent if no launcher knows the process. */
   readonly process?: string;

@@ -1,6 +1,6 @@
 /**
  * Tracks the gossip links that nodes report in their active views. Each pair of neighbours has one row per mesh, which
- * exists as long as either node reports the link. Bound: at most `MAX_REPORTED` links per node and mesh are accepted.
+ * exists as long as either node reports the link. The table accepts at most `MAX_REPORTED` links per node and mesh.
  */
 import type { NodeStats } from "@meshwork/node";
 import type { History } from "../history/history.js";
@@ -8,8 +8,8 @@ import type { LinkView, PathView } from "../schemas/api-types.js";
 import { Removals, type VersionClock } from "../store/version-clock.js";
 
 /**
- * The most links that are accepted per node and mesh. An active view (5) and links to observers need far fewer, so only
- * a broken or hostile node reports more.
+ * The maximum number of links that the table accepts per node and mesh. A healthy node has up to five neighbours plus
+ * its observers, so only a broken or hostile node exceeds this limit.
  */
 const MAX_REPORTED = 64;
 const MAX_MESHES = 16;
@@ -84,8 +84,8 @@ export class LinkTable {
       for (const peer of peers) if (!before?.get(mesh)?.has(peer)) this.#changed(mesh, id, peer, nowMs);
     for (const [mesh, peers] of before ?? [])
       for (const peer of peers) if (!after.get(mesh)?.has(peer)) this.#changed(mesh, id, peer, nowMs);
-    // Without a report from this node, it is unknown whether the node lists its neighbours. So when its first report
-    // arrives or its report is removed, mark all its links as changed.
+    // Each link shows whether this node lists the other end, or "unknown" if the node has no report. All of the node's
+    // links therefore change when its first report arrives or its report is removed.
     if (before === undefined || !this.#reports.has(id))
       for (const row of this.#rows.values()) if (row.a === id || row.b === id) this.#renewed(row);
   }

@@ -1,6 +1,7 @@
 /**
- * Gathers what the page shows: the directory and its changes, stats while a client watches, the supervisor's processes, boot traces, and how other
- * nodes see the members. All figures are reported by their source; none is estimated. One per console. `close()` ends all subscriptions and timers.
+ * Collects the current state of the mesh for the dashboard. The sources are the directory, the supervisor's processes,
+ * boot traces, and other nodes' reports about members. While a client watches, the nodes' stats are collected too. No
+ * figure is estimated. Each console has one `LiveState`, whose `close()` ends all subscriptions and timers.
  */
 import type { DirectoryChange, MeshNode, NodeStats, RemoteDirectoryEntry } from "@meshwork/node";
 import type { ManagedNode } from "@meshwork/supervisor";
@@ -24,13 +25,14 @@ import { StatsWatch } from "./stats-watch.js";
 const SUPERVISOR_POLL_MS = 2_000;
 const OWN_STATS_MS = 1_000;
 /**
- * The minimum time between two syncs that are triggered by directory changes. Reading 1,000 entries takes milliseconds,
- * and a starting mesh causes hundreds of changes at once. API requests sync without this delay.
+ * When the directory changes, the console rereads it at most once in this time. Reading 1,000 entries takes
+ * milliseconds, and a mesh causes hundreds of changes at once when it starts. API requests reread the directory without
+ * this delay.
  */
 const CHANGE_SYNC_GAP_MS = 100;
 /**
- * The longest time between two syncs while a page is open. Some changes cause no notification, e.g. refreshed records
- * and departures that are no longer listed.
+ * The longest time between two reads of the directory while a dashboard is open. Polling is needed because the
+ * directory does not announce every change, for example a refreshed record or a forgotten departure.
  */
 const QUIET_SYNC_GAP_MS = 1_000;
 

@@ -1,6 +1,6 @@
 /**
- * Turns changes of members into events: changes of the console's own directory, and suspicions that other nodes report. Owner: LiveState. Holds no
- * data of its own.
+ * Logs a console event when a member changes in the console's directory, or when another node reports a suspicion.
+ * `LiveState` owns this object, which stores no data itself.
  */
 import type { DirectoryChange, DirectoryEntry } from "@meshwork/node";
 import type { ManagedNode } from "@meshwork/supervisor";
@@ -89,8 +89,8 @@ export class MemberEvents {
 
 const suspicion = (name: string, observer: string) => `${name} is suspected by ${observer}`;
 /**
- * The message does not say why the suspicion ended, because the console cannot know. The member may have answered on
- * some path, or the observer may have stalled or stopped watching it.
+ * The message does not say why the suspicion ended, because the console cannot know. The member may have answered.
+ * Alternatively, the suspecting node may have stalled, or may have stopped monitoring the member.
  */
 const refutation = (name: string, observer: string) => `${name} is no longer suspected by ${observer}`;
 
@@ -111,8 +111,8 @@ function differences(before: DirectoryEntry["record"], after: DirectoryEntry["re
 type ProcessChange = Pick<EventInput, "kind" | "severity"> & { readonly what: string };
 
 /**
- * Compares successive process lists of the supervisor, and logs the differences as events. Owner: LiveState. Holds the
- * last list, whose size the supervisor limits.
+ * Compares successive process lists of the supervisor, and logs the differences as events. `LiveState` owns this
+ * object. It stores only the latest list, and the supervisor limits the size of that list.
  */
 export class ProcessEvents {
   readonly #events: EventLog;

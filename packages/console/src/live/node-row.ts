@@ -1,6 +1,7 @@
 /**
- * One node as the console knows it from five sources: directory, stats, supervisor, boot trace and other nodes. Pure functions turn it into the API's
- * views.
+ * A `NodeRow` holds what the console knows about one node. It combines five sources: the directory, the node's stats,
+ * the supervisor, the boot trace and other nodes' reports. The pure functions in this file convert a row into the API's
+ * formats.
  */
 import type { DirectoryEntry, MeshNode, NodeStats } from "@meshwork/node";
 import type { ManagedNode } from "@meshwork/supervisor";
@@ -72,9 +73,9 @@ export interface ViewContext {
 export type Watched = Pick<MeshNode, "mesh" | "observes">;
 
 /**
- * Returns the state that the API shows. The directory does not list nodes of meshes that the console does not watch, so
- * their state is derived from their process. Once such a node has booted, it is shown as `alive`, but is not included
- * in the number of live nodes.
+ * Returns the state that the API shows for a node. If the console does not watch the node's mesh, the directory does
+ * not list the node, so the state is derived from its process. That node is shown as `alive` once it has booted, but is
+ * not counted among the live nodes.
  */
 export function shownStateOf({ state, mesh, process }: NodeRow, watched: Watched): NodeState {
   if (state !== "starting" || mesh === watched.mesh || watched.observes.includes(mesh)) return state;
@@ -115,8 +116,8 @@ function processView(row: NodeRow): ProcessView | null {
 const since = (nowMs: number, thenMs: number) => Math.max(0, nowMs - thenMs);
 
 /**
- * Returns the nodes that see this member in another state than the console does, newest first, and the number of nodes
- * that agree with the console.
+ * Returns the nodes that disagree with the console about this member's state, newest report first. Also counts the
+ * nodes that agree.
  */
 function observersOf(row: NodeRow, { nowMs, nameOf, observationsOf }: ViewContext) {
   const told = row.id === null ? [] : observationsOf(row.id);

@@ -1,11 +1,11 @@
 /**
- * The rows of all nodes: members that the console's directory lists, processes of the supervisor, and nodes that
- * departed within the last day. Only the directory decides a member's state. If the supervisor loses a process, its
- * node stays alive until the mesh says otherwise.
+ * Holds one row for each node that the console knows. This covers the directory's members, the supervisor's processes,
+ * and the nodes that departed within the last day. Only the directory decides a member's state. Even if a process
+ * disappears from the supervisor's list, its node stays `alive` until the directory changes.
  *
- * Owner: LiveState. A row is removed 24 hours after its node left, died or expired, or a minute after its process
- * exited without having joined. Above `MAX_GONE` departed nodes, the oldest rows are removed. Rows of dead nodes are
- * removed last.
+ * `LiveState` owns the table. A row is removed 24 hours after its node left, died or expired. If a process exits
+ * without having joined, its row is removed after a minute. If more than `MAX_GONE` nodes have departed, the oldest
+ * rows are removed, but rows of dead nodes are removed last.
  */
 import type { Departure, DirectoryEntry, MeshNode, NodeStats } from "@meshwork/node";
 import { parseName } from "@meshwork/protocol";
@@ -68,7 +68,10 @@ export class NodeTable {
 
   readonly nameOf = (id: string): string | null => this.#rows.get(id)?.name ?? null;
 
-  /** Updates the rows from the directory: live members, and departures with the newest first. Returns the rows that are no longer live. */
+  /**
+   * Updates the rows from the directory's live members and departures. `departed` must be sorted newest first. Returns
+   * the rows that are no longer live.
+   */
   syncDirectory(
     entries: readonly DirectoryEntry[],
     departed: readonly Departure[],
@@ -92,7 +95,8 @@ export class NodeTable {
       if (!isLive(row.state) || row.id === null || row.id === selfId || present.has(row.id)) continue;
       gone.push(row);
       row.entry = undefined;
-      // A member without a departure entry was evicted from a full directory.
+      // If the directory lists no departure for the missing member, it was full and evicted the member. Show that
+      // member as expired.
       if (!departures.has(row.id)) this.#setState(row, "expired", nowMs);
     }
     for (const departure of departures.values()) this.#depart(departure, selfId);
@@ -275,7 +279,10 @@ export class NodeTable {
     if (row !== undefined) row.version = this.#versions.next();
   }
 
-  /** Removes rows that have been gone for long. An exited process stays as long as the supervisor lists it. */
+  /**
+   * Removes the rows of nodes that have been gone for `DEPARTED_KEPT_MS` or `EXITED_KEPT_MS`. The row of an exited
+   * process stays as long as the supervisor lists the process.
+   */
   sweep(nowMs: number): void {
     const gone = [...this.#rows.values()].filter((row) => !isLive(row.state) && row.state !== "starting");
     const isDead = ({ state }: NodeRow) => Number(state === "dead" || state === "expired");

@@ -1,12 +1,12 @@
 /**
- * Stores the state in which other nodes (here called observers) see each member, according to the spans that they
- * export or the directories that they return. These views are shown beside the console's own view. They never change a
- * member's state or the node counts.
+ * Stores the state in which other nodes (here called observers) see each member. The states come from the observers'
+ * spans and directories, and are shown beside the state that the console sees. They never change a member's state or
+ * the node counts.
  *
- * Owner: LiveState. There is one entry per member and observer. It is removed when the observer changes its view or
- * falls silent, or when the member is no longer listed. An entry that agrees with the console is removed after a
- * minute. Above `MAX_OBSERVERS` per member, an agreeing entry is evicted, or else the oldest entry. Above
- * `MAX_MEMBERS`, further members are ignored.
+ * `LiveState` owns this store, which has one entry per member and observer. An entry is removed when the observer
+ * changes its view or falls silent, or when the member is no longer listed. An entry that agrees with the console is
+ * removed after a minute. If a member has more than `MAX_OBSERVERS` entries, an agreeing entry is evicted, or else the
+ * oldest entry. Members beyond the first `MAX_MEMBERS` are ignored.
  */
 import type { NodeState } from "../schemas/api-types.js";
 import { isDeparted } from "../schemas/node-states.js";
@@ -27,7 +27,10 @@ export interface Observation {
 export interface NodeLookup {
   /** Returns undefined if the member is no longer listed. */
   stateOf(memberId: string): NodeState | undefined;
-  /** Returns false if the observer has ended or fallen silent. Its views then no longer count. */
+  /**
+   * Returns false if the reporting node has stopped or fallen silent. Its reports about other members are then
+   * discarded.
+   */
   isHeard(observerId: string, nowMs: number): boolean;
 }
 
@@ -52,8 +55,7 @@ export class Observations {
   }
 
   /**
-   * Returns the nodes that disagree with the console about a member's state, each with the time of its last such
-   * report.
+   * Maps each node that disagrees with the console about a member's state to the time of its latest disagreeing report.
    */
   dissenters(): ReadonlyMap<string, number> {
     const dissenters = new Map<string, number>();
@@ -87,14 +89,14 @@ export class Observations {
     return !same;
   }
 
-  /** Forgets all views of a member that has restarted or left. */
+  /** Forgets what other nodes have reported about a member. Called when that member has restarted or left. */
   forgetMember(memberId: string): void {
     this.#byMember.delete(memberId);
   }
 
   /**
-   * Removes what the node `observerId` has reported about members, as far as `fits` returns true. Returns the ids of
-   * those members.
+   * Removes those observations of the node `observerId` for which `fits` returns true. Returns the ids of the affected
+   * members.
    */
   withdraw(observerId: string, fits: (memberId: string, state: string) => boolean = () => true): readonly string[] {
     const changed: string[] = [];
@@ -124,8 +126,8 @@ export class Observations {
 
   /**
    * Whether another node sees the member in the same state as the console does. Observations that agree are dropped
-   * after a minute. This returns false while the console suspects the member, so that the other node's suspicion is
-   * still known if the console's suspicion ends first.
+   * after a minute. As an exception, this returns false while the console suspects the member. The other node's
+   * suspicion must be kept, because it may last longer than the console's suspicion.
    */
   #agreesWithConsole(memberId: string, state: string): boolean {
     const own = this.#nodes.stateOf(memberId);

@@ -1,10 +1,12 @@
 /**
- * Gathers how other nodes see the members from what they send anyway: a span when a view changes, and once a minute the number of members that they
- * suspect. Spans can be lost. While a client watches, the console therefore asks nodes that disagree for their directories again.
+ * Collects the states in which other nodes see the members, mainly from telemetry. A node sends a span when it sees a
+ * member change state, and reports once a minute how many members it suspects. Spans can be lost. While a client
+ * watches, the console therefore requests the directories of the nodes that disagree with it, one node at a time.
  *
- * Nodes that the console considers dead count too, as long as they keep sending. In a network split they are the other half.
+ * Telemetry is used even if the console considers its sender dead, because the sender may be on the other side of a
+ * network split.
  *
- * Owner: LiveState. observations.ts says when a view ends. At most one node is asked at a time.
+ * `LiveState` owns this object. observations.ts explains when an observation is removed.
  */
 import type { DirectoryChange, MeshNode, RemoteDirectoryEntry } from "@meshwork/node";
 import type { IntakeSpan } from "@meshwork/telemetry";
@@ -138,7 +140,10 @@ export class ObserverViews {
     }
   }
 
-  /** Stores a view and returns whether it is new. The console's own views are ignored, and so are views by or about nodes that are not listed. */
+  /**
+   * Stores the state in which one node sees a member, and returns whether that state is new. Stores nothing if the
+   * reporting node is the console's own node, or if either node is not listed.
+   */
   #store(observerId: string, memberId: string, state: string, sinceMs: number, nowMs: number): boolean {
     const [observer, member] = [this.#nodes.get(observerId), this.#nodes.get(memberId)];
     if (observer === undefined || hasEnded(observer) || observerId === this.#node.id) return false;

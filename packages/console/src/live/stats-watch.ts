@@ -1,6 +1,7 @@
 /**
- * Keeps one stats subscription per live node while a client watches. If a subscription ends although its node lives, it is retried with back-off (1,
- * 2, 4, then 10 s). Owner: LiveState. A subscription ends with its node, with the console, or when no client watches any more.
+ * Keeps one stats subscription per live node while a client watches the console. If the subscription to a live node
+ * fails, it is retried with back-off (1, 2, 4, then 10 s). `LiveState` owns the subscriptions. It cancels a
+ * subscription when the node departs, when the console closes, or when no client watches any more.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MeshNode, NodeStats } from "@meshwork/node";
@@ -61,8 +62,8 @@ export class StatsWatch {
           this.#onStats(id, stats);
         }
       } catch {
-        // The node left, froze or refused. No error is reported, because the page already shows the age of the node's
-        // stats.
+        // The subscription fails if the node leaves, freezes or refuses it. Retry below without reporting an error,
+        // because the dashboard already shows how old the node's stats are.
       }
       if (!signal.aborted) {
         const ms = RETRY_MS[Math.min(attempt, RETRY_MS.length - 1)];

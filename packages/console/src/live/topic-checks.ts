@@ -1,13 +1,15 @@
 /**
  * Asks the nodes for the figures of their topics, so that the alerts on topics need no telemetry.
  *
- * 1. Keepers, this node, and nodes whose events wait for a keeper are asked once a minute, and four times as often
- *    while a page is open. A request for the summary asks the keepers again, at most once a second.
+ * 1. The console asks the keepers, its own node, and writers with events that have not reached a keeper once a minute.
+ *    While a dashboard is open, it asks every 15 s. A request for the cluster summary queries the keepers again, at most
+ *    once a second.
  * 2. Other members are asked in turn, each at most every ten minutes.
  * 3. A keeper without a recent answer counts as unchecked. So does a keeper whose answer was truncated and may hide a
  *    problem.
  *
- * Owner: ConsoleModel. Bounds: the last answer of each live node, and `MAX_ASKING` queries at a time.
+ * `ConsoleModel` owns this object. It holds the last answer of each live node, and runs at most `MAX_ASKING` queries at
+ * a time.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MeshNode } from "@meshwork/node";
@@ -69,8 +71,8 @@ const intervalMsOf = (check: Check): number => (isOften(check) ? OFTEN_MS : RARE
 
 function dueAtMsOf(check: Check, isWatched: boolean): number {
   const { askedAtMs, answer, firstSeenAtMs } = check;
-  // Most nodes that are not keepers are queried rarely. Their first query is delayed unless a client watches, so that a
-  // console that runs only for one short command does not query every member of a large mesh.
+  // Most nodes that are not keepers are queried rarely, and their first query is delayed unless a client watches.
+  // Without that delay, a console that runs for one short command would query every member of a large mesh.
   if (!isOften(check)) return Math.max(askedAtMs + RARELY_MS, firstSeenAtMs + (isWatched ? 0 : OFTEN_MS));
   const oftenMs = isWatched ? WATCHED_MS : OFTEN_MS;
   return askedAtMs + (answer !== undefined && answer.atMs >= askedAtMs ? oftenMs : AGAIN_MS);
@@ -150,8 +152,8 @@ export class TopicChecks {
   }
 
   /**
-   * Lists the keepers whose topic figures are missing, outdated or incomplete, so that the alert rules cannot check
-   * them.
+   * Lists the keepers that the alert rules cannot check, because their topic figures are missing, outdated or
+   * incomplete.
    */
   get unchecked(): { readonly name: string; readonly forMs: number }[] {
     const nowMs = this.#options.nowMs();

@@ -1,9 +1,10 @@
 /**
- * All metric families that `GET /metrics` may serve, with their type, help text and labels. docs/monitoring/metrics.md is generated from them. Names
- * follow Prometheus's conventions: base units, `_total` only for counters, and `_cores` for CPU cores as in Kubernetes.
+ * Lists all metric families that `GET /metrics` may serve, with their type, help text and labels.
+ * docs/monitoring/metrics.md is generated from this list. Names follow Prometheus's conventions: base units, `_total`
+ * only for counters, and `_cores` for CPU cores as in Kubernetes.
  *
- * Cardinality: families with a `node` label are exported for at most `maxNodes` nodes (console-metrics.ts). Meshes, types, kinds and reasons are
- * bounded where the console receives them.
+ * To limit cardinality, families with a `node` label are exported for at most `maxNodes` nodes (console-metrics.ts).
+ * The numbers of meshes, types, kinds and reasons are limited by the code that receives these values.
  */
 export interface MetricFamily {
   readonly type: "gauge" | "counter" | "histogram" | "summary";

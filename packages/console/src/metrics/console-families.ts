@@ -86,7 +86,10 @@ function writeSupervised(out: Exposition, model: ConsoleModel): void {
   out.add("meshwork_console_supervised_age_seconds", {}, ageMs / 1_000);
 }
 
-/** Writes the metrics of the process. All except the first are named as in Prometheus's own client libraries. */
+/**
+ * Writes the metrics of the console's process. Except for the event loop's metric, they have the same names as in
+ * Prometheus's client libraries.
+ */
 function writeProcess(out: Exposition): void {
   const { active } = performance.eventLoopUtilization();
   out.add("meshwork_console_event_loop_active_seconds_total", {}, active / 1_000);

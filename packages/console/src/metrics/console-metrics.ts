@@ -1,6 +1,7 @@
 /**
- * Serves `GET /metrics` from counters that run all the time and from the model. A scrape asks no node, so it costs the mesh nothing. node-families.ts
- * says where the figures of nodes come from. Owner: startConsole; ends with `close`.
+ * Serves `GET /metrics` from the console's own counters and from `ConsoleModel`. A scrape queries no node, so it causes
+ * no traffic in the mesh. node-families.ts explains where the nodes' figures come from. `startConsole` creates this
+ * object, and stops it with `close`.
  */
 
 import type { DirectoryChange, NodeDirectory } from "@meshwork/node";
@@ -18,7 +19,7 @@ import { type NodeReport, sumOf } from "./report.js";
 
 export interface ConsoleMetricsOptions {
   readonly model: ConsoleModel;
-  /** Paths of the API document. */
+  /** The paths of all endpoints in the OpenAPI document. HTTP requests are counted per path. */
   readonly routes: readonly string[];
   readonly version: string;
   /** Requests to the telemetry intake, by result. Read at each scrape. */
@@ -28,7 +29,10 @@ export interface ConsoleMetricsOptions {
 }
 
 const DEFAULT_MAX_NODES = 250;
-/** How long a departed node keeps its series. The console keeps such a node's last report equally long. */
+/**
+ * How long the series of a departed node are still exported. The console keeps the node's last report for the same
+ * time.
+ */
 const GONE_SHOWN_MS = 600_000;
 /**
  * The maximum number of series that count nodes by type. Further types are labelled "other". Nodes choose their own
@@ -90,8 +94,8 @@ export class ConsoleMetrics {
   }
 
   /**
-   * Returns the live nodes in the order in which they became known, followed by nodes that departed recently or report
-   * without being members.
+   * Returns the live nodes first, in the order in which they became known. After them come the nodes that departed
+   * recently, and non-members that send reports.
    */
   #nodes(): KnownNode[] {
     const { model } = this.#options;
@@ -213,7 +217,10 @@ function uniqueName({ id, mesh, type }: KnownNode, taken: ReadonlySet<string>): 
 
 const since = (nowMs: number, thenMs: number) => Math.max(0, nowMs - thenMs);
 
-/** A node counts as reporting if its last report is at most this old, which is three default intervals. */
+/**
+ * A node counts as reporting if its last report is at most this old. By default, a node sends three reports in this
+ * time.
+ */
 const REPORTING_MS = 180_000;
 
 const MAX_MESHES = 64;
@@ -224,8 +231,9 @@ const MAX_MESHES = 64;
 const KINDS = ["joined", "updated", "left", "dead", "expired", "suspected", "refuted"] as const;
 
 /**
- * Counts the changes of the console's directory by mesh and kind: joined, left, dead and so on. Owner: ConsoleMetrics; ends with `close`. Bounded by
- * the number of meshes and kinds. Nothing is removed, because counters must not disappear.
+ * Counts the changes of the console's directory by mesh and by kind, such as joined, left or dead. `ConsoleMetrics`
+ * creates and closes this object. It holds one counter per kind for up to `MAX_MESHES` meshes. Counters are never
+ * removed, because their series would disappear from Prometheus.
  */
 class DirectoryChanges {
   readonly #byMesh = new Map<string, Map<string, number>>();

@@ -1,6 +1,7 @@
 /**
- * Writes Prometheus's text format 0.0.4 (prometheus.io/docs/instrumenting/exposition_formats). Families are in the catalogue's order, each with HELP
- * and TYPE. Unknown values are left out, never written as 0. One per scrape.
+ * Writes Prometheus's text format 0.0.4 (prometheus.io/docs/instrumenting/exposition_formats). Metric families appear
+ * in the order of catalogue.ts, each with HELP and TYPE. Unknown values are left out, never written as 0. Each scrape
+ * creates a new `Exposition`.
  */
 import { METRIC_FAMILIES, type MetricFamily, type MetricName } from "./catalogue.js";
 

@@ -1,6 +1,7 @@
 /**
- * Counts HTTP requests by method, route and status. A route is a path of the API document (`/api/nodes/{name}`), so that names in paths do not become
- * labels. Owner: ConsoleMetrics. Bounded by the number of routes, methods and statuses. Nothing is removed, because counters must not disappear.
+ * Counts HTTP requests by method, route and status. A route is a path template such as `/api/nodes/{name}`, so node
+ * names do not become labels. `ConsoleMetrics` owns this object, which holds at most `MAX_SERIES` counters. Counters
+ * are never removed, because their series would disappear from Prometheus.
  */
 import type { Exposition } from "./exposition.js";
 
@@ -45,7 +46,7 @@ export class HttpRequests {
     const row = this.#requests.get(key);
     if (row !== undefined) row.count += 1;
     else if (this.#requests.size < MAX_SERIES) this.#requests.set(key, { labels, count: 1 });
-    // A stream lasts as long as its client watches, so its duration means nothing.
+    // Record no duration for the live stream, because that request lasts as long as the client watches.
     if (route === STREAM) return;
     const duration = this.#durations.get(route) ?? { count: 0, sum: 0 };
     duration.count += 1;

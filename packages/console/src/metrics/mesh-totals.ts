@@ -4,8 +4,10 @@
  * reset.
  *
  * A node's first report only sets the baseline, because an earlier console may already have counted its values. After a
- * node restarts, the values of its first report are added in full. Owner: ConsoleMetrics. Bounded by meshes and labels.
- * Nothing is removed, because counters must not disappear.
+ * node restarts, its counters begin at 0, so its next report is added in full.
+ *
+ * `ConsoleMetrics` owns the totals, which are limited by `MAX_MESHES` and `MAX_SERIES`. Totals are never removed,
+ * because their series would disappear from Prometheus.
  */
 import type { MetricName } from "./catalogue.js";
 import type { Exposition, HistogramValue, Labels } from "./exposition.js";

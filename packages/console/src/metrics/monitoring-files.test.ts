@@ -1,6 +1,7 @@
 /**
- * Checks `docs/monitoring`. Alerts and dashboard may use only metrics and labels that the console serves. Prometheus's own tool checks the rules, the
- * configuration, the exposition and all queries of the dashboard, and it runs the tests of the alerts.
+ * Checks the files in `docs/monitoring`. The alert rules and the Grafana dashboard may use only metrics and labels that
+ * the console serves. `promtool` validates the rules, the configuration, the output of `/metrics` and the dashboard's
+ * queries. It also runs the unit tests of the alert rules.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,11 +1,11 @@
 /**
- * Writes the families with a `node` label. A scrape queries no node. Each figure comes from the newest of these sources
- * that has it:
- * - the node's record, which every node renews at its refresh interval
- * - its report, which arrives once a minute if this console is its collector
- * - its stats, which arrive only while a client watches the console
+ * Writes the metric families that have a `node` label. A scrape queries no node. The console has three sources for a
+ * node's figures, and uses the newest value of each figure:
+ * - The node renews its record at its refresh interval.
+ * - It sends a report once a minute, if this console is its telemetry collector.
+ * - It sends stats only while a client watches the console.
  *
- * The ages of the three sources have families of their own.
+ * The age of each source is exported as a metric too.
  */
 import type { DirectoryEntry, NodeStats } from "@meshwork/node";
 import type { Exposition, Labels } from "./exposition.js";
@@ -56,7 +56,7 @@ function newest(...sources: readonly (readonly [ageMs: number | undefined, value
   return best?.value;
 }
 
-/** `name` must be unique in the exposition. */
+/** Writes one node's series. `name` becomes the `node` label, and must be unique within the scrape. */
 export function writeNode(out: Exposition, name: string, node: KnownNode): void {
   const { id, mesh, type, record, report, stats } = node;
   const labels = { node: name, mesh, type };

@@ -1,6 +1,7 @@
 /**
- * The newest report of each node, with its age. Owner: ConsoleMetrics. A report is replaced by its node's next report,
- * or removed after ten minutes if the node is not live. Above `MAX_REPORTS`, the oldest reports are dropped.
+ * Stores the newest report of each node, with its time of arrival. `ConsoleMetrics` owns this store. A report is
+ * replaced by its node's next report, or removed after ten minutes if the node is not live. Above `MAX_REPORTS`, the
+ * oldest reports are dropped.
  */
 import { dropOldest } from "@meshwork/protocol";
 import type { IntakePoint } from "@meshwork/telemetry/intake";
@@ -11,8 +12,8 @@ import { type NodeReport, reportsOf } from "./report.js";
 const MAX_REPORTS = 2_048;
 const KEPT_MS = 600_000;
 /**
- * A report whose timestamp is older than that of the stored report is ignored as late, but only for this long after the
- * stored report arrived. After that, the console assumes that the node's clock was set back, and accepts the report.
+ * For this long after a node's report arrives, the console ignores that node's reports with older timestamps, because
+ * they were delayed. After this time it accepts an older timestamp, and assumes that the node's clock was set back.
  */
 const LATE_MS = 90_000;
 
@@ -28,7 +29,10 @@ export class NodeReports {
   /** The reports by node id, in order of arrival. */
   readonly byId: ReadonlyMap<string, AgedReport> = this.#byId;
 
-  /** Stores the reports in these points and returns them, with the number of points that belong to no node. */
+  /**
+   * Builds the nodes' reports from the metric points, stores the reports, and returns them. Also counts the points that
+   * belong to no node.
+   */
   take(
     points: readonly IntakePoint[],
     nowMs: number,

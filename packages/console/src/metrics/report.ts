@@ -1,9 +1,10 @@
 /**
- * Reads the points of an OTLP metrics request into reports of nodes. `GET /metrics` serves their figures. Every node that has this console as
- * collector pushes a report once a minute (OTEL_METRIC_EXPORT_INTERVAL), whether or not anybody scrapes.
+ * Converts the points of an OTLP metrics request into one report per node. `GET /metrics` serves the figures of these
+ * reports. If this console is a node's telemetry collector, the node pushes a report once a minute
+ * (OTEL_METRIC_EXPORT_INTERVAL), whether or not anybody scrapes.
  *
- * Anyone with the token can send a report, so its contents are bounded here: labels by number and length, identities by their format. Points with
- * unknown names are ignored.
+ * Anyone with the token can send a report. This file therefore limits the number and length of labels, and validates
+ * the sender's id and names. Points with unknown names are ignored.
  */
 
 import type { NodeStats } from "@meshwork/node";
@@ -61,7 +62,7 @@ export interface NodeReport extends NodeFigures {
   readonly opened: Map<string, number>;
   /** Closed connections, by reason. */
   readonly closed: Map<string, number>;
-  /** How many messages found a queue full, by the queue's name. */
+  /** How many messages arrived at a full queue, by the queue's name. */
   readonly overflows: Map<string, number>;
   /** Connected peers by kind of path. */
   readonly paths: Map<string, number>;
@@ -102,7 +103,7 @@ export function reportsOf(points: readonly IntakePoint[]): {
 function emptyReport(resource: IntakePoint["resource"]): NodeReport | undefined {
   const id = resource[ATTR.nodeId];
   const mesh = resource[ATTR.meshId];
-  const type = resource[ATTR.nodeType] ?? resource[ATTR.serviceName]; // older nodes send only the latter
+  const type = resource[ATTR.nodeType] ?? resource[ATTR.serviceName]; // older nodes send only the service name
   if (typeof id !== "string" || !NODE_ID.test(id)) return undefined;
   if (typeof mesh !== "string" || !NAME_PATTERN.test(mesh)) return undefined;
   if (typeof type !== "string" || !NAME_PATTERN.test(type)) return undefined;

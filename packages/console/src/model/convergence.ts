@@ -1,6 +1,6 @@
 /**
- * Checks whether the cluster has converged. Every node is asked over the mesh for its own directory, which must list exactly the right members. Only
- * the nodes' answers count, not what the supervisor believes.
+ * Checks whether the cluster has converged. It asks every node for its directory, and looks for missing or surplus
+ * members. The result depends on the nodes' answers, and not on the supervisor's list of processes.
  */
 import type { MeshNode, RemoteDirectoryEntry } from "@meshwork/node";
 import { compareListing, forEachLimited, type Lister } from "@meshwork/protocol";

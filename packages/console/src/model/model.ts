@@ -1,6 +1,7 @@
 /**
- * Everything that the console knows: live state, traces, messages, events, service graph, history and alerts. It also makes the cluster summary,
- * snapshots and deltas from them. Owner: startConsole.
+ * `ConsoleModel` holds all data of the console: live state, traces, messages, events, service graph, history and
+ * alerts. From this data it builds the cluster summary, and the snapshots and deltas of the live stream. `startConsole`
+ * owns the model.
  */
 import { availableParallelism, loadavg } from "node:os";
 import type { MeshNode } from "@meshwork/node";
@@ -96,8 +97,8 @@ export interface ModelOptions {
   readonly synthetic?: (() => SyntheticView) | undefined;
   readonly clock: ConsoleClock;
   /**
-   * A factor for how many traces, edges between nodes, events and history entries the console keeps in memory. Default
-   * 1.
+   * Multiplies the limits on what the console keeps in memory: traces, edges between nodes, events and history entries.
+   * Default 1.
    */
   readonly keep?: number | undefined;
   /** Changes of the node's directory before this console started, oldest first. They become events. */
@@ -200,8 +201,8 @@ export class ConsoleModel {
   }
 
   /**
-   * Restores the history of the console's previous run, and must be called before anything new is recorded. Returns, by
-   * mesh, the age of the last journal entry that says that the mesh has a roster.
+   * Restores the history of the console's previous run. Call this before anything new is recorded. The result maps each
+   * mesh that had a roster to the age of its last `roster` entry in the journal.
    */
   #restoreHistory(journal: ConsoleJournal | undefined): Map<string, number> {
     const wallMs = this.clock.wallMs();
@@ -400,8 +401,9 @@ export class ConsoleModel {
   }
 
   /**
-   * Changes after `from`. Returns undefined if there are none. The cluster summary and the service graph change with
-   * every span. A delta includes them only if `withSlow` is set and they changed after `slowFrom`.
+   * Returns the changes after version `from`, or undefined if there are none. The cluster summary and the service graph
+   * change with every span, so they are sent less often. They are included only if `withSlow` is set and they changed
+   * after version `slowFrom`.
    */
   delta(part: StreamPart, from: number, slowFrom: number, withSlow: boolean): Delta | undefined {
     const slow: Partial<Delta> = {};
@@ -458,8 +460,8 @@ export class ConsoleModel {
   close(): void {
     this.webhook?.close();
     this.tables.close();
-    // If a launcher runs this console, all nodes stop together with the console, so their death alerts must not be
-    // restored at the next start. Without a launcher, the meshes keep running and the alerts stay open.
+    // Under a launcher, all nodes stop together with the console. Resolve the death alerts now, so that the next start
+    // does not restore them. Without a launcher, the meshes keep running and the alerts stay open.
     if (this.options.supervisor !== undefined) this.alerts.endDeaths();
     this.#leaveChaos?.();
     this.rosters.close();

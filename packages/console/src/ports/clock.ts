@@ -1,4 +1,7 @@
-/** The console's two clocks: the monotonic one for ages and timeouts, the wall clock for display. Tests pass their own. */
+/**
+ * The console uses a monotonic clock for ages and timeouts, and the wall clock for display. Tests replace both with
+ * fake clocks.
+ */
 export interface ConsoleClock {
   /** Monotonic milliseconds, on the same base as the node's `DirectoryEntry.receivedAtMs`. */
   nowMs(): number;

@@ -34,7 +34,7 @@ export interface TableTexts {
 }
 
 export interface Repairs {
-  /** Calls `onEvent` with each failed event that was neither retried nor discarded, the oldest first. */
+  /** Calls `onEvent` with each failed event that was neither retried nor discarded, oldest first. */
   forEachFailed(group: GroupRef, onEvent: (event: TopicEvent) => void): Promise<void>;
   /**
    * Retries or discards one failed event, or all of them if `event` is undefined. Resolves with the number of events.

@@ -1,6 +1,6 @@
 /**
  * The console's interface to the supervisor, which owns the nodes' processes. The console only forwards requests and
- * shows results. The supervisor validates the requests again and serialises them.
+ * shows results. The supervisor validates the requests again, and queues those that must not overlap.
  */
 import type { Link, ManagedNode, SupervisorOperations } from "@meshwork/supervisor";
 
@@ -52,7 +52,10 @@ export interface AuthorityFiles {
   revoke(mesh: string, id: string, known: Uint8Array): readonly Uint8Array[];
 }
 
-/** Why the process exited or failed to boot, in one line. Returns null if it did not, or was stopped. */
+/**
+ * Describes in one line why the process exited or failed to boot. Returns null if the process has not exited, or was
+ * stopped on purpose.
+ */
 export function failureOf({ state, exit }: ManagedNode): string | null {
   if (state !== "exited" || exit === undefined) return null;
   return exit.signal === null ? `exited with code ${exit.code}` : `ended by ${exit.signal}`;

@@ -21,7 +21,10 @@ const SpawnedProcess = z
   .object({ key: z.string(), pid: unknownOr(count), name: unknownOr(z.string()), mesh: z.string(), type: z.string() })
   .openapi("SpawnedProcess");
 
-/** The nodes that came up, and why the others did not. If none came up, the endpoint answers with the first error instead. */
+/**
+ * Lists the nodes that started, and an error for each node that did not. If no node started, the endpoint responds with
+ * the first error instead.
+ */
 export const SpawnResult = z
   .object({ spawned: z.array(SpawnedProcess), failed: z.array(ErrorBody) })
   .openapi("SpawnResult");

@@ -1,4 +1,4 @@
-/** Schemas of admission: who may join a mesh, invitations and removed nodes. */
+/** The schemas of the endpoints that show who may join a mesh, invite nodes, and revoke nodes. */
 import { z } from "@hono/zod-openapi";
 import { count, label, NodeRef, unknownOr } from "./schema-parts.js";
 
@@ -24,13 +24,13 @@ export const MeshRules = z
     mode: z.enum(["open", "ask", "closed"]),
     /** Whether this console can create invitations. */
     canInvite: z.boolean(),
-    /** Whether this console can remove nodes: it has the authority's file. */
+    /** Whether this console can revoke nodes, which requires the authority's file. */
     canRevoke: z.boolean(),
     /** The linked meshes, under the names that this mesh uses for them. */
     links: z.array(
       z.object({
         mesh: z.string(),
-        /** The types of nodes here that the linked mesh may call. */
+        /** The node types of this mesh that the linked mesh may call. */
         offers: z.array(z.string()),
         /** Whether the link is for all meshes of a backbone. */
         isBackbone: z.boolean(),

@@ -3,12 +3,12 @@ import { z } from "@hono/zod-openapi";
 import { fails, get, idParams, post } from "./endpoint-parts.js";
 import { ageMs, count, unknownOr } from "./schema-parts.js";
 
-/** The topic, and perhaps the group, that a finding is about. */
+/** The topic, and optionally the group, that an alert or a health problem concerns. */
 export const About = z.object({ mesh: z.string(), topic: z.string(), group: z.string().optional() });
 
 export const AlertView = z
   .object({
-    /** The alert's id, which increases by one with each new alert. */
+    /** The alert's id. Alerts are numbered consecutively. */
     id: count,
     /** The rule's stable code. */
     code: z.string(),

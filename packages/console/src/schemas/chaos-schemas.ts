@@ -22,7 +22,10 @@ export const ChaosFault = z
     expects: z.string(),
     /** The deadline for detecting the fault, counted from the injection. */
     withinMs: ageMs,
-    /** Deadline for recovery, counted from when the fault is undone. By then every node must list exactly the members that it should. */
+    /**
+     * The deadline for recovery, counted from when the fault is undone. By then, no node's directory may have missing
+     * or surplus members.
+     */
     healedWithinMs: ageMs,
     /** Capabilities that the environment must have. */
     needs: z.array(z.string()).readonly(),
@@ -41,7 +44,10 @@ const MAX_VERDICTS = 200;
 /** One kind of fault in a run: the target, the action, its duration and its schedule. */
 export const ChaosSpec = z
   .strictObject({
-    /** A node's name or id, the start of either, or a type. Without it the run's seed picks the target. */
+    /**
+     * Selects the target node by its name, its id, a prefix of either, or its type. By default, the target is chosen at
+     * random with the run's seed.
+     */
     selector: z
       .string()
       .regex(/^[a-z0-9][a-z0-9.-]{0,255}$/)
@@ -51,8 +57,8 @@ export const ChaosSpec = z
     /** The minimum duration of the fault. */
     durationMs: z.number().int().min(0).max(600_000).default(5_000),
     /**
-     * Repeats the fault until it has run `rounds` times. Each round is due `everyMs` after the previous one was due. If another fault is active then,
-     * the round starts as soon as that one is over.
+     * Repeats the fault until it has run `rounds` times. The rounds are scheduled `everyMs` apart. If another fault is
+     * active when a round is due, the round waits until that fault is over.
      */
     schedule: z
       .strictObject({
@@ -65,7 +71,10 @@ export const ChaosSpec = z
 
 export const ChaosOrder = z
   .strictObject({
-    /** The run injects one fault at a time, in the order in which they are due. Faults that are due at the same time keep this order. */
+    /**
+     * The run injects one fault at a time, in the order in which the faults are due. Faults that are due at the same
+     * time run in the order of this array.
+     */
     specs: z.array(ChaosSpec).min(1).max(MAX_SPECS),
     /** Seed of everything random in the run. Without it the run picks one. */
     seed: seed.optional(),
@@ -106,7 +115,10 @@ export const ChaosVerdict = z
     waitedMs: unknownOr(waits),
     /** Whether the fault was undone. Null if nothing was injected. */
     reverted: unknownOr(z.boolean()),
-    /** Time from undoing the fault until every directory was correct again. Null if it took too long. */
+    /**
+     * The time from undoing the fault until every directory was correct again. Null if the mesh missed the deadline for
+     * recovery.
+     */
     healedMs: unknownOr(ageMs),
     /** Counts the test messages that were sent during the fault, by outcome. */
     notes: unknownOr(z.object({ acknowledged: count, failed: count, lost: count, doubled: count })),
@@ -166,7 +178,7 @@ export const ChaosRun = z
   })
   .openapi("ChaosRun");
 
-/** The last runs, newest first, including one that is not over yet. */
+/** The most recent chaos runs, newest first. A run that is still in progress is included. */
 export const ChaosRunList = z.object({ runs: z.array(ChaosRun).readonly() }).openapi("ChaosRunList");
 
 export const chaosFaults = get(

@@ -232,7 +232,10 @@ export class ConsoleError extends Error {
   }
 }
 
-/** A 405 has to name the methods that the endpoint supports (RFC 9110, section 15.5.6). Each endpoint with GET also supports HEAD. */
+/**
+ * The error for an unsupported HTTP method (status 405). The response must list the supported methods (RFC 9110,
+ * section 15.5.6). Every GET endpoint also supports HEAD.
+ */
 export class MethodError extends ConsoleError {
   /** The value of the `Allow` header. */
   readonly allow: string;
@@ -291,7 +294,10 @@ export interface ErrorAnswer {
   readonly body: { readonly code: string; readonly message: string; readonly hint: string };
 }
 
-/** Builds the answer for the caller. It never contains a stack trace, a path or the text of an error without a code. */
+/**
+ * Builds the HTTP response for an error. It never contains a stack trace or a path. If the error has no code, its
+ * message is hidden too.
+ */
 export function answerOf(error: unknown): ErrorAnswer {
   if (error instanceof ConsoleError)
     return { status: error.status, body: { code: error.code, message: error.message, hint: error.hint } };

@@ -1,4 +1,7 @@
-/** Schemas and endpoints of the history. Its `…AtMs` values are the wall clock at the console's start plus the monotonic time since, so they never jump. */
+/**
+ * The schemas and endpoints of the history. Its `…AtMs` timestamps never jump, because they add the elapsed monotonic
+ * time to the wall-clock time of the console's start.
+ */
 import { z } from "@hono/zod-openapi";
 import { fails, get, NODE_NAME_CODES, REQUIRED } from "./endpoint-parts.js";
 import { NodeView } from "./node-schemas.js";
@@ -18,7 +21,7 @@ export const HistoryMark = z
     severity: z.enum(["info", "warn", "error"]),
     node: unknownOr(z.string()),
     mesh: unknownOr(z.string()),
-    /** The link's other end. */
+    /** For an annotation about a gossip link, the node at the link's other end. */
     peer: unknownOr(z.string()),
     message: z.string(),
   })
@@ -73,9 +76,9 @@ export const HistoryState = z
       }),
     ),
     /**
-     * Where the links come from. With `reports`, a client was watching the console at that moment, so the nodes
-     * reported their neighbours every second. With `records`, no client was watching, so the links come from the nodes'
-     * records and are as old as those records.
+     * The source of the links. `reports` means that a client was watching the console, so the nodes reported their
+     * neighbours every second. `records` means that no client was watching. The links then come from the nodes'
+     * records, and are as old as those records.
      */
     linksFrom: z.enum(["reports", "records"]),
   })

@@ -1,9 +1,9 @@
 /**
- * Schemas of nodes and directories. schemas.ts explains ages and nulls.
+ * The schemas of nodes and directories. schemas.ts explains what age fields and null values mean.
  *
  * Nodes can disagree about a member's state. `state` comes from the console's own directory, and `observers` lists the
- * nodes that disagree. A suspicion is local to one node. A death applies to the whole mesh, because two members have
- * signed it.
+ * nodes that disagree. A suspicion is local to one node. A death applies to the whole mesh, because two members sign an
+ * obituary that all nodes accept.
  */
 import { z } from "@hono/zod-openapi";
 import { PassView } from "./admission-schemas.js";
@@ -65,7 +65,10 @@ export const BootState = z.enum(["ready", "running", "stalled", "failed"]);
 export const BootView = z
   .object({
     state: BootState,
-    /** Duration of the boot trace: from the first step until ready, or until the last step so far. Null if no trace has arrived. */
+    /**
+     * The duration of the boot, from its first step until the node was ready. For an unfinished boot, it runs to the
+     * latest step. Null if no boot trace has arrived.
+     */
     durationMs: unknownOr(z.number().nonnegative()),
     traceId: unknownOr(z.string()),
     /** The stalled or failed step, or the last step of a running boot, e.g. `mesh.boot.gossip_started`. */
@@ -76,14 +79,14 @@ export const BootView = z
 
 /**
  * A node's state in the console's own directory:
- * - `suspected`: the console does not hear from the member, which still counts as live.
- * - `left`: the member said goodbye.
+ * - `suspected`: the member does not answer the console, but still counts as live.
+ * - `left`: the member announced that it is stopping.
  * - `dead`: the mesh declared the member dead.
  * - `expired`: the member did not refresh its record.
- * - `starting`, `exited`: a supervised process that is in no directory.
+ * - `starting`, `exited`: the supervisor lists the process, but the directory does not list its node.
  *
- * No directory lists the nodes of a mesh that the console does not watch. They are `alive` as soon as their process is ready, but never `live`.
- * Departed members stay listed for 24 hours, at most 256 of them.
+ * If the console does not watch a node's mesh, its directory cannot list that node. The node's state is then `alive`
+ * once its process is ready, but its field `live` stays false. Up to 256 departed members stay listed for 24 hours.
  */
 export const NodeState = z.enum(["starting", "alive", "suspected", "left", "dead", "expired", "exited"]);
 
@@ -118,7 +121,7 @@ export const NodeView = z
      * first. For a suspected node it is this console.
      */
     accusedBy: z.array(z.string()),
-    /** Nodes that report another state than `state`, at most 8. */
+    /** Up to 8 nodes that report a different state for this node than `state`. */
     observers: z.array(ObserverView),
     /** How many other nodes recently reported the same state. */
     agreeing: count,
@@ -130,14 +133,17 @@ export const NodeView = z
     knownForMs: unknownOr(ageMs),
     /** Age of the newest record, which carries addresses, load class, version, generation and sequence. */
     recordAgeMs: unknownOr(ageMs),
-    /** Age of the newest stats. All figures below come from them. */
+    /** The age of the node's newest stats, which are the source of its uptime, resource use and traffic. */
     statsAgeMs: unknownOr(ageMs),
     /** Uptime when the node sent its stats. Add `statsAgeMs` for the current value. */
     uptimeMs: unknownOr(z.number().nonnegative()),
     addresses: unknownOr(z.array(z.string())),
     /** Where the node can be reached: `ip:port` of its first address, or its relay. Null if neither is known. */
     location: unknownOr(z.string()),
-    /** URL of the relay through which others reach the node if they have no direct path. Null if its record names none. */
+    /**
+     * The URL of the relay through which other nodes reach this node if they have no direct path. Null if the node's
+     * record lists no relay.
+     */
     homeRelay: unknownOr(z.string()),
     /** The current path from the console's node to this node. Null without a connection. */
     path: unknownOr(PathView),
@@ -157,11 +163,14 @@ export const NodeView = z
     framesReceivedPerMinute: unknownOr(z.number().nonnegative()),
     framesSent: unknownOr(count),
     framesReceived: unknownOr(count),
-    /** Totals since start by kind: gossip, probe, sync, stats, telemetry, request, message, stream, hello. */
+    /**
+     * The frames that the node has sent and received since it started, by kind: gossip, probe, sync, stats, telemetry,
+     * request, message, stream, hello.
+     */
     frames: unknownOr(z.record(z.string(), FrameCounts)),
     /** The topics that the node subscribes to or has published to, keyed by mesh and name, such as `shop/prices`. */
     topics: unknownOr(z.record(z.string(), TopicTraffic)),
-    /** The byte streams that are open, at most 32. Each stream is also in the list of the other node. */
+    /** Up to 32 of the node's open byte streams. The node at a stream's other end lists that stream too. */
     streams: unknownOr(z.array(ByteStream)),
     connections: unknownOr(count),
     connectionsOpened: unknownOr(count),
@@ -169,7 +178,10 @@ export const NodeView = z
     eventLoopDelayP99Ms: unknownOr(z.number().nonnegative()),
     telemetryDropped: unknownOr(count),
     process: unknownOr(ProcessView),
-    /** Time from process start until ready, as the node reported it. Longer than the boot trace, which does not include loading the code. */
+    /**
+     * The time from the start of the process until the node was ready, as the node reported it. It is longer than the
+     * boot trace, because it includes loading the code.
+     */
     bootMs: unknownOr(z.number().nonnegative()),
     boot: unknownOr(BootView),
   })
@@ -179,11 +191,14 @@ export const NodeView = z
 export const NodeDetail = NodeView.extend({
   /** Sizes of the node's own bounded collections. */
   sizes: unknownOr(z.record(z.string(), z.number())),
-  /** The neighbours that the node's last record declared. Compare them with `activeViews`. */
+  /**
+   * The gossip neighbours that are listed in the node's last record. They can differ from `activeViews`, which comes
+   * from the node's stats.
+   */
   declaredNeighbors: unknownOr(z.array(PeerRef)),
 }).openapi("NodeDetail");
 
-/** The resources that a node holds, from its newest stats. For `/api/stream?only=runtime`. */
+/** The resources that a node holds, according to its newest stats. `/api/stream?only=runtime` sends these objects. */
 export const RuntimeView = NodeView.pick({
   key: true,
   name: true,
@@ -198,7 +213,7 @@ export const RuntimeView = NodeView.pick({
     /** True if several nodes share the process. Memory and handles then cover all of them. */
     shared: unknownOr(z.boolean()),
     rssBytes: unknownOr(count),
-    /** What keeps the event loop of the process alive: sockets, timers, pending requests. */
+    /** The number of sockets, timers and pending requests that keep the process's event loop alive. */
     handles: unknownOr(count),
     /**
      * Sizes of the node's bounded collections and queues. The console's node also lists the console's collections, as

@@ -93,17 +93,17 @@ export const ProfileResult = z
     process: z.object({ pid: count, shared: z.boolean() }),
     samplingIntervalUs: count,
     /**
-     * The baseline, measured before the profile and without the sampler. Judge a node by these figures, because the
-     * sampler costs more than an idle node.
+     * The baseline, which is measured before the sampler starts. Use these figures to assess a node's load, because the
+     * sampler itself needs more CPU than an idle node.
      */
     quiet: ProfileWindow,
     /** The figures that were measured while the sampler ran. */
     sampled: ProfileWindow,
     summary: ProfileSummary,
     /**
-     * The share of the process's CPU time that the profile cannot explain, because it was spent neither in JavaScript
-     * nor in garbage collection. The total comes from the baseline (`quiet`), which assumes that the process did the
-     * same work while it was sampled. Null if the process used no CPU.
+     * The share of the process's CPU time that was spent outside JavaScript and garbage collection, so the profile
+     * cannot explain it. The total CPU time is taken from the baseline (`quiet`). This assumes that the process did the
+     * same work during the baseline and the sampling. Null if the process used no CPU.
      */
     unseenCpuShare: unknownOr(z.number().min(0).max(1)),
     profile: CpuProfile,

@@ -7,7 +7,7 @@ import { contains, key, offset, READ_CODES, topic } from "./topic-schemas.js";
 
 export const FailedJobs = z
   .object({
-    /** All failed events of the group that were neither retried nor discarded. */
+    /** The number of the group's failed events that were neither retried nor discarded. */
     failed: count,
     /** The number of failed events that match `contains`. */
     matching: count,
@@ -17,7 +17,7 @@ export const FailedJobs = z
     jobs: z
       .array(
         z.object({
-          /** The id that the event has in its own topic. */
+          /** The event's id in its original topic. */
           id: z.string(),
           key: unknownOr(z.string()),
           failedAtMs: z.number(),

@@ -11,8 +11,8 @@ export const PathView = z
   .object({
     kind: z.enum(["direct", "relay"]),
     /**
-     * The other node's `ip:port`, or the URL of the relay. Null for a direct path that does not begin at the console's
-     * own node.
+     * The other node's `ip:port`, or the URL of the relay. For a direct path, the address is known only if the path
+     * starts at the console's own node, and is null otherwise.
      */
     address: unknownOr(z.string()),
   })

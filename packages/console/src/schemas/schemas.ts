@@ -1,10 +1,11 @@
 /**
- * Schemas (zod) of the console's API. The OpenAPI document and the types are made from them. The dashboard imports the types from api-types.ts.
+ * The zod schemas of the console's API. The OpenAPI document and the types are derived from them. The dashboard imports
+ * the types from api-types.ts.
  *
- * - Every `…AgeMs` is an age at the moment when the response or stream message was made, by the console's monotonic clock. A reader adds the time
- *   since it received the message, so clocks of two machines are never compared.
+ * - Every `…AgeMs` field is an age by the console's monotonic clock, measured when the response or stream message was
+ *   built. A client adds the time since it received the message, so the clocks of two machines are never compared.
  * - Every `…AtMs` is wall-clock time in milliseconds since the epoch, for display only.
- * - Unknown is `null`, never 0.
+ * - An unknown value is `null`, never 0.
  * - Ids have 64 lower-case hex digits, trace ids 32 and span ids 16.
  */
 import { z } from "@hono/zod-openapi";
@@ -36,11 +37,11 @@ export const LinkView = z
     aReports: unknownOr(z.boolean()),
     bReports: unknownOr(z.boolean()),
     /**
-     * The network path between the two nodes. If their reports disagree, as happens while the path changes, it is shown
-     * as `relay`. Null if neither node reports a path, as with older versions.
+     * The network path between the two nodes. While the path changes, the nodes' reports can disagree, and the path is
+     * then shown as `relay`. Null if neither node reports a path, for example because both run older versions.
      */
     path: unknownOr(PathView),
-    /** Time since an end first reported the link. */
+    /** The time since one of the two nodes first reported the link. */
     sinceMs: ageMs,
     /**
      * Age of the newest report. The stream resends a link only when it changes, so stream clients should use
@@ -255,13 +256,14 @@ export const ServiceGraph = z
 export const EventView = HistoryMark.omit({ peer: true })
   .extend({
     /**
-     * Events of members: node.joined, node.updated, node.restarted, node.suspected, node.refuted, node.dead, node.left, node.expired. Others:
-     * boot.stalled, boot.failed, api.kill, api.spawn and so on.
+     * The kind of event. The kinds about members are node.joined, node.updated, node.restarted, node.suspected,
+     * node.refuted, node.dead, node.left and node.expired. Other kinds include boot.stalled, boot.failed, api.kill and
+     * api.spawn.
      */
     kind: z.string(),
     /**
-     * Names of the nodes that reported the event. A suspicion and its refutation have one observer. A death has the members that signed the obituary,
-     * issuer first.
+     * The names of the nodes that reported the event. For the start or end of a suspicion, this is the suspecting node.
+     * For a death, these are the members that signed the obituary, starting with its author.
      */
     by: z.array(z.string()),
   })
@@ -305,9 +307,9 @@ export const SyntheticView = z
   .object({
     /** Number of synthetic members, including the nodes that carry their gossip. */
     nodes: count,
-    /** True once the console lists all synthetic members, and they have begun to change. */
+    /** True once the console lists all simulated members, and the simulation has begun to change them. */
     populated: z.boolean(),
-    /** How many members change per second, as planned. */
+    /** How many simulated members are configured to change per second. */
     changedPerSecond: z.number().nonnegative(),
   })
   .openapi("Synthetic");
@@ -378,7 +380,10 @@ export const ClusterSummary = z
     chaos: unknownOr(z.object({ running: count, changes: count })),
     /** `changes` grows whenever a test run changes. Null if test runs are disabled. */
     tests: unknownOr(z.object({ changes: count })),
-    /** Stats subscriptions: how many are open, how many delivered figures within the last three intervals, and the interval. */
+    /**
+     * The console's subscriptions to the nodes' stats. `watched` counts the open subscriptions, and `fresh` counts the
+     * nodes that sent stats within the last three intervals.
+     */
     stats: z.object({ watched: count, fresh: count, intervalMs: count }),
     /** How many nodes use each QUIC library (`native` or `npm`). Only nodes with fresh stats are counted. */
     bindings: z.record(z.string(), count),
@@ -443,7 +448,10 @@ export const Snapshot = z
   })
   .openapi("Snapshot");
 
-/** Snapshot of `/api/stream?only=events`. Its deltas hold only events, and no node sends figures for this stream. */
+/**
+ * The first message of `/api/stream?only=events`. The later deltas also contain only events, so this stream does not
+ * make the nodes send stats.
+ */
 export const EventSnapshot = Snapshot.pick({ seq: true, atMs: true, events: true }).openapi("EventSnapshot");
 
 /** Snapshot of `/api/stream?only=runtime`: the resources that each node holds. */
@@ -452,8 +460,9 @@ export const RuntimeSnapshot = z
   .openapi("RuntimeSnapshot");
 
 /**
- * Changes since `from`, which is the `seq` of the previous message on this stream or the Last-Event-ID. Nodes, links and messages replace the row
- * with the same key. `services` and `cluster` replace the whole object. An absent field has not changed.
+ * The changes since the sequence number `from`. That number is the `seq` of the stream's previous message, or comes
+ * from Last-Event-ID after a reconnect. Each node, link and message replaces the client's row with the same key.
+ * `services` and `cluster` replace the whole object. An absent field has not changed.
  */
 export const Delta = z
   .object({

@@ -16,7 +16,8 @@ export const SiteView = z
     version: unknownOr(z.string()),
     /**
      * `silent` means that the site has been out of contact for longer than `expectMs`. `unknown` means that no keeper
-     * of the roster answers, or that the keeper has just started and the site may not have found it yet.
+     * of the roster answers. An overdue site is also `unknown` just after the keeper has started, because the site may
+     * not have found the keeper yet.
      */
     state: z.enum(["silent", "unknown", "away", "stopped", "invited", "present", "retired"]),
     /** The times of the first and the last contact are Unix times, by the clock of a keeper. */

@@ -1,6 +1,6 @@
 /**
- * Schemas and endpoints of the tests that the console can run. They start meshes of their own and need all cores of the machine, so all endpoints
- * refuse unless the console was started with chaos enabled.
+ * The schemas and endpoints of the tests that the console can run. These tests start their own meshes and use all cores
+ * of the machine. The endpoints therefore refuse requests unless the console was started with chaos enabled.
  */
 import { z } from "@hono/zod-openapi";
 import { body, CHAOS_ACCESS_CODES, create, del, fails, get, idParams } from "./endpoint-parts.js";
@@ -22,7 +22,10 @@ const MAX_TESTS = 32;
 
 export const TestOrder = z
   .strictObject({
-    /** Each test runs once, in the order of the list of tests. An empty array runs all. */
+    /**
+     * The names of the tests to run. Each runs once, in the order of `GET /api/tests`. An empty array selects all
+     * tests.
+     */
     tests: z.array(slug).max(MAX_TESTS).default([]),
     /** Seed of everything random in the run. Without it the run picks one. */
     seed: seed.optional(),
@@ -69,7 +72,7 @@ export const TestRun = z
   })
   .openapi("TestRun");
 
-/** The last runs, newest first, including one that is not over yet. */
+/** The most recent test runs, newest first. A run that is still in progress is included. */
 export const TestRunList = z.object({ runs: z.array(TestRun).readonly() }).openapi("TestRunList");
 
 export const testCards = get("/api/tests", TestCardList, "All tests, with what they check and how long they take", {

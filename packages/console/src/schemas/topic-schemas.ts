@@ -8,7 +8,7 @@ const TopicArchive = z
     url: z.string(),
     objects: count,
     bytes: count,
-    /** The events that the keeper has and the archive lacks. */
+    /** The number of the keeper's events that are not archived yet. */
     waiting: count,
     /** The objects that the keeper has found damaged or missing. */
     damagedObjects: count,
@@ -71,8 +71,8 @@ const MqttClient = z
     /** The node that serves the client. */
     node: z.string(),
     /**
-     * Only one of these three durations is set: how long the client has been connected, how long its persistent session
-     * has been waiting for it, or how long ago it left without such a session.
+     * Only one of the next three durations is set. `connectedMs` is how long the client has been connected. After a
+     * disconnect, the time since then is in `awayMs` if the client has a persistent session, and in `leftMs` otherwise.
      */
     connectedMs: unknownOr(count),
     awayMs: unknownOr(count),
@@ -108,7 +108,7 @@ export const TopicView = z
     /** True if a keeper keeps only the newest value of each key, as for a table. Absent otherwise. */
     compacts: z.boolean().optional(),
     keepers: z.array(TopicKeeper).readonly(),
-    /** Nodes with events that no keeper has. */
+    /** The writers that have events which have not reached a keeper yet. */
     waiting: z.array(z.object({ name: z.string(), events: count, forMs: count })).readonly(),
     /**
      * The nodes that have read within the last week, with the largest backlog first. Reads with the option `looks` are
@@ -140,8 +140,8 @@ export const TopicView = z
     /** Groups and named readers, with the largest backlog first. */
     groups: z.array(TopicGroup).readonly(),
     /**
-     * A keeper lists at most 50 groups and named readers. This is true if a keeper has reached that limit, so that some
-     * may be missing, and absent otherwise.
+     * A keeper lists at most 50 groups and named readers. This field is true if a keeper has reached that limit, so
+     * `groups` may be incomplete. Otherwise the field is absent.
      */
     areGroupsCut: z.boolean().optional(),
     /** The HTTP clients that have appended since their node started, with the most recently active client first. */
@@ -156,7 +156,7 @@ export const TopicView = z
         clients: z.array(MqttClient).readonly(),
       }),
     ),
-    /** Writers whose events have branches: an old backup was restored, or a disk was copied. */
+    /** The writers whose logs have forked, because an old backup was restored or a disk was cloned. */
     forks: z.array(z.string()).readonly(),
   })
   .openapi("KeptTopic");
@@ -165,8 +165,8 @@ export const TopicList = z
   .object({
     topics: z.array(TopicView).readonly(),
     /**
-     * A node lists at most 200 topics. These nodes have reached that limit, so some of their topics may be missing.
-     * Absent if there are no such nodes.
+     * The nodes whose answers reached the limit of 200 topics, and may therefore be incomplete. Absent if no node
+     * reached the limit.
      */
     cutAt: z.array(z.string()).readonly().optional(),
     /**

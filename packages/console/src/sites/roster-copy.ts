@@ -1,11 +1,11 @@
 /**
- * Holds the console's copy of one mesh's roster, and decides when to query it again.
+ * Holds the console's copy of one mesh's roster, and decides when to query the roster again.
  *
  * 1. The roster is queried once a minute, and every ten seconds while a client watches the console.
  * 2. It is queried sooner when members have joined or left, when a site becomes overdue, and after a failure.
- * 3. The gap between two queries grows with the roster, so that a large roster causes no more traffic per second.
+ * 3. A large roster is queried less often, which limits the traffic per second.
  *
- * Owner: Rosters. Bound: one answer, whose size the roster's own limits bound.
+ * `Rosters` owns each copy. A copy holds only the latest answer, so it is no larger than a full roster.
  */
 import type { Site, SiteList } from "@meshwork/node";
 
@@ -20,11 +20,11 @@ const GAP_MS_PER_SITE = 5;
 /** While nothing changes, the minimum time between two queries is multiplied by this factor. */
 const QUIET_GAPS = 4;
 /**
- * How long the roster is queried more often after a member has changed, because a keeper may learn of the change later
- * than the console.
+ * For this long after a member has changed, the console queries the roster more often. One query is not enough, because
+ * the roster's keeper may learn of the change later than the console.
  */
 const SPREAD_MS = 5_000;
-/** A mesh whose roster has had no keeper for this long counts as a mesh without a roster. */
+/** If a roster has had no keeper for this long, the console assumes that the mesh no longer has a roster. */
 const REMEMBERED_MS = 7 * 86_400_000;
 
 export interface RosterAnswer {
@@ -64,8 +64,8 @@ export class RosterCopy {
   }
 
   /**
-   * Returns how long ago the site's last contact was. The keeper's clock may differ from the console's, so the result
-   * is the contact's age in the keeper's answer plus the time since that answer arrived.
+   * Returns how long ago the site's last contact was. It adds the age of the keeper's answer to the contact's age in
+   * that answer. This works even if the clocks of the keeper and the console differ.
    */
   contactAgeMs({ lastContactMs }: Site, nowMs: number): number {
     const { list, atMs } = this.answer!;

@@ -2,7 +2,7 @@
  * Keeps a copy of the roster of each mesh that the console watches. The dashboard, alerts and metrics read only these
  * copies, so more clients cause no additional load on the keepers.
  *
- * Owner: ConsoleModel, which ends it with `close`. Bounds: one copy and one running query for each mesh.
+ * `ConsoleModel` creates and closes this object. For each mesh, it holds one copy and runs at most one query at a time.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { writerOf } from "@meshwork/log";
@@ -20,8 +20,8 @@ const FIRST_ANSWER_MS = 3_000;
 /** How often the journal records that a mesh has a roster. */
 const RECORD_MS = 3_600_000;
 /**
- * Matches the error of a node that keeps all topics (`*`), but whose version is too old to have a roster. Its record
- * makes such a node look like a keeper of the roster.
+ * Matches the error from a node whose version is too old to support rosters. The console may query an old node because
+ * its record says that it keeps all topics (`*`), which would include the roster.
  */
 const OLD_KEEPER = /its version has no roster$/;
 const MAX_WHY = 500;

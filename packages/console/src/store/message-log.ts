@@ -1,4 +1,7 @@
-/** The last messages, one row per client span. Owner: ConsoleModel. Bounded; the oldest row is removed first. */
+/**
+ * Holds the most recent messages between nodes, with one row per message. `ConsoleModel` owns this log. Above
+ * `MAX_MESSAGES` rows, the oldest row is removed.
+ */
 import { dropOldest, parseName } from "@meshwork/protocol";
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { MessageView } from "../schemas/api-types.js";

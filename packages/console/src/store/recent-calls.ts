@@ -1,7 +1,7 @@
 /**
  * Stores the newest calls between two services, for the alert rules. The rules examine single calls instead of a
- * failure rate per minute. Such a rate would be meaningless for a rare operation, and would stay high for a minute
- * after a repair. Owner: one edge of the service graph. Holds at most `MOST` calls.
+ * failure rate per minute. That rate would be meaningless for a rare operation, and would stay high for a minute after
+ * a repair. Each edge of the service graph owns one list of at most `MOST` calls.
  */
 export interface RecentCall {
   /** When the call ended, by the console's clock. */
@@ -83,7 +83,8 @@ export function slotOf(nowMs: number): number {
 }
 
 /**
- * Counts the calls of the last minute in slots of 5 s, including the current slot. Owner: one edge of the service graph. It always holds 13 numbers.
+ * Counts the calls of the last minute in 13 slots of 5 s, including the current slot. Each window belongs to one edge
+ * of the service graph.
  */
 export class RateWindow {
   readonly #counts = new Array<number>(SLOTS + 1).fill(0);

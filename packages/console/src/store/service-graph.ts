@@ -1,11 +1,13 @@
 /**
- * Counts which service calls which. Owner: ConsoleModel.
+ * Counts the calls between services. `ConsoleModel` owns this counter.
  *
- * A call normally counts when the spans of both ends have arrived. The caller's span is enough for a failed call, which
- * may not have reached a handler. It is also enough if no node of the called mesh sends its spans to this console.
+ * A call is normally counted when the spans of the caller and the handler have both arrived. The caller's span is
+ * enough for a failed call, which may not have reached a handler. It is also enough if no node of the called mesh sends
+ * its spans to this console.
  *
- * Above the bound, new edges between services are refused and their calls counted in `uncounted`. Edges between nodes
- * change with every respawn, so the least recently used node edge is evicted instead.
+ * The number of edges is limited. At the limit, no edge between services is added, and calls without an edge are
+ * counted in `uncounted`. Edges between nodes go out of use whenever a node is replaced, so a new one evicts the least
+ * recently used one instead.
  */
 import { parseName, setNewest } from "@meshwork/protocol";
 import type { IntakeSpan } from "@meshwork/telemetry";
@@ -130,7 +132,10 @@ export class ServiceGraphCounter {
     return this.#edges.size + this.#nodeEdges.size + this.#reporting.size;
   }
 
-  /** Adds a message span from the trace store. The store reports each client span once, and each pair once, when its second span arrives. */
+  /**
+   * Adds a message span from the trace store. `partner` is the span of the call's other end, and is passed only with
+   * whichever span arrives second. The store never passes the same span twice.
+   */
   add(arrived: IntakeSpan, partner: IntakeSpan | undefined, nowMs: number, wallMs = Date.now()): void {
     const isClient = arrived.name === SPAN_MESSAGE_SENT;
     if (isClient) this.#clientSpans += 1;

@@ -1,7 +1,7 @@
 /**
- * Pure functions that explain why a span was slow. They use its children, its attribute `mesh.loop.busy_ms`, and the
- * other handlers of its node. If the cause lies in another span, `next` names that span, so that a reader can follow
- * the chain to the root cause.
+ * Pure functions that explain why a span was slow. They examine the span's children, its attribute `mesh.loop.busy_ms`,
+ * and the other handlers on the same node. If the cause lies in another span, `next` refers to that span. Following
+ * these references leads to the root cause.
  */
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { SlowReason } from "../schemas/api-types.js";
@@ -29,7 +29,7 @@ const SLOW_MS = 10;
  */
 export type FindBusy = (node: string, fromMs: number, toMs: number) => IntakeSpan | undefined;
 
-/** The reasons by span id. Fast spans have none. */
+/** Returns the reason why each slow span of the trace was slow, by span id. */
 export function slowReasons(trace: StoredTrace, findBusy: FindBusy): ReadonlyMap<string, SlowReason> {
   const children = childrenOf(trace.spans.values());
   const below = ({ spanId }: IntakeSpan) => children.get(spanId) ?? [];
@@ -86,7 +86,7 @@ function reasonOfCall(
   return said("event_loop", node, `${operation} had to wait, because ${blocked}`, busy);
 }
 
-/** Explains a handler's span, or a span of the user's own program. */
+/** Explains why a handler's span, or a span of the user's own program, was slow. */
 function reasonOfWork(span: IntakeSpan, below: readonly IntakeSpan[]): SlowReason | undefined {
   const [node, durationMs] = [nodeOf(span) ?? "the node", durationOf(span)];
   const operation = operationOf(span) ?? "the handler";
@@ -144,7 +144,7 @@ function longest(spans: readonly IntakeSpan[]): IntakeSpan | undefined {
   return spans.toSorted((a, b) => durationOf(b) - durationOf(a))[0];
 }
 
-/** How much of the span its children cover. Calls that ran at the same time count once. */
+/** Returns for how long at least one child of the span was running. Time in which children overlap counts once. */
 function coveredMs(span: IntakeSpan, below: readonly IntakeSpan[]): number {
   let coveredMs = 0;
   let reachedMs = span.startMs;

@@ -213,7 +213,8 @@ test("a call counts once when its client span and server span have arrived, in e
   const [from, to] = ["mesh1.gateway.aaaaaa", "mesh2.broker.bbbbbb"];
   const inOrder = callOf(from, to);
   // The graph waits for a call's server span only if the called mesh is known to export spans to this console. The
-  // first span here establishes that, so the call in the second span stays unpaired.
+  // first span here shows that the mesh does. The second span's call therefore stays unpaired instead of being counted
+  // at once.
   store.add([callOf(to, to)[1], inOrder[0]]);
   expect(graph.view(0)).toMatchObject({ edges: [], unpaired: 1 });
   store.add([inOrder[1]]);

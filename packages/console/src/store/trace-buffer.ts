@@ -1,6 +1,7 @@
 /**
- * Holds whole traces within a limit of spans and bytes, and evicts the oldest first (by first arrival). The trace store
- * has two of them. A trace is removed only by eviction.
+ * Holds whole traces, up to a limit of spans and bytes. At the limit, it evicts the trace whose first span arrived
+ * earliest. Traces are never removed otherwise. `TraceStore` has one buffer for boot traces and one for all other
+ * traces.
  */
 import type { AttributeValue, IntakeSpan } from "@meshwork/telemetry";
 import type { TraceSummary } from "../schemas/api-types.js";

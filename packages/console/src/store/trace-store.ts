@@ -1,8 +1,10 @@
 /**
- * The bounded trace store. A quarter of its capacity is reserved for boot traces, because the page shows the boot of
- * every node, and steady traffic would evict these traces within minutes. The store counts what it drops.
+ * Stores traces in memory up to a size limit, and counts the spans that it drops. A quarter of the capacity is reserved
+ * for boot traces, which the dashboard shows for every node. Without this reserve, steady traffic would evict the boot
+ * traces within minutes.
  *
- * Owner: ConsoleModel. Whole traces are evicted, oldest first. A decoded span takes about 1 kB with its strings.
+ * `ConsoleModel` owns the store. Whole traces are evicted, oldest first. A decoded span needs about 1 kB, including its
+ * strings.
  */
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { StoreView } from "../schemas/api-types.js";
@@ -44,8 +46,8 @@ function isBoot(span: IntakeSpan): boolean {
 }
 
 /**
- * The span at the other end of a message. The partner of a client span is its first server span, and the other way round. Further server spans of the
- * same client span have no partner, so that a call is paired only once.
+ * Returns the span at the other end of a message. A client span is paired with its first server span. Further server
+ * spans of the same client span have no partner, so that a call is paired only once.
  */
 function partnerOf(span: IntakeSpan, trace: StoredTrace): IntakeSpan | undefined {
   trace.receivedOf ??= new Map();
@@ -134,8 +136,8 @@ export class TraceStore {
   }
 
   /**
-   * Returns a trace, and looks in the buffer of boot traces first. A boot trace can be split over both buffers, because
-   * a peer's span that arrives before the boot spans is stored as ordinary traffic.
+   * Returns a trace, and searches the buffer of boot traces first. The traffic buffer can hold a fragment of a boot
+   * trace. That happens if a peer's span arrives before the first boot span.
    */
   get(traceId: string): StoredTrace | undefined {
     return this.#boots.get(traceId) ?? this.#traffic.get(traceId);

@@ -33,7 +33,9 @@ function distinct(spans: readonly IntakeSpan[], pick: (span: IntakeSpan) => stri
   return [...seen];
 }
 
-/** Returns a trace's summary. It is cached in the trace, because filtering a list summarises the whole store. */
+/**
+ * Returns a trace's summary. The summary is cached, because a filtered query needs the summaries of all stored traces.
+ */
 export function summaryOf(trace: StoredTrace, nowMs: number): TraceSummary {
   trace.summary ??= summaryOfSorted(byStart(trace), trace, nowMs);
   return { ...trace.summary, ageMs: Math.max(0, nowMs - trace.lastSeenMs) };
@@ -97,8 +99,9 @@ function viewOf(
 }
 
 /**
- * Returns the spans depth first, siblings by start. A span whose parent is missing starts its own tree. So does one span of a cycle, which only a
- * broken sender produces.
+ * Returns a trace with its spans in depth-first order, and siblings sorted by start time. A span whose parent is
+ * missing becomes the root of its own tree. If a broken sender has produced a cycle of spans, one of them becomes a
+ * root too.
  */
 export function traceOf(trace: StoredTrace, nowMs: number, findBusy: FindBusy = () => undefined): TraceView {
   const spans = byStart(trace);

@@ -15,8 +15,9 @@ export class VersionClock {
 const MAX_REMOVALS = 1_024;
 
 /**
- * Remembers the keys of removed rows, so that updates of the live stream can list them. The list is bounded, so a
- * client whose version is below `horizon` receives a new snapshot instead.
+ * Remembers the keys of removed rows, so that updates of the live stream can list them. Beyond `MAX_REMOVALS`, the
+ * oldest removals are forgotten. A client whose version is below `horizon` may have missed a forgotten removal, so it
+ * receives a new snapshot.
  */
 export class Removals {
   readonly #versions: VersionClock;

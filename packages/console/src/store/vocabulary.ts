@@ -1,9 +1,10 @@
 /**
- * Names of the spans and attributes that the console reads. They are defined here because the console also reads spans
- * of other versions. An unknown or missing attribute yields null, never an error.
+ * Defines the names of the spans and attributes that the console reads. The console has its own copy of these names,
+ * because it also reads spans from nodes of other versions. An unknown or missing attribute yields null, never an
+ * error.
  *
- * Members control the names in their spans, and alerts forward these names to chat channels. Names that are not valid
- * in a mesh are therefore treated as missing.
+ * Members control the names in their spans, and alerts forward these names to chat channels. To prevent injected text,
+ * names that are not valid in a mesh are treated as missing.
  */
 import { isMeshName, isOperationName, parseName } from "@meshwork/protocol";
 import type { AttributeValue, IntakeSpan } from "@meshwork/telemetry";
@@ -34,8 +35,8 @@ function valid(value: AttributeValue | undefined, isValid: (text: string) => boo
 const isName = (name: string) => parseName(name) !== undefined;
 const isId = (id: string) => /^[0-9a-f]{64}$/.test(id);
 /**
- * Accepts service names, including those of services outside the mesh, such as `Checkout (EU)`. A name cannot contain a
- * link or a mention.
+ * Whether `name` is a valid service name. Names of services outside the mesh, such as `Checkout (EU)`, are allowed.
+ * URLs and @-mentions are not, because alerts can carry the name into a chat.
  */
 const isService = (name: string) => /^[\p{L}\p{N}](?:[\p{L}\p{N} ._()+-]|[/:](?!\/)){0,62}$/u.test(name);
 
@@ -53,8 +54,8 @@ export const nodeIdOf = (span: IntakeSpan) => valid(span.resource["mesh.node.id"
 export const meshOf = (span: IntakeSpan) =>
   valid(span.resource["mesh.id"], isMeshName) ?? valid(span.attributes["mesh.id"], isMeshName);
 /**
- * Returns the node's type, or the service name if the sender is not a node. The type comes first because
- * `OTEL_SERVICE_NAME` can be the same for several types.
+ * Returns the node's type, or the service name if the sender is not a node. The type is preferred because several types
+ * can share one `OTEL_SERVICE_NAME`.
  */
 export const serviceOf = (span: IntakeSpan) =>
   valid(span.resource["mesh.node.type"], isMeshName) ?? valid(span.resource["service.name"], isService);
@@ -80,8 +81,8 @@ export const peerIdOf = (span: IntakeSpan) => valid(span.attributes["mesh.peer.i
 /** Whether the boot step, or the whole boot, had not finished after 5 s. */
 export const isStalled = (span: IntakeSpan) => span.attributes["mesh.boot.stalled"] === true;
 /**
- * Whether the span was recorded after its boot had already been reported as stalled. Such a boot has a second root
- * span, which has this attribute too.
+ * Whether the span was recorded after its boot had already been reported as stalled. If a stalled boot ends after all,
+ * it gets a second root span, which is marked as late too.
  */
 export const isLate = (span: IntakeSpan) => span.attributes["mesh.boot.late"] === true;
 export const brokenStepOf = (span: IntakeSpan) =>

@@ -1,7 +1,8 @@
 /**
- * Builds one page of the failed events of a group, and counts their errors.
+ * Builds one page of a group's failed events, and counts how often each error occurs.
  *
- * Owner: one request. Bounds: `MAX_ERRORS` distinct errors, and 2 × (offset + `PAGE`) events.
+ * Each request creates its own `FailedJobsPage`, which holds at most `MAX_ERRORS` distinct errors and 2 × (offset +
+ * `PAGE`) events.
  */
 import type { TopicEvent } from "@meshwork/node";
 import { FAILED_HEADER } from "@meshwork/protocol";

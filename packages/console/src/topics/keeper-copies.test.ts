@@ -1,6 +1,6 @@
 /**
- * Tests the search for keepers that have all events of a node that is about to be deleted. The keepers answer from real
- * logs.
+ * Before a node is deleted, the console looks for keepers that have a copy of all its events. This file tests that
+ * search, with keepers that answer from real logs.
  */
 import { Duplex } from "node:stream";
 import { decodePosition, encodePosition, joined, type Log, Position } from "@meshwork/log";

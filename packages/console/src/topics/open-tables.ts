@@ -1,7 +1,8 @@
 /**
- * Keeps a table open for a while after a request, so that paging and searching do not load all its keys again.
+ * Keeps a table open after a request, so that paging and searching do not load all its keys again.
  *
- * Owner: ConsoleModel, which ends it with `close`. Bounds: `MAX_TABLES` tables, each for `IDLE_MS` after its last use.
+ * `ConsoleModel` creates and closes this cache. It holds at most `MAX_TABLES` tables, and closes a table `IDLE_MS`
+ * after its last use.
  */
 import type { MeshNode } from "@meshwork/node";
 import type { Table, TopicRef } from "../ports/repairs.js";

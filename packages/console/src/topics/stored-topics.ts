@@ -1,4 +1,7 @@
-/** Reads which events of topics a node has in its data directory, and changes nothing there. The node need not run. */
+/**
+ * Finds out which events are stored in a node's data directory, without changing the directory. The node does not have
+ * to be running.
+ */
 import { readdir } from "node:fs/promises";
 import { basename, dirname, join, sep } from "node:path";
 import { type Disk, encodePosition, Log, NodeDisk, Position } from "@meshwork/log";
@@ -72,8 +75,8 @@ const MAX_ASKED = 10;
 const TIMEOUT_MS = 5_000;
 
 /**
- * Finds the keepers that have all events of another node. Returns their names. `owner` is the id of the node with the events. Keepers that do not
- * answer in time are left out.
+ * Returns the names of the keepers that have a copy of all the given events. `owner` is the id of the node that stores
+ * these events, and is not asked. Keepers that do not answer in time are left out.
  */
 export async function keepersWith(
   node: MeshNode,

@@ -1,8 +1,9 @@
 /**
- * Queries the live nodes for the figures of their kept topics when a client requests them. All clients share an answer
- * for two seconds.
+ * Queries the live nodes for their topic figures when a client requests the list of topics. The answers are cached for
+ * two seconds and shared by all clients.
  *
- * Owner: ConsoleModel. Bounds: one round of queries at a time, to at most `MAX_ASKED` nodes.
+ * `ConsoleModel` owns this object. It runs one round of queries at a time, and asks at most `MAX_ASKED` nodes per
+ * round.
  */
 import type { MeshNode } from "@meshwork/node";
 import {

@@ -1,11 +1,11 @@
 /**
- * Finds the events of a topic that contain a string. A search continues in the background while clients poll it, and
- * ends if no client has polled for a while.
+ * Searches a topic for events that contain a string. A search continues in the background while clients poll it, and
+ * ends if no client has polled for 10 s.
  *
- * Keepers send events only in order of arrival. To find recent matches quickly, a search reads the newest events first,
+ * Keepers cannot send events backwards. To find recent matches quickly, a search first reads the last `NEWEST` events,
  * and then the whole topic from the beginning.
  *
- * Owner: the console's HTTP routes. Bound: `MAX_SEARCHES`, each with `MAX_EVENTS`.
+ * `topicRoutes` owns the searches. At most `MAX_SEARCHES` run at once, and each returns up to `MAX_EVENTS` matches.
  */
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";

@@ -1,9 +1,9 @@
 /**
- * Sends alerts to a webhook, one after the other. The URL is a secret: no error, log or metric contains it.
+ * Sends alerts to a webhook, one after the other. The URL is a secret, so no error, log or metric contains it.
  *
- * Owner: ConsoleModel, which ends it with `close`. At most `MAX_WAITING` messages are queued; above that, the oldest is
- * dropped. A failed message is retried after each pause in `PAUSES_MS`, and then dropped. If the server refuses a
- * message, it is dropped at once.
+ * `ConsoleModel` creates and closes the webhook. If more than `MAX_WAITING` messages are queued, the oldest waiting
+ * message is dropped. A failed message is retried after each pause in `PAUSES_MS`, and then dropped. If the server
+ * refuses a message, the message is dropped at once.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AlertView } from "../schemas/api-types.js";
@@ -45,7 +45,10 @@ export class AlertWebhook {
     return this.#waiting.length;
   }
 
-  /** Why the last attempt failed, and how many messages have not arrived since. Undefined if it succeeded. */
+  /**
+   * Returns why the last delivery attempt failed, and how many messages are undelivered since the last success.
+   * Undefined if the last attempt succeeded.
+   */
   get failure(): { readonly why: string; readonly undelivered: number } | undefined {
     if (this.#failure === undefined) return undefined;
     return { why: this.#failure, undelivered: this.#lostSinceSuccess + this.#waiting.length };

@@ -20,7 +20,8 @@ const SUPPRESS_EMBEDS = 4;
 
 const CHATS: readonly Chat[] = [
   {
-    // https://api.slack.com/reference/surfaces/formatting: `plain_text` has no mentions, links or formatting. `text` is for notifications.
+    // Slack (https://api.slack.com/reference/surfaces/formatting) interprets no mentions, links or formatting in a
+    // `plain_text` block. It uses the field `text` for notifications.
     hosts: /^hooks\.slack(-gov)?\.com$/,
     message: (text) => ({
       text: text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;"),

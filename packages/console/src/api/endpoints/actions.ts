@@ -30,7 +30,10 @@ import {
 } from "../../schemas/schemas.js";
 
 const params = z.object({ name: NodeRef });
-/** Errors of an action on a process, e.g. because its state does not allow it. A restart can also fail like a spawn. */
+/**
+ * The errors of an action on a process, for example when the process is in the wrong state. A restart starts a new
+ * process, so the errors of a spawn are included.
+ */
 const PROCESS_ACTION_CODES = [
   ...NODE_NAME_CODES,
   "MESH_E_NOT_SUPERVISED",

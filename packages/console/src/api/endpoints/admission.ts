@@ -1,4 +1,4 @@
-/** Endpoints of admission: who may join, invitations and removed nodes. */
+/** The endpoints that show who may join a mesh, invite nodes, and revoke nodes. */
 
 import { ANY_CONFLICT, body, create, fails, get, NODE_NAME_CODES, post } from "../../schemas/endpoint-parts.js";
 import { AdmissionView, Invitation, InvitationRequest, Revocation, RevocationRequest } from "../../schemas/schemas.js";

@@ -9,13 +9,13 @@ export const traces = get("/api/traces", TraceList, "Trace summaries, newest fir
       limit: z.coerce.number().int().min(1).max(500).optional(),
       /** Selects traces by their root span: messages, boots, calls of this API, or everything else. */
       kind: z.enum(["message", "boot", "console", "other"]).optional(),
-      /** Name of a node that has a span in the trace, or the start of its name. */
+      /** Selects traces that have a span of this node. A prefix of the node's name is enough. */
       node: NodeRef.optional(),
       /** Type of a node that has a span in the trace (`service.name`). */
       service: z.string().max(64).optional(),
       /**
-       * Part of the operation of any message in the trace, or of the root span's name if the root is not a message. The
-       * match ignores case.
+       * Selects traces in which a message's operation contains this string, ignoring case. If the root span is not a
+       * message, its name is searched too.
        */
       operation: z.string().max(64).optional(),
       minDurationMs: z.coerce.number().min(0).max(86_400_000).optional(),
