@@ -15,7 +15,7 @@ export default defineConfig({
   build: {
     outDir: "dist",
     emptyOutDir: true,
-    // Inlined files would need `data:` in the Content-Security-Policy.
+    // Never inline assets as `data:` URLs, because the console's Content-Security-Policy allows those only for images.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     license: { fileName: "licenses.md" },

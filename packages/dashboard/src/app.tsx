@@ -48,8 +48,8 @@ export function App() {
   const { tab, item } = useRoute();
   const { phase, data, state } = useConnection();
   const View = VIEWS[tab];
-  // When the tab changes, remove the query parameters that belong to other views. Skip this on the first render: a URL
-  // with a token can name a view that is not selected yet, and that view's parameters must survive.
+  // When the tab changes, remove the query parameters that belong to other views. Skip this on the first render. A URL
+  // with a token can link to a view that is not selected yet, and that view's parameters must be kept.
   const before = useRef(tab);
   useEffect(() => {
     if (before.current !== tab) replaceSearch(queryOf(tab, window.location.search));
@@ -168,7 +168,7 @@ function HealthLine({ cluster }: { readonly cluster: Received<ClusterSummary> })
           </a>
         )}
       </strong>
-      {/* A name without a dot is that of a mesh. */}
+      {/* Node names contain dots. Any other name belongs to a mesh. */}
       {names
         .slice(0, MAX_NAMES)
         .map((name) =>

@@ -52,8 +52,8 @@ function Page() {
   const [refusal, setRefusal] = useState<string | null>(null);
 
   useEffect(() => {
-    // If a tab already shows the page, opening the URL that the console printed changes only the fragment, and does not
-    // reload the page. Read the new token from the fragment then.
+    // Watch the URL's fragment for a new token. If the user opens the console's URL in a tab that already shows the
+    // dashboard, only the fragment changes, and the page does not reload.
     const onHash = () => {
       if (tokenFromHash(window.location.hash).token === null) return;
       setRefusal(null);

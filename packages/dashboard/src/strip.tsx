@@ -182,7 +182,7 @@ function WallButton() {
 
 const SIGNS = { system: "◐", light: "☀", dark: "☾" } as const;
 
-/** Switches between the system's, light and dark colours. */
+/** Cycles through the colour themes: system default, light and dark. */
 function ThemeButton() {
   const [theme, setTheme] = useState(keptTheme);
   const next = THEMES[(THEMES.indexOf(theme) + 1) % THEMES.length]!;

@@ -1,6 +1,6 @@
 /**
- * Keeps track of the user's actions, such as stopping a node, whose dialogs or results are on screen. Owner: the page,
- * for its whole life.
+ * Tracks which user actions currently have a dialog or a result on screen. Stopping a node is one such action. The page
+ * has a single controller, which lives as long as the page.
  */
 
 /**

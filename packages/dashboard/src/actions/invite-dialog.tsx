@@ -99,7 +99,7 @@ function Ticket({ invitation, onClose }: { readonly invitation: Invitation; read
           data-testid="ticket"
         />
         <Suspense fallback={null}>
-          {/* A code in capitals is smaller, and tickets are not case-sensitive. */}
+          {/* Upper case makes the QR code smaller, and is safe because tickets are not case-sensitive. */}
           <QrCode text={ticket.toUpperCase()} label="The ticket as a QR code" />
         </Suspense>
       </div>

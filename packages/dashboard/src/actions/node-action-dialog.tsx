@@ -1,6 +1,6 @@
 /**
- * Asks the user to confirm an action on a node, and runs the action. A corner of the page then shows the console's
- * answer, followed by what the other nodes report.
+ * Asks the user to confirm an action on a node, and runs the action. A box in the corner of the page shows the
+ * console's answer, and then the state in which the other members see the node.
  */
 
 import type { NodeView } from "@meshwork/console/api-types";

@@ -5,8 +5,8 @@ import type { NodeActionKind } from "./action-controller.js";
 import { isSeenByAll, type SeenSoFar, seenSoFar } from "./outcome.js";
 
 /**
- * How long the page polls the other nodes for the effect of an action. The time is enough for the slowest case, in
- * which the mesh must detect a node that died together with all its neighbours.
+ * How long the page polls the other nodes for the effect of an action. This covers the slowest case: detecting a node
+ * that died together with all its neighbours.
  */
 const PATIENCE_MS = 30_000;
 const PAUSE_MS = 400;

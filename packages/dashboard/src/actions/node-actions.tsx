@@ -1,4 +1,6 @@
-/** Buttons for the actions that a node's current state allows. A read-only console has none. */
+/**
+ * Shows a button for each action that is possible in the node's current state. A read-only console shows no buttons.
+ */
 
 import type { ClusterSummary, NodeView } from "@meshwork/console/api-types";
 import type { ComponentProps } from "react";
@@ -24,8 +26,8 @@ export function allowedActions(node: NodeView): readonly (NodeActionKind | "dele
   if (process.state === "frozen") return ["thaw", "kill"];
   // The process of a removed node still runs, but cannot rejoin the mesh, so it can only be ended.
   if (revoked) return ["stop", "kill"];
-  // If the mesh considers a node gone although its process exists, the process hangs or was paused from outside, so
-  // offer to thaw it.
+  // If the mesh considers a node gone although its process exists, the process hangs or was paused outside the console.
+  // Offer `thaw`, which resumes a paused process.
   return isGone(node) ? ["thaw", "restart", "kill"] : ["stop", "restart", "kill", "freeze"];
 }
 

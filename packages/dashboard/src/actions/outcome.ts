@@ -1,19 +1,22 @@
 /**
- * Summarizes how the other nodes see a node after an action: how many report the expected state, and how long that
- * took. Reads `GET /api/nodes/{name}/seen`. The code has no side effects.
+ * Pure functions that summarize the response of `GET /api/nodes/{name}/seen` after an action on a node. They count the
+ * members that report the expected state, and compute how long those members needed.
  */
 
 import type { SeenView } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
 import type { NodeActionKind } from "./action-controller.js";
 
-/** The state that other members must report for a node to confirm that an action on it took effect. */
+/**
+ * The expected result of an action on a node. The action counts as confirmed when the other members report one of
+ * `states` for that node.
+ */
 interface Expectation {
   readonly word: string;
   readonly states: readonly string[];
   /**
-   * If true, the state must have begun after the action. This is needed where the node may have had the same state
-   * before, as with `alive` around a restart.
+   * If true, the state must have begun after the action. For example, a node is `alive` both before and after a
+   * restart, and only the new `alive` state confirms the restart.
    */
   readonly since: boolean;
 }

@@ -121,7 +121,7 @@ async function listedBy(api: ApiClient, name: string, signal: AbortSignal): Prom
   const startedMs = performance.now();
   const seen = targetOf("GET /api/nodes/{name}/seen", { path: { name } });
   for (;;) {
-    // Right after the start, the console does not list the node yet and answers 404.
+    // Ignore errors and poll again. Right after the node has started, the console does not list it yet and answers 404.
     const view = await api.get(seen, signal).catch(() => null);
     const by = view?.by.filter(({ state }) => state === "alive").length ?? 0;
     const all = view !== null && by === view.asked;

@@ -211,7 +211,9 @@ const RULE_HEADS = [
   num("Unknown", "Nodes or meshes without recent metrics, which the rule cannot check"),
 ];
 
-/** Lists all alert rules, each with the number of subjects, such as nodes, for which it currently has enough data. */
+/**
+ * Lists all alert rules. Each row shows how many subjects, such as nodes, the rule currently has enough data to check.
+ */
 function RuleTable({ rules }: { readonly rules: readonly AlertRuleView[] }) {
   return (
     <Table heads={RULE_HEADS} className="stacked">

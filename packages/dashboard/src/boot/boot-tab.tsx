@@ -181,9 +181,9 @@ function absence(failed: boolean, boot: NodeView["boot"]): string {
 /**
  * Returns how long the process loaded its code before the first boot step, or 0 if that is unknown.
  *
- * `bootMs` is the time from the start of a node's process until the node is ready, as the node reports it. All pages
- * show this figure. The boot trace begins later, with the first step, so the difference is the loading time. A node
- * that shares its process counts `bootMs` from its own start.
+ * `bootMs` runs from the start of the process until the node is ready, and is the boot time that all views show. The
+ * boot trace begins only with the first step. The difference between the two durations is therefore the loading time.
+ * In a shared process, `bootMs` begins with the node's own start instead.
  */
 export function loadingMs(bootMs: number | null, trace: BootTrace): number {
   return bootMs === null || trace.state !== "ready" ? 0 : Math.max(0, bootMs - trace.durationMs);

@@ -75,7 +75,10 @@ interface FaultTableProps {
   readonly onRun: (faults: readonly ChaosFault[]) => void;
 }
 
-/** All faults with their expected effect. Faults that this cluster does not allow are listed apart, with the reason. */
+/**
+ * Lists all faults with their expected effects. Faults that are impossible in this cluster are listed separately, with
+ * the reason.
+ */
 function FaultTable({ faults, busy, onRun }: FaultTableProps) {
   const possible = faults.filter(({ obstacle }) => obstacle === null);
   const others = faults.filter(({ obstacle }) => obstacle !== null);
@@ -172,7 +175,10 @@ const BADGE = { passed: "state-alive", failed: "tone-bad", skipped: "state-left"
  */
 const BUSY_PER_CORE = 3;
 
-/** The result of one fault: passed, failed with all reasons, or skipped. It includes detection times and messages lost meanwhile. */
+/**
+ * Shows whether the check of one fault passed, failed or was skipped, and why. It also shows the detection times, and
+ * how many messages were lost during the fault.
+ */
 export function VerdictCard({ verdict }: { readonly verdict: ChaosVerdict }) {
   const { fault, outcome, reasons, targets, witnesses, waitedMs, withinMs, healedMs, notes, loadPerCore } = verdict;
   const known = witnesses.filter((witness) => witness.waitedMs !== null).length;

@@ -109,7 +109,9 @@ function canRevert(phase: Phase): boolean {
   return phase === "watching" || phase === "holding";
 }
 
-/** How long each other node took to detect the fault, as bars on the scale of the time limit. The slowest comes last. */
+/**
+ * Draws a bar for each node's time to detect the fault, with the slowest node last. A full bar equals the time limit.
+ */
 export function WaitList({ witnesses, withinMs }: { witnesses: ChaosVerdict["witnesses"]; withinMs: number | null }) {
   if (witnesses.length === 0) return null;
   const sorted = [...witnesses].sort((a, b) => (a.waitedMs ?? Infinity) - (b.waitedMs ?? Infinity));

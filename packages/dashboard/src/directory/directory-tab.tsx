@@ -137,7 +137,10 @@ interface DirectoryChoice {
   readonly with: string | null;
 }
 
-/** Reads and writes the compared nodes in the page's URL: `#/directory/<name>/<name>`. `-` stands for the console. */
+/**
+ * Parses which directories to compare from the route `#/directory/<name>/<name>`. The name `-` stands for the console's
+ * own node.
+ */
 export function directoryChoice(item: string | null, own: string): DirectoryChoice {
   const [as = "", other = ""] = (item ?? "").split("/");
   const named = (part: string) => (part === "" || part === OWN || part === own ? null : part);
@@ -272,8 +275,8 @@ interface Comparison {
 }
 
 /**
- * Compares two nodes' directories. Only meshes that both nodes take part in are compared. A member that has departed in one directory and is missing
- * in the other does not count as a difference: the second node may have joined later.
+ * Compares two nodes' directories, for the meshes that both nodes take part in. It is not a difference if one node
+ * lists a member as departed and the other does not list it. The other node may have joined after the departure.
  */
 export function compareDirectories(first: DirectoryView, second: DirectoryView): Comparison {
   const [ours, theirs] = [linesOf(first), linesOf(second)];

@@ -45,7 +45,7 @@ export function bytesText(value: Maybe): string {
   if (!known(value)) return UNKNOWN;
   let unit = 0;
   let scaled = value;
-  // Switch to the next unit at 1023.5, because such a value would otherwise be shown as 1024.
+  // Switch to the next unit at 1023.5, because values from there on would be rounded up to 1024.
   while (scaled >= (unit === 0 ? 1_024 : 1_023.5) && unit < UNITS.length - 1) {
     scaled /= 1_024;
     unit += 1;

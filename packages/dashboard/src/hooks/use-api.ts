@@ -22,8 +22,8 @@ interface Held<T> extends Omit<ApiResult<T>, "refresh"> {
 const NOTHING = { data: null, receivedAtMs: 0, failure: null, loading: true };
 
 /**
- * Loads `path`, or nothing if `path` is null. The data is reloaded whenever `version` changes. As `version`, pass a
- * value from the live stream that changes whenever the data does.
+ * Loads `path`, or nothing if `path` is null. The data is reloaded whenever `version` changes. A good `version` is a
+ * value from the live stream that changes together with the data, such as a revision counter.
  */
 export function useApi<T>(path: Target<T> | null, version: unknown = null): ApiResult<T> {
   const { api } = useSession();
@@ -87,11 +87,11 @@ export interface PageVisibility {
 }
 
 /**
- * Runs one API query: at once if the page is visible, and otherwise when the page becomes visible. The query is retried
- * only if the console did not answer. Any answer, even an error, ends the query, and the caller starts a new query when
- * the live stream reports a change.
+ * Runs one API query as soon as the page is visible. The query is retried only if the console did not answer. Any
+ * answer, even an error, ends the query. The caller starts a new query when the live stream reports a change.
  *
- * Owner: a component, through use-api.ts. The returned function ends the query, and no callback runs after that.
+ * Each query belongs to the component that called `useApi`. The returned function cancels the query, and no callback
+ * runs after that.
  */
 export function startQuery<T>(query: ApiQuery<T>, page: PageVisibility): () => void {
   const ended = new AbortController();

@@ -42,7 +42,10 @@ export function useConnection() {
   return { ...view, nowMs, state: connectionState(view.phase, view.lastEventAtMs, nowMs) };
 }
 
-/** The page's monotonic clock. It notifies subscribers once a second, so that ages grow between messages. */
+/**
+ * The page's monotonic clock. It notifies subscribers once a second, so that displayed ages keep growing even if the
+ * console sends no update.
+ */
 const TICK_MS = 1_000;
 
 class Ticker {

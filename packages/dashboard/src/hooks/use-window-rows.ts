@@ -23,7 +23,7 @@ export function useWindowRows(ref: RefObject<Element | null>, count: number, row
       window.removeEventListener("resize", look);
     };
   }, [ref, count, rowPx]);
-  // The list may have shrunk since the last measurement.
+  // If the list has shrunk since the last measurement, the stored range reaches beyond its end, so compute a new range.
   return shown.to > count ? rowWindow(count, rowPx, 0, window.innerHeight) : shown;
 }
 

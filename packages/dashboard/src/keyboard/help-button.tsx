@@ -28,9 +28,12 @@ export function HelpButton() {
 }
 
 /**
- * Global keyboard shortcuts: `/` focuses the view's search, `?` opens the help, `w` opens the wall view, an arrow key focuses the map, Escape closes
- * a node's details. They are off in text fields and dialogs. The search has the attribute `data-search`, map nodes have `data-node`, the map's
- * canvas has `data-map`.
+ * Installs the global keyboard shortcuts, which are disabled in text fields and dialogs:
+ * - `/` focuses the search field (the element with `data-search`).
+ * - `?` opens the help.
+ * - `w` opens the wall view.
+ * - An arrow key focuses a node of the map (`data-node`) or the map's canvas (`data-map`).
+ * - Escape closes a node's details.
  */
 function useKeys(onHelp: () => void): void {
   useEffect(() => {
@@ -51,8 +54,8 @@ function useKeys(onHelp: () => void): void {
 }
 
 /**
- * Closes the node panel, unless an action's progress report is open. Such reports are drawn on top of the panel, so
- * Escape closes them first.
+ * Closes the node panel, unless an action's progress report is open. A progress report covers the panel, so Escape must
+ * close the report first.
  */
 function closePanel(): void {
   if (document.querySelector(".report") === null) document.querySelector<HTMLElement>("[data-close-panel]")?.click();

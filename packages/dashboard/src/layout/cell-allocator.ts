@@ -2,9 +2,9 @@
  * Assigns each node a grid cell on the canvas map. Each mesh has its own rectangle of cells, called a lane. Cells are
  * numbered row by row.
  *
- * A node keeps its cell as long as it is listed. A new node is placed in the first free cell. The capacity of the lanes
- * only grows, in steps, so that the grid rarely changes. After a reload, the same set of nodes is placed in the same
- * cells. Owner: main.tsx, for the life of the page. An entry is removed with its node.
+ * A node keeps its cell until the console no longer lists the node. A new node is placed in the first free cell. Lanes
+ * grow in steps and never shrink, so that the grid rarely changes. After a reload, the same set of nodes is placed in
+ * the same cells. main.tsx creates one allocator, which lives as long as the page.
  */
 import { byType, compareText } from "../format/texts.js";
 

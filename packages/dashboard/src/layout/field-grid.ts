@@ -1,6 +1,6 @@
 /**
- * Computes the grid of the canvas map. Each mesh has a rectangle, called a lane, of equal cells that are as large as
- * the available space allows.
+ * Computes the grid of the canvas map. Each mesh has its own rectangle of cells, called a lane. All cells have the same
+ * size, and are as large as the available space allows.
  */
 import type { Point, Size } from "./geometry.js";
 

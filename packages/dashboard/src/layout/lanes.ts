@@ -1,8 +1,8 @@
 /**
- * Computes the pixel positions of the map that draws each node as a card. Each mesh has a rectangle, called a lane,
+ * Computes the pixel positions for the map that draws each node as a card. Each mesh has a rectangle, called a lane,
  * with cards along its left and right sides. Rows have equal heights, so cards never overlap. The lines between nodes
- * use the space in the middle. Each side has several columns if the lane would otherwise be too high for the window, or
- * its middle too wide.
+ * use the space in the middle. If a lane would be taller than the window, or its middle would be too wide, each side
+ * gets more columns.
  */
 import type { FieldLane } from "./field-grid.js";
 import type { Point, Size } from "./geometry.js";
@@ -23,8 +23,8 @@ export interface LaneGrid extends Size {
 }
 
 /**
- * The upper left corner of a node's card, and the middles of its left and right edges, where lines to other nodes
- * attach.
+ * The position of a node's card. `x` and `y` are its upper left corner. `inner` and `outer` are the midpoints of its
+ * two vertical edges, where lines to other nodes attach.
  */
 export interface CardPlace extends Point {
   readonly inner: Point;
@@ -62,7 +62,10 @@ export function laneColumns(meshes: number, width: number): number {
   return Math.max(1, Math.min(meshes, Math.floor((width + LANE_GAP) / (MIN_LANE_WIDTH + LANE_GAP))));
 }
 
-/** The side of a lane that faces the other lanes: right in the left half of the map, otherwise left. */
+/**
+ * Returns the side of a mesh's rectangle (lane) that faces the other meshes. In the left half of the map this is the
+ * right side, and vice versa.
+ */
 export function innerSide(index: number, columns: number): Side {
   return columns === 1 || (index % columns) * 2 < columns - 1 ? "right" : "left";
 }

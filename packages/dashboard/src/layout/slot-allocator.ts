@@ -1,11 +1,11 @@
 /**
- * Assigns each node a slot for its card on the map. A slot is a row on the left or right side of the mesh's rectangle,
- * which is called a lane.
+ * Assigns each node a slot for its card on the map. Each mesh has a rectangle, called a lane. A slot is a row on the
+ * left or right side of a lane.
  *
- * A node keeps its slot as long as it is listed. A new node is placed in a free slot near other nodes of its type.
- * Lanes only grow, so no card moves when nodes come and go. After a reload, the same set of nodes is placed in the same
- * slots. Owner: main.tsx, for the life of the page, so that slots survive a change of tab. An entry is removed with its
- * node.
+ * A node keeps its slot until the console no longer lists the node. A new node is placed in a free slot near other
+ * nodes of its type. Lanes never shrink, so no card moves when nodes come and go. After a reload, the same set of nodes
+ * is placed in the same slots. main.tsx creates one allocator for the whole page, so that slots survive a change of
+ * tab.
  */
 import { byType } from "../format/texts.js";
 
@@ -67,7 +67,8 @@ export class SlotAllocator {
     for (const { key, type } of coming) {
       const kin = taken.filter((place) => place.type === type);
       let best = 0;
-      // If the type has no node yet, take the first free slot. A new lane thus fills in the order of types.
+      // Choose the free slot that is nearest to a node of the same type. The first node of a type gets the first free
+      // slot, so a new mesh is laid out in the order of its types.
       if (kin.length > 0)
         for (let at = 1; at < free.length; at += 1)
           if (distance(free[at]!, kin) < distance(free[best]!, kin)) best = at;

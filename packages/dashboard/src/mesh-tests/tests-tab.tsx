@@ -169,7 +169,7 @@ function Progress({ current, receivedAtMs }: { current: NonNullable<TestRun["cur
 
 const BADGE = { passed: "state-alive", failed: "tone-bad" } as const;
 
-/** Test results: passed with a measured detail, or failed with all reasons. */
+/** Lists the results of tests. A passed test shows what it measured, and a failed test shows why it failed. */
 function ResultList({ results }: { readonly results: readonly TestResult[] }) {
   if (results.length === 0) return null;
   return (

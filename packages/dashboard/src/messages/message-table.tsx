@@ -127,8 +127,9 @@ function Half({ title, span, missing }: { title: string; span: SpanView | null; 
 }
 
 /**
- * Finds the two spans of a message in its trace: the client span and its child, the server span. The message's key
- * contains the id of the client span, or the id of the server span if only that span has arrived.
+ * Finds the two spans of a message in its trace. The sender records a client span, and the receiver records a server
+ * span as its child. The message's key normally contains the client span's id. If the server span has no parent, the
+ * key contains that span's own id.
  */
 export function halvesOf({ key }: MessageView, spans: readonly SpanView[]) {
   const spanId = key.slice(key.indexOf("-") + 1);

@@ -78,8 +78,8 @@ export function MessagesTab({ data, item }: TabProps) {
 }
 
 /**
- * Orders messages by the time at which they were sent. The live stream's order is not used, because a message's spans
- * arrive only after it has ended, so a long call would appear newer than it is.
+ * Orders messages by the time at which they were sent. The live stream orders them by the arrival of their spans, which
+ * are exported only when a call ends. In that order, a long call would appear newer than it is.
  */
 function newestFirst(a: Received<MessageView>, b: Received<MessageView>): number {
   return b.receivedAtMs - b.value.ageMs - (a.receivedAtMs - a.value.ageMs);
@@ -159,7 +159,7 @@ function Subscribers({ names }: { readonly names: readonly string[] }) {
   );
 }
 
-/** Sums what all nodes report about topics. */
+/** Builds one row per topic, with the sums of the message rates that the live nodes report. */
 export function topicRows(nodes: readonly NodeView[]) {
   const told = nodes.flatMap(({ live, topics, name, key: node }) =>
     live ? Object.entries(topics ?? {}).map(([key, stats]) => ({ ...stats, key, node: name ?? node })) : [],

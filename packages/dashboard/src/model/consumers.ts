@@ -1,6 +1,6 @@
 /**
- * Finds the nodes that use most CPU or memory, and live nodes without peers. A busy node without peers is suspicious: nobody uses its results, or
- * gossip does not reach it.
+ * Finds the nodes that use the most CPU or memory, and the live nodes that have no gossip neighbours. A node that is
+ * both busy and without neighbours is suspicious, because it may be doing work that no other node receives.
  */
 import type { NodeView } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
@@ -54,8 +54,8 @@ function most(nodes: readonly NodeView[], pick: (node: NodeView) => number | nul
 }
 
 /**
- * Returns the CPU use by which lists show, rank and mark nodes, which is the mean over a minute. `cpuUsedCores` covers
- * only the last second, so sorting by it would reorder the rows every second.
+ * Returns a node's mean CPU use over a minute. Lists display and sort by this mean. `cpuUsedCores` covers only the last
+ * second, so sorting by that value would reorder the rows every second.
  */
 export function steadyCpuCores({ cpuMeanCores, cpuUsedCores }: NodeView): number | null {
   return cpuMeanCores ?? cpuUsedCores;

@@ -33,7 +33,7 @@ export function crossFlows({ value, receivedAtMs }: Received<ServiceGraph>, nowM
   });
 }
 
-/** One sum per direction between two meshes, ordered by mesh name. */
+/** Sums the flows between nodes into one flow per pair of meshes and direction. The result is sorted by mesh name. */
 export function meshFlows(flows: readonly Flow[]): MeshFlow[] {
   const sums = new Map<string, MeshFlow>();
   for (const { fromMesh, toMesh, perMinute } of flows) {
@@ -46,7 +46,10 @@ export function meshFlows(flows: readonly Flow[]): MeshFlow[] {
   return [...sums].sort(([a], [b]) => a.localeCompare(b)).map(([, flow]) => flow);
 }
 
-/** One sum per pair of meshes, for both directions together. `fromMesh` is the alphabetically first. */
+/**
+ * Sums the flows between nodes into one flow per pair of meshes, which covers both directions. `fromMesh` is the mesh
+ * whose name sorts first.
+ */
 export function pairFlows(flows: readonly Flow[]): MeshFlow[] {
   return meshFlows(
     flows.map((flow) =>

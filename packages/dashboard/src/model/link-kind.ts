@@ -8,8 +8,8 @@ import { ageNow } from "../format/texts.js";
 import type { Received } from "../state/live-state.js";
 
 /**
- * A gossip connection is of the kind `member` if both ends are members of its mesh, and of the kind `observer` if at
- * least one end only observes that mesh.
+ * The kind of a gossip connection. `member` means that both ends are members of the mesh. `observer` means that at
+ * least one end only observes the mesh.
  */
 export type LinkKind = "member" | "observer";
 /**
@@ -29,10 +29,10 @@ export function linkReport(link: LinkView): LinkReport {
 }
 
 /**
- * Returns the time since either end last reported a gossip connection. The live stream resends a connection only when
- * it changes, but every metrics report of a node confirms that node's connections. The result is therefore the age of
- * the newest metrics from the reporting ends. If there are no metrics, as in the timeline's view of the past, the age
- * in the `LinkView` is used.
+ * Returns the time since either end last reported a gossip connection. The connection's own `ageMs` goes stale, because
+ * the live stream resends a connection only when it changes. A node's stats list its connections too, so this function
+ * uses the age of the newest stats of a reporting end. It falls back to `ageMs` if there are no stats, as in the
+ * timeline's view of the past.
  */
 export function reportAgeMs(
   { value: { a, b, aReports, bReports, ageMs }, receivedAtMs }: Received<LinkView>,

@@ -1,6 +1,6 @@
 /**
- * How the page presents a member's state. The displayed state and all counts follow the console's own view. Differing
- * views of other nodes appear beside that state.
+ * Decides how the page presents a member's state. The displayed state and all counts come from the console's own
+ * directory. If other nodes report a different state, their reports are shown beside it.
  */
 import type { ClusterSummary, NodeState, NodeView, ObserverView } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
@@ -38,8 +38,8 @@ export function isGone({ state }: NodeView): boolean {
 }
 
 /**
- * Returns a test for whether a member is "missed": it is gone, and its death alert (M012) is unresolved. The console
- * limits the number of alerts, which also limits the number of missed members.
+ * Returns a predicate that is true if a member is gone and its death alert (M012) is unresolved. The number of these
+ * members is limited, because the console limits the number of alerts.
  */
 function missedIn({ alerts }: LiveData): (node: NodeView) => boolean {
   const deaths = [...alerts.values()].filter(({ value }) => value.code === "M012" && value.state !== "resolved");
@@ -102,9 +102,9 @@ export function opinionsOf(node: NodeView, consoleName: string): readonly Opinio
 }
 
 /**
- * Returns the names of the nodes that suspected the member or declared it dead, to show after its state. A suspicion
- * always comes from the console. If other nodes disagree with it, no name is returned, because the list of differing
- * views (`opinionsOf`) already names the console.
+ * Returns the names of the nodes that suspected the member or declared it dead. The page shows these names after the
+ * member's state. For a suspected member, the only name is the console's. That name is omitted if other nodes disagree,
+ * because the list from `opinionsOf` then shows it already.
  */
 export function ownAccusers({ state, accusedBy, observers }: NodeView): readonly string[] {
   return state === "suspected" && observers.length > 0 ? [] : accusedBy;

@@ -7,7 +7,7 @@ import { type Sorting, type SortValues, sorted } from "../tables/sorting.js";
 
 const NODE_COLUMNS = ["name", "type", "mesh", "state", "pass", "up", "links", "cpu", "ram", "tx", "rx", "age"];
 
-/** The default order, as the column heads show it. */
+/** The sort order that the column headings indicate until the user chooses one. */
 export const NAME_ORDER: Sorting = { by: "mesh", descending: false };
 
 export function parseOrder(text: string): Sorting | null {

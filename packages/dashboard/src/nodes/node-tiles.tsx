@@ -107,7 +107,7 @@ function Figure({ label, value }: { readonly label: string; readonly value: stri
   );
 }
 
-/** Badges beside a node's name: top consumer of CPU or memory, no peers. */
+/** Shows badges beside a node's name if the node uses the most CPU or memory, or if it has no gossip neighbours. */
 export function ConsumerMark({ consumers, rowKey }: { readonly consumers: Consumers; readonly rowKey: string }) {
   const { topCpu, topRam, alone } = consumers;
   const most = [rowKey === topCpu && "CPU", rowKey === topRam && "memory"].filter(Boolean).join(" and ");

@@ -100,7 +100,10 @@ export function NodesTab({ data, item }: TabProps) {
   );
 }
 
-/** Processes that run several nodes. CPU and memory are known only for the whole process, so they are shown once, with the newest metrics. */
+/**
+ * Lists the processes that run several nodes. CPU and memory are known only for the whole process. They are taken from
+ * whichever of its nodes reported last.
+ */
 export function sharedProcesses(rows: readonly Received<NodeView>[]) {
   const sharing = rows.filter(
     ({ value: { live, process } }) => live && process?.shared === true && process.pid !== null,

@@ -1,4 +1,7 @@
-/** A view whose code is loaded when it is first shown. If that fails, for example after an update of the console, it offers to reload the page. */
+/**
+ * Creates a view whose code is loaded when it is first shown. Loading can fail, for example after an update of the
+ * console. The view then offers to reload the page.
+ */
 
 import { type ComponentType, lazy } from "react";
 import { Button } from "./fields.js";

@@ -2,7 +2,7 @@
  * Provides the labels of sites to every component that displays a node's name. The labels are reloaded only when one of
  * them has changed.
  *
- * Owner: the page. Bound: one label for each site of the rosters.
+ * The page has one provider, which holds at most one label per site.
  */
 import { targetOf } from "@meshwork/console/client";
 import { createContext, type ReactNode, useContext, useMemo } from "react";

@@ -124,8 +124,8 @@ export function ColourLegend({ colours }: { readonly colours: readonly (readonly
 }
 
 /**
- * Renders a string and turns its node names and trace ids into links. The string comes from a node, so its writing
- * direction is isolated from the surrounding text.
+ * Renders a string and turns its node names and trace ids into links. The string is untrusted, so `<bdi>` keeps any
+ * right-to-left characters in it from reordering the surrounding text.
  */
 export function LinkedText({ text }: { readonly text: string }) {
   return partsOf(text).map((part, at) => {
@@ -232,8 +232,8 @@ function StateBadge({ state }: { readonly state: string }) {
 }
 
 /**
- * Lists differing views of a member: "suspected by X, alive according to Y". Unless `brief` is set, it also shows how
- * long each view has been held. It renders nothing if all nodes agree.
+ * Shows how nodes disagree about a member's state: "suspected by X, alive according to Y". Unless `brief` is set, it
+ * also shows how long each node has seen that state. It renders nothing if all nodes agree.
  */
 export function Opinions({ row, brief = false }: { readonly row: Received<NodeView>; readonly brief?: boolean }) {
   const { data } = useLive();

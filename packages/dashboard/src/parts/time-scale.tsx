@@ -39,7 +39,10 @@ export function barPosition(offsetMs: number, durationMs: number, totalMs: numbe
   return { left, width };
 }
 
-/** Returns tick positions from 0 in at most `most` round steps (1, 2 or 5 × 10ⁿ). */
+/**
+ * Returns the tick positions of a time axis that starts at 0. The step is a round number (1, 2 or 5 × 10ⁿ), and `most`
+ * limits the number of steps.
+ */
 export function ticksOf(totalMs: number, most = 6): number[] {
   if (!(totalMs > 0) || !Number.isFinite(totalMs)) return [0];
   const rough = totalMs / most;

@@ -1,6 +1,6 @@
 /**
- * Merges folded stacks into a tree and lays it out as boxes. The page offers the same folded stacks for download. The
- * code has no side effects.
+ * Pure functions that build a flame graph from folded stacks, which are lines of the form `outer;inner <µs>`. They
+ * merge the stacks into a tree and lay the tree out as boxes. The page offers the same folded stacks for download.
  */
 export interface FlameNode {
   readonly name: string;
@@ -53,7 +53,7 @@ export interface FlameBox {
   readonly path: readonly string[];
 }
 
-/** The boxes of `root` and its callees that are at least `minWidth` wide. */
+/** Lays out `root` and the functions that it called as boxes. Boxes narrower than `minWidth` are left out. */
 export function flameBoxes(root: FlameNode, minWidth: number): FlameBox[] {
   const boxes: FlameBox[] = [];
   const place = (node: FlameNode, x: number, depth: number, above: readonly string[]): void => {

@@ -86,7 +86,7 @@ interface FunctionTableProps {
   readonly busyMs: number;
 }
 
-/** The functions with the most CPU time of their own. */
+/** Lists the functions with the highest self time, which excludes the time in the functions that they call. */
 function FunctionTable({ functions, busyMs }: FunctionTableProps) {
   return (
     <Table heads={HEADS} scrolls="CPU by function" testId="profile-functions">
@@ -140,8 +140,9 @@ function ThreadTable({ quiet, sampled }: { readonly quiet: ProfileWindow; readon
 type Thread = NonNullable<ProfileWindow["threads"]>[number];
 
 /**
- * Combines threads of the same name, such as a thread pool, into one row. If the two measurements saw different numbers
- * of threads, the row shows the higher number. Rows are ordered by their CPU time without the profiler, highest first.
+ * Combines threads of the same name, such as a thread pool, into one row. The threads are measured without the profiler
+ * (`quiet`) and with it (`sampled`), and a row shows the higher of the two thread counts. Rows are ordered by their CPU
+ * time without the profiler, highest first.
  */
 export function threadRows(quiet: ProfileWindow, sampled: ProfileWindow) {
   const named = ({ threads }: ProfileWindow) => groupsOf(threads ?? [], ({ name, role }) => `${name}|${role}`);

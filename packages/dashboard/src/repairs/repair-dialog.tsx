@@ -21,7 +21,10 @@ export const PATIENT = { timeoutMs: 130_000 } as const;
  */
 export const useMayRepair = (): boolean => useLive().data?.cluster.value.readOnly === false;
 
-/** Resolves with a sentence that says what was done. */
+/**
+ * A function that makes one change, such as rewinding a group. It resolves with a message that tells the user what was
+ * done.
+ */
 export type Repair = (api: ApiClient) => Promise<string>;
 
 export interface RepairHandlers {

@@ -1,4 +1,7 @@
-/** Finds growing collections, and sums up each collection over all nodes. The code has no side effects. */
+/**
+ * Pure functions that analyse the sizes of the nodes' internal collections, such as maps and queues. They find the
+ * collections that grow, and sum each collection's size over all nodes.
+ */
 
 import { groupsOf } from "../format/groups.js";
 import { bytesText, countText } from "../format/texts.js";
@@ -37,8 +40,8 @@ export function trendKindOf(collection: string, trend: Trend): TrendKind {
 }
 
 /**
- * Lists the growing collections, with suspected leaks first and then by relative growth. The memory and handles of a
- * process are listed only if they are suspected leaks.
+ * Lists the growing collections. Suspected leaks come first, and ties are sorted by relative growth. The memory and
+ * handles of a process are listed only if they are suspected leaks.
  */
 export function growing(rows: Iterable<RuntimeRow>): Growth[] {
   const found: Growth[] = [];

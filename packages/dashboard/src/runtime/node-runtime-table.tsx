@@ -112,7 +112,10 @@ function leaksOf({ trends }: RuntimeRow): number {
 const WIDTH = 90;
 const HEIGHT = 18;
 
-/** A small line chart of a size since the tab was opened. It is scaled to the smallest and largest value. */
+/**
+ * Draws a sparkline of a metric, such as a collection's size, since the tab was opened. The y-axis runs from the
+ * smallest to the largest value.
+ */
 export function Sparkline({ trend, trendKind }: { readonly trend: Trend; readonly trendKind: TrendKind }) {
   const { samples } = trend;
   const values = samples.map(({ value }) => value);

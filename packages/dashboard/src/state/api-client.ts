@@ -1,4 +1,7 @@
-/** Calls of the console's API, for everything that the stream does not carry: directories, traces, history and actions. */
+/**
+ * The page's client for the console's API. The page uses it for everything that the live stream does not carry:
+ * directories, traces, history and actions.
+ */
 import {
   type Answer,
   ApiFailure,

@@ -3,8 +3,8 @@
  */
 
 /**
- * Data counts as stale after this time without a message. The console pings after 2 s without news, so such a silence
- * means that the connection is broken.
+ * Data counts as stale after this time without a message. Even an idle console sends a ping every 2 s, so a longer
+ * silence means that the connection is broken.
  */
 export const STALE_AFTER_MS = 5_000;
 

@@ -1,9 +1,11 @@
 /**
  * Holds the data of the console's main stream as one immutable value, and applies snapshots and deltas to it.
  *
- * Each row records when the page received it, by the page's monotonic clock. The current age of a row is the age that
- * the console reported, plus the time since the page received it. Bounds: the console limits the numbers of nodes,
- * connections and alerts. Of messages, events and timeline markers, only the newest `KEPT` are kept.
+ * Each row records when the page received it, by the page's monotonic clock. A row's current age is the age that the
+ * console reported, plus the time since the row arrived.
+ *
+ * The page keeps only the newest `KEPT` messages, events and timeline markers. The numbers of nodes, connections and
+ * alerts are limited by the console.
  */
 import type {
   AlertView,
@@ -74,9 +76,9 @@ export function fromSnapshot(snapshot: Snapshot, receivedAtMs: number): LiveData
 }
 
 /**
- * Applies a delta. Returns undefined if the delta begins after the current sequence number, which means that a message
- * was lost and the page needs a new snapshot. A delta may repeat changes that the page already has, because tabs share
- * their streams.
+ * Applies a delta. If the delta begins after the current sequence number, a message was lost. The function then returns
+ * undefined, and the page must get a new snapshot. A delta may repeat changes that the page already has, because it can
+ * come from another browser tab's stream.
  */
 export function withDelta(data: LiveData, delta: Delta, receivedAtMs: number): LiveData | undefined {
   if (delta.from > data.seq) return undefined;

@@ -1,6 +1,6 @@
 /**
- * The runtime metrics of all nodes, with their trends since the tab was opened. Owner: the Runtime tab, while it is open.
- * Bounds: one row per node of the console, with at most `MAX_SIZES` trends each.
+ * Holds the runtime metrics of all nodes, with their trends since the Runtime tab was opened. The data is discarded
+ * when the user leaves that tab. There is one row per node, with at most `MAX_SIZES` trends.
  */
 import type { Delta, RuntimeSnapshot, RuntimeView } from "@meshwork/console/api-types";
 import type { StreamRules } from "./stream-store.js";

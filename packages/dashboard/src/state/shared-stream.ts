@@ -1,14 +1,14 @@
 /**
- * Shares one event stream among all tabs of a browser. Browsers allow six connections per host, so with a stream per
- * tab, six tabs would leave no connection for API calls.
+ * Shares one event stream among all tabs of a browser. Browsers allow six connections per host. If each tab kept its
+ * own stream, six tabs would leave no connection for API calls.
  *
  * - Each tab opens a stream and broadcasts its events to the other tabs.
  * - A tab that receives events from an older tab closes its own stream and uses those events.
  * - If the older tab falls silent, the younger tab reopens its own stream and resumes after the last event.
  *
- * Two tabs may both have a stream for a moment, so the same change can arrive twice. `onEvent` has to tolerate
- * duplicates. This design avoids Web Locks, which browsers offer only over HTTPS and on loopback addresses. Owner: a
- * `StreamStore`, which ends the stream with `close()`.
+ * Two tabs may both have a stream for a moment, so `onEvent` has to tolerate duplicates. Web Locks could elect a single
+ * tab, but browsers offer them only over HTTPS and on loopback addresses. A `StreamStore` owns each `SharedStream`, and
+ * ends it with `close()`.
  */
 import type { StreamEvent } from "@meshwork/console/client";
 import { StreamClient, type StreamClientOptions } from "./stream-client.js";
@@ -34,8 +34,8 @@ export class SharedStream {
    */
   readonly #since: number;
   /**
-   * Identifies the tab whose events this tab uses, by the time at which that tab opened its first stream. It is the
-   * oldest tab that sends events, and may be this tab itself.
+   * The `#since` value of the tab that supplies this tab's events. The supplier is the oldest tab that sends events,
+   * and may be this tab itself.
    */
   #source: number;
   /** This tab's own stream. Undefined while another tab's events are used. */

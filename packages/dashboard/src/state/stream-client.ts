@@ -109,7 +109,10 @@ export class StreamClient {
   }
 }
 
-/** Delays between attempts to reach the console: doubling from 0.25 s to 5 s, each ± 20 % so that many open pages do not reconnect at once. */
+/**
+ * The delay between attempts to reach the console doubles from 0.25 s up to 5 s. It has a jitter of ± 20 %, so that
+ * open pages do not all reconnect at once.
+ */
 const FIRST_MS = 250;
 const MAX_MS = 5_000;
 const JITTER = 0.2;

@@ -3,8 +3,10 @@
  * of the connection. Components read the main stream through hooks/use-live.ts.
  *
  * If rendering takes longer than a frame, the store notifies components less often, so that the page stays responsive.
- * Changes of the connection, and data for which `StreamRules.isUrgent` returns true, are always shown at once. Owner:
- * main.tsx for the main stream, one per token; the Runtime tab for the runtime stream. A store ends with `close()`.
+ * It still notifies them at once if the connection changes, or if `StreamRules.isUrgent` returns true.
+ *
+ * main.tsx owns the main stream's store, and creates a new one for each token. The Runtime tab owns the runtime
+ * stream's store. The owner must call `close()`.
  */
 import type { Ping } from "@meshwork/console/api-types";
 import type { StreamEvent } from "@meshwork/console/client";
@@ -118,8 +120,8 @@ export class StreamStore<D extends { readonly seq: number }, Snapshot, Delta> {
 
 const FRAME_MS = 12;
 /**
- * If rendering is slow, the interval between renderings is this many times their duration, so rendering takes about
- * 1/16 of the time.
+ * If rendering is slow, the interval between renderings is the duration of one rendering times this factor. The page
+ * then spends about 1/16 of its time rendering.
  */
 const SHARE = 16;
 const MAX_WAIT_MS = 500;

@@ -7,8 +7,8 @@ const MAX_SAMPLES = 32;
 const FIRST_SPACING_MS = 1_000;
 
 /**
- * A size is a suspected leak if it has grown for at least a minute, by at least 50 % and by at least 10, and has hardly
- * ever decreased.
+ * The thresholds for a suspected leak. A size must have been growing for a minute, and must hardly ever have decreased.
+ * It must also have grown by at least 50 % and by at least 10 units.
  */
 const LEAK = { spanMs: 60_000, factor: 1.5, by: 10, rising: 0.6, fallen: 0.1 } as const;
 

@@ -1,10 +1,10 @@
 /**
  * Assigns each node type one of the colours `--type-0` to `--type-11` (styles/tokens.css).
  *
- * A type keeps its colour across reloads, even as other types come and go. The type's name determines its preferred
- * colour, so most users see the same colours. If all colours are assigned, a new type reuses the colour of a stored
- * type that has not appeared since the page was loaded. If there is no such type, two types share a colour. Owner: the
- * page. Bound: `MAX_TYPES`.
+ * The assignment is stored in the browser, so a type keeps its colour across reloads. The type's name determines its
+ * preferred colour, so most users see the same colours. If all colours are assigned, a new type reuses the colour of a
+ * type that has not appeared since the page was loaded. If all stored types have appeared, two types share a colour.
+ * The page has one assignment, for at most `MAX_TYPES` types.
  */
 import type { CSSProperties } from "react";
 import { byType } from "../format/texts.js";

@@ -132,8 +132,8 @@ interface NumberCellProps {
 }
 
 /**
- * A numeric cell of a table with the class `stacked`. On a phone, such a table has no column headings, so `label` is
- * shown before the number.
+ * A numeric cell for tables with the CSS class `stacked`. These tables hide their column headings on a phone, so the
+ * cell then shows `label` before the number.
  */
 export function NumberCell({ label, warns = false, children }: NumberCellProps) {
   return (

@@ -1,7 +1,7 @@
 /**
- * Combines the timeline's events (`HistoryMark`) into bins, so that the number of drawn shapes stays limited. There is
- * one bin for each time column of each lane, where a lane is a row for one category of events. The code has no side
- * effects.
+ * Pure functions that combine the timeline's events (`HistoryMark`) into bins, which limits the number of shapes to
+ * draw. The chart has one row, called a lane, for each category of events. Each lane is divided into time columns, and
+ * the events in one column form a bin.
  */
 import type { HistoryMark } from "@meshwork/console/api-types";
 import type { CSSProperties } from "react";
@@ -44,7 +44,7 @@ export function markBins(marks: Iterable<HistoryMark>, { fromMs, toMs }: Axis, c
 export interface MarkFilter {
   readonly lanes: ReadonlySet<LaneName>;
   readonly mesh: string | null;
-  /** A substring of the name of a node that the event must concern. */
+  /** Selects the events about nodes whose names contain this string. */
   readonly node: string;
 }
 

@@ -21,8 +21,8 @@ import "../styles/timeline.css";
 import { momentText, parseMoment } from "../state/query.js";
 
 /**
- * When the user chooses an event, the map shows the state this long after the event. The console records an event up to
- * 100 ms before it records the resulting state.
+ * When the user chooses an event, the map shows the state this long after the event. Without this offset the map could
+ * miss the event's effect, which the console records up to 100 ms later.
  */
 const STATE_FOLLOWS_MS = 150;
 
@@ -169,9 +169,9 @@ interface MomentChoice {
 }
 
 /**
- * The moment that the timeline shows, kept in the URL. A click changes the URL at once, so that a copied or reloaded
- * URL is right. The slider changes the URL only when it comes to rest, because browsers limit how often a URL may
- * change.
+ * Stores the moment that the timeline shows in the URL. A click updates the URL at once, so that a copied or reloaded
+ * URL shows the same moment. The slider updates the URL only when it stops moving, because browsers limit how often a
+ * URL may change.
  */
 function useMoment(): MomentChoice {
   const [word, setWord] = useSearchParam("at");

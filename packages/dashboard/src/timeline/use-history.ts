@@ -11,8 +11,8 @@ import type { ApiFailure } from "../state/api-client.js";
 import type { LiveData, Received } from "../state/live-state.js";
 
 /**
- * The timeline starts this long after the oldest moment in the console's history. If the user could choose that very
- * moment, it would expire before the request for it reached the console.
+ * The timeline starts this long after the oldest moment in the console's history. The history keeps dropping its oldest
+ * data, so that moment would be gone before a request for it arrived.
  */
 const EDGE_MS = 2_000;
 
@@ -55,8 +55,8 @@ function listedFrom({ marks, reachesAtMs }: HistoryView): number {
 }
 
 /**
- * Joins the loaded timeline events with those that have since arrived on the live stream, oldest first. `gap` is true
- * if events between the two lists are missing, in which case the history must be reloaded.
+ * Appends the timeline events from the live stream to the loaded events, and returns them oldest first. `gap` is true
+ * if events are missing between the two lists. The caller must then reload the history.
  */
 export function joinedMarks(
   asked: readonly HistoryMark[],

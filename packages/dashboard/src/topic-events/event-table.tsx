@@ -144,10 +144,7 @@ function EventBytes({ bytes }: { readonly bytes: Uint8Array }) {
   );
 }
 
-/**
- * How the page shows the bytes of an event: as JSON with indents, as text, or as hexadecimal digits. The code has no
- * side effects.
- */
+/** The page can show an event's bytes as indented JSON, as plain text, or as a hex dump. */
 const FORMATS = ["JSON", "text", "hex"] as const;
 type EventFormat = (typeof FORMATS)[number];
 
@@ -166,7 +163,7 @@ export function formatsOf(bytes: Uint8Array): readonly EventFormat[] {
     const value: unknown = JSON.parse(text);
     if (typeof value === "object" && value !== null) return ["JSON", "text", "hex"];
   } catch {
-    // The text is not JSON.
+    // The text is not JSON, so offer only the other two formats.
   }
   return ["text", "hex"];
 }

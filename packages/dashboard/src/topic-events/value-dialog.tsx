@@ -11,7 +11,7 @@ import { FailureNote } from "../parts/section.js";
 import { PATIENT, type Repair, RepairDialog, type RepairHandlers } from "../repairs/repair-dialog.js";
 import type { TopicRef } from "../state/topic-routes.js";
 
-/** The console accepts request bodies of up to 64 KiB. */
+/** The dialog refuses to save a value if the request body would exceed this size. */
 const MAX_BODY_BYTES = 65_536;
 
 interface ValueDialogProps extends RepairHandlers {

@@ -130,8 +130,7 @@ export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailPro
 }
 
 /**
- * Shows a topic's problems in words. The state is red if a group has failed events, to match the alert about failed
- * events.
+ * Shows a topic's problems in words. If a group has failed events, the state is red, like the alert about those events.
  */
 export function TopicState({ topic }: { readonly topic: TopicView }) {
   const troubles = troublesOf(topic);

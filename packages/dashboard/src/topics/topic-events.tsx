@@ -8,7 +8,7 @@ import { KeyTable } from "../topic-events/key-table.js";
 import { type TopicAnswer, type TopicQuestion, useTopicEvents } from "../topic-events/use-topic-events.js";
 
 const TEN_MINUTES_MS = 600_000;
-/** A search ends when it has found this many events. */
+/** A search returns at most this many events. */
 const MAX_FOUND = 100;
 
 interface TopicEventsProps {

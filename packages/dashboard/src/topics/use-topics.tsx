@@ -9,7 +9,10 @@ import { Empty, FailureNote } from "../parts/section.js";
 import { AsOf } from "../parts/texts.js";
 import { type TopicRef, topicKey } from "../state/topic-routes.js";
 
-/** The delay between an answer and the next query. For each query, the console sends a request to every node. */
+/**
+ * The delay between an answer and the next query. It is long because each query makes the console send a request to
+ * every node.
+ */
 const AGAIN_MS = 5_000;
 
 export type Topics = ApiResult<TopicList>;
@@ -62,7 +65,7 @@ export function TopicsNotes({ topics: { data, failure } }: { readonly topics: To
   );
 }
 
-/** Shows a note on the topics whose list of groups may be truncated. */
+/** Shows a note that names the topics for which some groups may be missing from the list. */
 export function GroupsCutNote({ topics }: { readonly topics: TopicList["topics"] }) {
   const names = topics.filter(({ areGroupsCut }) => areGroupsCut).map(({ topic }) => topic);
   if (names.length === 0) return null;

@@ -24,7 +24,7 @@ export interface FieldLink extends MapLink {
   readonly to: FieldNode;
 }
 
-/** Messages between two meshes, for both directions together. */
+/** The curve that represents the messages between two meshes. One curve covers both directions. */
 export interface FieldFlow extends LaneCurve {
   readonly perMinute: number | null;
 }

@@ -218,7 +218,7 @@ function paintNodes(
   context.stroke();
 }
 
-/** Draws a circle around each node, with `radii` times its radius. */
+/** Draws a circle around each node. The circle's radius is the node's radius multiplied by `radii`. */
 function drawAround(
   context: CanvasRenderingContext2D,
   nodes: readonly FieldNode[],

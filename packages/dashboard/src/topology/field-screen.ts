@@ -1,6 +1,6 @@
 /**
- * Handles input and drawing of the canvas map. It draws at most once per screen frame, and only after a change. Owner: FieldView. It ends with
- * `close()`.
+ * Handles the input and drawing of the canvas map. It draws at most once per screen frame, and only after a change.
+ * `FieldView` creates this object, and calls `close()` when it unmounts.
  */
 import { type Camera, fitted, panned, showing, toField, zoomed } from "../layout/camera.js";
 import type { Point, Size } from "../layout/geometry.js";
@@ -85,7 +85,9 @@ export class FieldScreen {
     this.#move((camera, grid) => zoomed(camera, factor, at, grid, this.#frame));
   }
 
-  /** Does nothing before the first `show`. */
+  /**
+   * Moves the camera and schedules a repaint. Does nothing until `show` has been called, because there is no map yet.
+   */
   #move(next: (camera: Camera, grid: Size) => Camera): void {
     if (this.#field === null || this.#camera === null) return;
     this.#camera = next(this.#camera, this.#field.grid);

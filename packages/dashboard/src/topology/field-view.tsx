@@ -1,5 +1,6 @@
 /**
- * The canvas map with its zoom buttons and tooltip. Drag to pan, use the wheel or two fingers to zoom, click or use the arrow keys to choose a node.
+ * Renders the canvas map with its zoom buttons and tooltip. Dragging pans the map, and the mouse wheel or a pinch zooms
+ * it. A click or an arrow key selects a node.
  */
 
 import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from "react";

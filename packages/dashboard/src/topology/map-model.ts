@@ -126,8 +126,8 @@ export function usualDegree(degrees: Iterable<number>): number {
 }
 
 /**
- * Classifies a node by its number of connections (`degree`). If the median (`usual`) is below three, no node is a `hub`
- * or a `leaf`, because the distinction means nothing in such a sparse mesh.
+ * Classifies a node by its number of connections (`degree`). `usual` is the median of all nodes. If the median is below
+ * three, the mesh is too sparse for any node to stand out as a `hub` or a `leaf`.
  */
 export function roleOf(degree: number, usual: number): Role {
   if (usual < 3) return degree === 0 && usual > 0 ? "alone" : "usual";

@@ -58,7 +58,8 @@ export function NodeCard({ card, width, view }: { card: Card; width: number; vie
       data-testid={`card-${name}`}
       data-ring={ring}
       data-role={role}
-      // Ignore touch, because after a tap, browsers also report a mouse that enters and never leaves.
+      // Ignore touch input. After a tap, browsers simulate a mouse that enters the card and never leaves, so the card
+      // would stay highlighted.
       onPointerEnter={({ pointerType }) => pointerType !== "touch" && onHover(id)}
       onPointerLeave={() => onHover(null)}
     >

@@ -293,8 +293,8 @@ function PanelRecent({ name, data, isAsked }: PanelRecentProps) {
 const STREAM_EVENTS = 100;
 
 /**
- * Returns a version that changes whenever a node's events must be reloaded: when the stream restarts, or after many
- * events.
+ * Returns a key that changes whenever a node's events must be reloaded, because the live stream may have skipped some.
+ * The key changes when the stream restarts, and after every `STREAM_EVENTS` events.
  */
 export function askedVersion({ snapshotAtMs, events }: LiveData): string {
   return `${snapshotAtMs} ${Math.floor((events[0]?.value.id ?? 0) / STREAM_EVENTS)}`;

@@ -176,9 +176,9 @@ const FIELD_ABOVE = 60;
 const CARDS_BELOW = 50;
 
 /**
- * Builds the map from the live data. The map is rebuilt when the data changes, when a node's metrics become outdated,
- * and when a departed node is due to disappear. Metrics and reports of connections are outdated once they are older
- * than `oldAfterMs`.
+ * Builds the map from the live data, and rebuilds it when the data changes. It is also rebuilt when a node's metrics
+ * become outdated, or when a departed node is due to disappear. Metrics and reported connections count as outdated
+ * after `oldAfterMs`.
  */
 function useMeshMap(data: LiveData, oldAfterMs: number): MeshMap {
   const { nodes, links, services } = data;

@@ -96,9 +96,9 @@ function TraceRow({ trace, receivedAtMs, chosen }: { trace: TraceSummary; receiv
 const MOST = 60;
 
 /**
- * Loads the newest traces that match the search. The list stays unchanged until the user refreshes it. Only an empty
- * list refreshes itself when a matching message arrives. `newer` is true if the console may have newer traces than the
- * list.
+ * Loads the newest traces that match the search. The list normally stays unchanged until the user refreshes it. An
+ * empty list, however, is reloaded when a matching message arrives. `newer` is true if the console may have traces that
+ * the list lacks.
  */
 function useTraceList(search: TraceSearch, { messages }: LiveData) {
   const result = useApi(targetOf("GET /api/traces", { query: { limit: MOST, ...traceQuery(search) } }));
@@ -112,9 +112,9 @@ function useTraceList(search: TraceSearch, { messages }: LiveData) {
 }
 
 /**
- * Returns when the newest message that matches the search was sent, by the page's clock, or 0 if there is none. If the
- * list of traces was loaded before that time, it may be out of date. This is only an estimate, because whether a trace
- * matches can also depend on spans that the page does not have.
+ * Finds the newest message that matches the search, and returns its send time by the page's clock. Returns 0 if no
+ * message matches. A list of traces that was loaded before that time may be out of date. This is only an estimate,
+ * because the console also matches on spans that the page has not received.
  */
 export function newestFor(search: TraceSearch, messages: readonly Received<MessageView>[]): number {
   if (search.kind !== "" && search.kind !== "message") return 0;

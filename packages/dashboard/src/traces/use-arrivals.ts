@@ -1,7 +1,7 @@
 /**
- * Returns a version for reloading traces. The version changes when the live stream reports messages or events, because
- * new spans may then exist. It changes at most once per `everyMs`. The console's span count cannot serve as the
- * version: every reload creates a span itself, and would trigger the next reload.
+ * Returns a value that changes when traces should be reloaded, at most once per `everyMs`. It changes when the live
+ * stream reports messages or events, because new spans may then exist. Watching the console's span count instead would
+ * cause an endless loop, because every reload creates a span itself.
  */
 import { useMemo } from "react";
 import { useThrottled } from "../hooks/use-api.js";

@@ -1,7 +1,7 @@
 /**
  * Computes the positions of the traffic map's boxes. A caller is placed before the boxes that it calls, and each mesh
- * has a band of rows. Narrow screens show the map rotated, so the coordinates are not x and y: `a` runs along the
- * direction of the calls, and `c` runs across it.
+ * has a band of rows. Narrow screens show the map rotated, so the layout uses its own axes instead of x and y. The axis
+ * `a` runs along the direction of the calls, and `c` runs across it.
  */
 import { groupsOf } from "../format/groups.js";
 import { byType, compareText } from "../format/texts.js";
@@ -155,8 +155,8 @@ interface TypeCall {
 
 /**
  * Assigns each node type a column of the traffic map. Callers are to the left of the types that they call. Types that
- * call no other type are in the last column. Every other type's distance from the last column is the length of its
- * longest call chain. Calls that close a cycle are ignored.
+ * call no other type are in the last column. A type whose longest call chain has n calls is n columns further left.
+ * Calls that close a cycle are ignored.
  */
 export function typeColumns(types: readonly string[], calls: readonly TypeCall[]): ReadonlyMap<string, number> {
   const called = new Map<string, Set<string>>(types.map((type) => [type, new Set()]));

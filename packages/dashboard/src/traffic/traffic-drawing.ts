@@ -138,7 +138,10 @@ function pathOf([from, one, other, to]: Curve): string {
 /** The positions that are tried for a label, in this order, as fractions of the curve. */
 const PLACES = [0.5, 0.54, 0.46, 0.58, 0.42, 0.62, 0.38, 0.66, 0.34, 0.7, 0.3, 0.74, 0.26, 0.82, 0.18];
 
-/** The first place on the curve where the label covers nothing, or else as little as possible. */
+/**
+ * Returns the first position on the curve where the label overlaps nothing. If no position is free, returns the
+ * position with the smallest overlap.
+ */
 function freeSpot(curve: Curve, label: Size, taken: readonly Rect[]): { spot: Point; covered: number } {
   let best = { spot: pointOn(curve, 0.5), covered: Number.POSITIVE_INFINITY };
   for (const place of PLACES) {

@@ -28,7 +28,7 @@ test("all operations between two services share a line, with the p95 of the slow
   const edges = [
     edge("m1.gateway", "m1.broker"),
     edge("m1.gateway", "m1.broker", { operation: "buy", p95Ms: 80, callsPerMinute: 4, failedPerMinute: 1 }),
-    // This operation is no longer called.
+    // This operation is no longer called, so it must not count as the slowest.
     edge("m1.gateway", "m1.broker", { operation: "old", p95Ms: 900, callsPerMinute: 0 }),
     edge("m1.gateway", "m1.broker", { operation: "file", p95Ms: 8_000, isStream: true }),
     edge("m1.gateway", "m2.broker", { callsPerMinute: null }),

@@ -36,7 +36,10 @@ export function WhySection({ a, data }: { readonly a: NodeView; readonly data: L
   );
 }
 
-/** Both directories are loaded once, and again on request, because each load is a request over the mesh. */
+/**
+ * Loads the directories of both nodes, and explains why node A does not see node B. The directories are reloaded only
+ * when the user asks, because each load sends a request over the mesh.
+ */
 function Answer({ a, b, links }: { readonly a: NodeView; readonly b: NodeView; readonly links: readonly LinkView[] }) {
   const target = ({ name }: NodeView) => targetOf("GET /api/directory", { query: { as: name ?? "" } });
   const [ofA, ofB] = [useApi(target(a)), useApi(target(b))];

@@ -1,7 +1,7 @@
 /**
- * Explains why node A does not see node B, based on the two nodes' directories, connections and processes, and on the
- * latest events. Each finding states its source. If a node did not answer, that is reported as a finding too. The code
- * has no side effects.
+ * Pure functions that explain why node A does not see node B. They use the latest events, and the directories,
+ * connections and processes of both nodes. Each finding states its source. If a node did not answer, that is reported
+ * as a finding too.
  */
 import type { DirectoryLine, DirectoryView, EventView, LinkView, NodeView } from "@meshwork/console/api-types";
 import { ageText } from "../format/texts.js";

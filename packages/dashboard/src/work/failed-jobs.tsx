@@ -131,7 +131,7 @@ export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
   );
 }
 
-/** Up to this many failed events need neither a search nor a summary. */
+/** The search field and the summary of errors appear only above this number of failed events. */
 const MANY = 5;
 const VERBS = { retry: "Retry", discard: "Discard" } as const;
 const CONSEQUENCES = {
