@@ -1,9 +1,9 @@
 /**
  * Asks the nodes for the figures of their topics, so that the alerts on topics need no telemetry.
  *
- * 1. The console asks the keepers, its own node, and writers with events that have not reached a keeper once a minute.
- *    While a dashboard is open, it asks every 15 s. A request for the cluster summary queries the keepers again, at most
- *    once a second.
+ * 1. Once a minute, the console asks the keepers, its own node, and writers whose events have not reached a keeper.
+ *    While a dashboard is open, it asks every 15 s. A request for the cluster summary queries the keepers again, at
+ *    most once a second.
  * 2. Other members are asked in turn, each at most every ten minutes.
  * 3. A keeper without a recent answer counts as unchecked. So does a keeper whose answer was truncated and may hide a
  *    problem.
