@@ -77,6 +77,10 @@ export class GroupLeaders {
     signal.addEventListener("abort", stop);
     try {
       await this.accept(channel, join, from.id, share);
+    } catch (error) {
+      // A leader can end while a worker joins. The worker then joins the next leader, so this is not a failure to log.
+      if (error instanceof MeshError && error.code === "MESH_E_CLOSED") channel.reset(error);
+      else throw error;
     } finally {
       stopWatching();
       signal.removeEventListener("abort", stop);
