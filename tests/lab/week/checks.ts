@@ -14,7 +14,7 @@ import {
 } from "./judges.js";
 import type { Running } from "./schedule.js";
 import type { Site } from "./site.js";
-import { idsInDatabase } from "./stores.js";
+import { idsInArchive, idsInDatabase } from "./stores.js";
 import { readIds } from "./watch.js";
 
 /**
@@ -167,13 +167,9 @@ function historyRows({ chain, traffic, watch, journal }: Running, outages: reado
   const services = chain.machines.flatMap((machine) => machine.services);
   return [
     [
-      "The archive is intact, and has as many sales as the database.",
+      "The archive is intact, and a restore from it has each confirmed sale once.",
       "events",
-      async () => {
-        const { events } = JSON.parse(await chain.office.mesh("archive", "check", "sales", "--json"));
-        const { length } = await idsInDatabase(stores, "sales");
-        return { judged: length, problems: events === length ? [] : [`the archive has ${events} events`] };
-      },
+      async () => exactlyOnce(traffic.ledgers.sales, await idsInArchive(chain.office, "sales")),
     ],
     [
       "The database has nothing that the till sold after its revocation.",

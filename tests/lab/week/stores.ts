@@ -1,11 +1,13 @@
 /** PostgreSQL and the S3 server. They run outside the lab, and their ports are forwarded to each keeper's host. */
 import { spawn, spawnSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Lab, LabHost } from "meshwork/chaos";
 import { killOnExit } from "../../kit/leftovers.mjs";
 import { startPostgres } from "../../kit/postgres.mjs";
 import { SeaweedFs } from "../../seaweedfs/seaweedfs.js";
 import { startOnHost } from "../support/start-on-host.js";
+import type { Site } from "./site.js";
 
 export interface Stores {
   readonly database: Awaited<ReturnType<typeof startPostgres>>;
@@ -31,6 +33,15 @@ export async function startStores(lab: Lab, hosts: readonly LabHost[]): Promise<
 export async function idsInDatabase({ database }: Stores, table: string): Promise<string[]> {
   const rows = await database.sql(`SELECT coalesce(body->>'id', convert_from(body_bytes, 'UTF8')) AS id FROM ${table}`);
   return rows.map(({ id }) => id);
+}
+
+/** Restores a topic from the bucket, and returns the ids in the restored files. Rejects if the archive is damaged. */
+export async function idsInArchive(keeper: Site, topic: string): Promise<string[]> {
+  await keeper.mesh("archive", "restore", topic, "restored");
+  const folder = join(keeper.home, "restored/topics/shop", topic);
+  return readdirSync(folder)
+    .filter((name) => name.endsWith(".log"))
+    .flatMap((name) => readFileSync(join(folder, name), "latin1").match(/(?<=\{"id":")[\w-]+/g) ?? []);
 }
 
 /**
