@@ -196,7 +196,7 @@ export class Leaf {
     if (!peer?.isQuiet)
       this.#warnOfCost(
         "earlier",
-        `its home ${peer?.hello?.name} is an earlier version, so it uses up to 440 MB a month while idle, and is neither listed nor called; upgrade a keeper`,
+        `its home ${peer?.hello?.name} runs an earlier version; until the leaf has moved to an upgraded keeper, it uses up to 440 MB a month while idle, and other nodes cannot list or call it`,
       );
   }
 
