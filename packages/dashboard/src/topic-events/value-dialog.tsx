@@ -11,8 +11,8 @@ import { FailureNote } from "../parts/section.js";
 import { PATIENT, type Repair, RepairDialog, type RepairHandlers } from "../repairs/repair-dialog.js";
 import type { TopicRef } from "../state/topic-routes.js";
 
-/** The dialog refuses to save a value if the request body would exceed this size. */
-const MAX_BODY_BYTES = 65_536;
+/** The dialog refuses to save a larger value, because the console would refuse the request. */
+const MAX_VALUE_BYTES = 60 * 1024;
 
 interface ValueDialogProps extends RepairHandlers {
   readonly table: TopicRef;
@@ -31,7 +31,7 @@ export function ValueDialog({ table, edited, ...handlers }: ValueDialogProps) {
   const key = edited ?? newKey;
   const isValid = isJson(shown);
   const body = { ...table, key, text: isValid ? compacted(shown) : shown, replaces: before?.id ?? null };
-  const isTooLarge = new Blob([JSON.stringify(body)]).size > MAX_BODY_BYTES;
+  const isTooLarge = new Blob([body.text]).size > MAX_VALUE_BYTES;
   const repair: Repair = async (api) => {
     await api.act("POST /api/topics/table", { body }, PATIENT);
     return `The key ${key} was ${edited === undefined ? "added" : "changed"}.`;
