@@ -129,7 +129,7 @@ export const TopicView = z
           awayMs: unknownOr(count),
           /**
            * True if the reader is expected to keep up with the topic, because it is connected or stayed connected for
-           * ten minutes. Other readers, such as a nightly script, are expected to fall behind.
+           * a minute. Other readers, such as a nightly script, are expected to fall behind.
            */
           isConstant: z.boolean(),
           /** True if the keeper will soon delete events that the reader has not read. */
