@@ -229,7 +229,7 @@ export const exactBytes = (number: number, length: number, what: string) =>
 export const copied = (of: Field<Uint8Array>): Field<Uint8Array> =>
   mapped(
     of,
-    (value) => value.slice(),
+    (value) => new Uint8Array(value),
     (value) => value,
   );
 

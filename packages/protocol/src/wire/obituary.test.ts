@@ -80,3 +80,11 @@ test("for any input, the decoder returns an obituary or throws DecodeError", () 
     }),
   );
 });
+
+test("an obituary that is decoded from a Buffer does not share its memory", () => {
+  const obituary = testObituary(sample, testId(2));
+  const received = Buffer.from(obituary.bytes);
+  const decoded = decodeObituary(received);
+  received.fill(0);
+  expect(decoded).toEqual(obituary);
+});

@@ -99,7 +99,7 @@ export function encodeObituary({ issuer, witness, ...accusation }: Omit<Obituary
 export function decodeObituary(content: Uint8Array): Obituary {
   if (content[0] !== OBITUARY_LEAD) throw new DecodeError("not an obituary", 0);
   if (content.length > MAX_OBITUARY_BYTES) throw new DecodeError(`an obituary of ${content.length} bytes`);
-  const bytes = content.slice();
+  const bytes = new Uint8Array(content);
   const fields = OBITUARY.decode(bytes.subarray(1), MAX_OBITUARY_BYTES, "obituary");
   const { mesh, accused, generation, sequence, issuer, issuerSignature, witness, witnessSignature } = fields;
   if ((witness === undefined) !== (witnessSignature === undefined))

@@ -61,7 +61,7 @@ export function signPayload(kind: SignedKind, payload: Uint8Array, sign: Sign, c
 export function openSigned({ what, lead, maxBytes }: SignedKind, content: Uint8Array): SignedBytes {
   if (lead.some((byte, at) => content[at] !== byte)) throw new DecodeError(`not a ${what}`, 0);
   if (content.length > maxBytes) throw new DecodeError(`${what} has ${content.length} bytes, at most ${maxBytes}`);
-  const bytes = content.slice();
+  const bytes = new Uint8Array(content);
   return { ...SIGNED.decode(bytes.subarray(lead.length), maxBytes, what), bytes };
 }
 
