@@ -16,7 +16,7 @@ export function refusedBy(peerId: string, why: Refusal): MeshError {
 
 /** Returns the error for a peer that this node has refused. */
 export function refusedPeer(peerId: string, why: Refusal): MeshError {
-  if (why === "other-authority") return new MeshError("MESH_E_OTHER_AUTHORITY", `${peerId} follows it`);
+  if (why === "other-authority") return new MeshError("MESH_E_OTHER_AUTHORITY", `${peerId} trusts that authority`);
   return new MeshError("MESH_E_REFUSED", `${peerId} does not belong to a mesh of this node (${why})`);
 }
 
