@@ -40,7 +40,10 @@ export interface ConfirmedEvent {
 }
 
 export interface ReadEvents {
-  /** The numbers of the events that were read, for each run of a writer's process (`ConfirmedEvent.life`). */
+  /**
+   * The sequence numbers of the events that were read. Each key identifies one run of a writer's process, as
+   * `ConfirmedEvent.life` does.
+   */
   readonly received: Readonly<Record<string, Ranges>>;
   /** How many events were read more than once. */
   readonly doubled: number;

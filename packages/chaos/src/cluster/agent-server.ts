@@ -20,7 +20,10 @@ export async function serveNodeAgent(node: MeshNode): Promise<void> {
   await serve(directory, new NodeAgent(node, directory));
 }
 
-/** Serves the agent of the console or the launcher. This agent only reports the resource usage of its process. */
+/**
+ * Opens the socket through which a chaos run observes the console's or the launcher's process. The agent behind this
+ * socket only reports the resource usage of its process.
+ */
 export async function serveProcessAgent(launcherPid: number): Promise<void> {
   await serve(chaosDirectory(launcherPid), {
     open: () => {},

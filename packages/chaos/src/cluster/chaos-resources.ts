@@ -31,11 +31,11 @@ export interface ChaosResourcesOptions {
    */
   readonly lab: boolean | Lab;
   /**
-   * Whether the nodes already export to the user's own collector. If so, a collector is started only in a lab, because
-   * the hosts of a lab cannot reach the user's collector.
+   * Whether the nodes already export telemetry to the user's own collector. If so, no further collector is normally
+   * started. A network lab still gets its own collector, because the lab's hosts cannot reach the user's collector.
    */
   readonly hasCollector: boolean;
-  /** The directory that contains the sockets of the cluster's agents (places.ts). */
+  /** The directory in which each process of the cluster has its socket for chaos runs (places.ts). */
   readonly directory: string;
   /** Returns the process id of the node in a slot. */
   readonly pidOf: (slot: string) => number | undefined;
@@ -54,7 +54,8 @@ interface Slot {
   latest?: string;
   /**
    * Set if a fault needs the node to start with a small disk or a fake clock. `disk` is the node's data directory on
-   * the small disk. The data moves back to the usual directory at the first start after `release`.
+   * the small disk. After `ChaosResources.release` has cleared this field, the node's next start moves the data back to
+   * the usual directory.
    */
   settled?: { readonly env: Readonly<Record<string, string>>; readonly disk?: string };
 }
@@ -114,16 +115,16 @@ export class ChaosResources {
   }
 
   /**
-   * Returns the lab host of the slot. If the slot has no host yet, it is assigned `host`, or any free host if `host` is
-   * omitted.
+   * Returns the lab host of the process that `slot` identifies. If the process has no host yet, it is assigned `host`,
+   * or any free host if `host` is omitted.
    */
   hostOf(slot: string, host?: LabHost): LabHost | undefined {
     return this.#slot(slot, host).host;
   }
 
   /**
-   * Returns the command prefix and the environment for the slot's process. Called before each start. `dataDir` is the
-   * slot's usual data directory.
+   * Called before each start of the process that `slot` identifies. Returns the command prefix that runs the process on
+   * its lab host, and its additional environment. `dataDir` is the node's usual data directory.
    */
   placeFor(slot: string, dataDir: string): Place {
     const known = this.#slot(slot);
@@ -137,7 +138,7 @@ export class ChaosResources {
     return { prefix, env: { ...open, ...this.#collectorEnvironment(), ...settled?.env } };
   }
 
-  /** Hosts by slot. */
+  /** Returns the lab host of each slot. A slot identifies a process across restarts. */
   hosts(): Readonly<Record<string, LabHost>> {
     return Object.fromEntries(
       [...this.#slots].flatMap(([slot, { host }]) => (host === undefined ? [] : [[slot, host]])),
@@ -148,7 +149,7 @@ export class ChaosResources {
     return [...this.#slots].find(([, known]) => known.host?.name === host)?.[0];
   }
 
-  /** Frees the host of a slot whose node has gone for good. */
+  /** Called when the node with this slot id has gone for good. Makes its lab host available to other nodes. */
   async vacate(slot: string): Promise<void> {
     const known = this.#slots.get(slot);
     if (known === undefined) return;
@@ -168,8 +169,8 @@ export class ChaosResources {
   }
 
   /**
-   * Prepares a small disk or a fake clock for the node in a slot. The node uses it from its next start on. Throws
-   * MESH_E_BAD_OPTION.
+   * Prepares a small disk or a fake clock for the node that `slot` identifies. The node uses the disk or clock from its
+   * next start on. Throws MESH_E_BAD_OPTION if the node does not run in a network lab.
    */
   settle(slot: string, conditions: Conditions): void {
     const known = this.#slots.get(slot);
@@ -218,11 +219,15 @@ export class ChaosResources {
     if (twin === undefined) return;
     this.#twin = undefined;
     await this.#own.end();
-    // If the duplicate failed to start, it has been removed already, so there is nothing to end.
+    // If the node's duplicate process (`twin`) failed to start, it has been removed already, so there is nothing to
+    // end.
     await (await twin.started.catch(() => undefined))?.end();
   }
 
-  /** Slots of nodes that have a duplicate or whose host has an active fault. */
+  /**
+   * Returns the slot ids of the nodes that a fault currently affects. Either a second process runs with the node's
+   * identity, or the node's host has an active fault.
+   */
   harmed(): readonly string[] {
     const hosts = (this.injector?.harmed() ?? []).flatMap((host) => this.slotOn(host) ?? []);
     return [...new Set([...hosts, ...(this.#twin === undefined ? [] : [this.#twin.slot])])];
@@ -270,8 +275,8 @@ export class ChaosResources {
 }
 
 /**
- * Copies a node's most recently used data directory to `to`. The node must not be running. Only that directory is sure
- * to hold the node's latest generation and its newest events, which may exist nowhere else.
+ * Copies a node's most recently used data directory to `to`. The node must not be running. An older directory could
+ * lack the node's latest generation and its newest events, which may exist nowhere else.
  */
 function moveData(slot: Slot, to: string): void {
   const from = slot.latest ?? slot.home;
@@ -286,13 +291,13 @@ function moveData(slot: Slot, to: string): void {
 interface ServicesHandle {
   readonly collectorUrl: string;
   set(change: Partial<Services>): Promise<void>;
-  /** Resolves when the ports are free. */
+  /** Stops the services, and resolves when their ports are free. */
   end(): Promise<void>;
 }
 
 /**
- * Starts the cluster's services in the lab. Without a lab, only a telemetry collector is started, in this process.
- * Rejects with MESH_E_LAB_FAILED.
+ * Starts the cluster's telemetry collector and name server in the network lab. Without a lab, only the collector is
+ * started, in this process. Rejects with MESH_E_LAB_FAILED.
  */
 async function startServices(lab: Lab | undefined): Promise<ServicesHandle> {
   if (lab !== undefined) {

@@ -1,6 +1,7 @@
 /**
- * Represents one node in a chaos run. It records the changes of the node's directory, calls the node's agent, and
- * signals the node's process through `Processes` (owner.ts). `Cluster` owns these objects.
+ * Represents one node in a chaos run. It records the changes of the node's directory, and signals the node's process
+ * through `Processes` (owner.ts). It also calls the node's agent, which is code in the node's process that observes the
+ * node and injects faults. `Cluster` owns these objects.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -25,8 +26,8 @@ const END_WITHIN_MS = 30_000;
 const END_POLL_MS = 100;
 const WAIT_POLL_MS = 50;
 /**
- * The most changes that are recorded between two calls of `forget`. A fault in a cluster of 18 nodes causes a few
- * hundred changes.
+ * The maximum number of directory changes that are recorded for a node until `forget` clears them. A fault in a cluster
+ * of 18 nodes causes a few hundred changes.
  */
 const MAX_CHANGES = 20_000;
 const MAX_NOTES = 100_000;
@@ -51,9 +52,9 @@ export class ClusterNode {
    * in a temporary cluster.
    */
   extraEnv: Readonly<Record<string, string>> = {};
-  /** Changes of the node's directory since the last `forget`, oldest first. */
+  /** The changes of the node's directory, oldest first. `forget` clears this list. */
   changes: Change[] = [];
-  /** Outcomes of test messages that were sent since the last `forget`. */
+  /** The outcomes of the test messages that were sent. `forget` clears this list. */
   notes: NoteOutcome[] = [];
   /**
    * True if changes were dropped because there were too many. A change may then have happened without being in
@@ -211,7 +212,10 @@ export class ClusterNode {
     }
   }
 
-  /** Disconnects from the agent. Later changes of the process no longer count as outside interference. */
+  /**
+   * Disconnects from the chaos agent in the node's process. If the process later stops, restarts or freezes, the chaos
+   * run no longer reports that as outside interference.
+   */
   leave(): void {
     this.#isStoppedByRun = true;
     this.detach();
@@ -275,8 +279,8 @@ export class ClusterNode {
     for (const event of events) this.onConfirmed(event);
     if (this.changes.length + changes.length > MAX_CHANGES) this.overflowed = true;
     else this.changes.push(...changes);
-    // Ignore test messages that were sent before the last call of `forget`, because they do not belong to the current
-    // fault.
+    // Ignore test messages that were sent before `forget` last cleared the recorded outcomes. Those messages do not
+    // belong to the current fault.
     const recent = notes.filter(({ sentAtMs }) => sentAtMs >= this.#forgotAtMs);
     if (this.notes.length < MAX_NOTES) this.notes.push(...recent);
     for (const change of changes) for (const listener of [...this.#listeners]) listener(change);

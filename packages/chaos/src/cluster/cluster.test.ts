@@ -115,7 +115,7 @@ test("a blind node reports its last known state and refuses requests", async () 
   await expect(attached?.call("echo", { target: node.id, timeoutMs: 1_000 })).rejects.toThrow("blind");
   expect(await attached?.call("directory", {})).toHaveLength(1);
   cluster.close();
-  // A new connection ends blind mode, so the agent accepts requests again.
+  // The node left blind mode when the previous `Cluster` disconnected, so it accepts requests again.
   cluster = await Cluster.open(processes, harmless, directory);
   await cluster.nodes[0]?.call("echo", { target: node.id, timeoutMs: 60_000 });
 });

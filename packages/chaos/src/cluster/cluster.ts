@@ -64,9 +64,15 @@ export class Cluster {
   readonly #environment: ChaosEnvironment;
   readonly #directory: string;
   #freshDirectories = 0;
-  /** Hosts by slot, including the console's. */
+  /**
+   * The lab host of each process, including the console. The key is the process's slot, which identifies it within the
+   * cluster.
+   */
   #hosts: Readonly<Record<string, LabHost>> = {};
-  /** Names of all hosts, including those that are free until the next node starts. Bounded by the number of hosts in the lab. */
+  /**
+   * The names of all hosts, including hosts on which no node runs at the moment. The set's size is bounded by the
+   * number of hosts in the lab.
+   */
   readonly #everyHost = new Set<string>();
   #looking: Promise<void> = Promise.resolve();
   #known: ClusterNode[] = [];
@@ -93,7 +99,8 @@ export class Cluster {
     cluster.meshes = meshes ?? DEFAULT_SHAPE.meshes;
     const start = async ({ slot }: { readonly slot: string }) => {
       await own.restart(slot);
-      // Connect to the agent at once, so that the first changes of the node's directory are recorded too.
+      // Connect at once to the chaos agent in the node's process, so that the first changes of the node's directory are
+      // recorded too.
       await cluster.look();
     };
     try {
@@ -102,8 +109,8 @@ export class Cluster {
           cluster.meshes.map((mesh) => ({ mesh, slot: own.place(mesh, type) })),
         ).flat(),
       );
-      // Start the last node of each mesh first. Gateways must start later, because they need a running contact in every
-      // other mesh.
+      // Start with each mesh's last node in `places`, because the gateways come first in that list. A gateway must
+      // start later, because it needs a running contact in every other mesh.
       const firsts = cluster.meshes.flatMap((mesh) => places.findLast((place) => place.mesh === mesh) ?? []);
       for (const place of firsts) await start(place);
       const rest = places.filter((place) => !firsts.includes(place));
@@ -117,7 +124,10 @@ export class Cluster {
     }
   }
 
-  /** Attaches to a running cluster. `directory` contains the sockets of the cluster's agents (places.ts). */
+  /**
+   * Attaches to a running cluster. `directory` contains the sockets through which a chaos run observes and controls
+   * each node (places.ts).
+   */
   static async open(processes: Processes, environment: ChaosEnvironment, directory: string): Promise<Cluster> {
     const cluster = new Cluster(processes, environment, directory);
     await cluster.look();
@@ -131,7 +141,7 @@ export class Cluster {
     this.#directory = directory;
   }
 
-  /** The running nodes, except those that are joining or leaving independently of the fault. */
+  /** The running nodes, except nodes that are joining or leaving for a reason other than the injected fault. */
   get nodes(): readonly ClusterNode[] {
     return this.#known.filter((node) => node.isRunning && !this.#changing.has(node.id));
   }
@@ -142,8 +152,8 @@ export class Cluster {
   }
 
   /**
-   * Marks a node as joining or leaving independently of the fault. The fault's checks ignore the node until `settled`
-   * is called.
+   * Marks a node as joining or leaving for a reason other than the injected fault. The checks that follow the fault
+   * ignore the node until `settled` is called.
    */
   change(id: string): void {
     this.#changing.add(id);
@@ -151,12 +161,18 @@ export class Cluster {
     if (oldest !== undefined) this.#changing.delete(oldest);
   }
 
-  /** Undoes `change`, so that a fault's checks include the node again. */
+  /**
+   * Marks the node as no longer joining or leaving (see `change`). The checks that follow a fault then include the node
+   * again.
+   */
   settled(id: string): void {
     this.#changing.delete(id);
   }
 
-  /** Whether the node is joining or leaving independently of the fault. The fault's checks ignore such nodes. */
+  /**
+   * Whether the node is joining or leaving for a reason other than the injected fault. The checks that follow the fault
+   * ignore such nodes.
+   */
   isChanging(id: string): boolean {
     return this.#changing.has(id);
   }
@@ -170,7 +186,10 @@ export class Cluster {
     return this.nodes.filter((node) => node.mesh === mesh);
   }
 
-  /** Running nodes whose directory contains the mesh: its members and its observers. */
+  /**
+   * Returns the running members and observers of `mesh`. These are the nodes whose directories list that mesh's
+   * members.
+   */
   whoSee(mesh: string): readonly ClusterNode[] {
     return this.nodes.filter((node) => mustList(node, { mesh }));
   }
@@ -197,7 +216,10 @@ export class Cluster {
     await this.add(node.mesh, node.type);
   }
 
-  /** Starts a new node with an identity of its own. Only a temporary cluster lets the caller choose the host. */
+  /**
+   * Starts a new node with an identity of its own. The caller can choose the host only in a temporary cluster, which is
+   * a cluster that this process has started itself.
+   */
   async add(mesh: string, type: string, host?: LabHost): Promise<ClusterNode> {
     const slot = await this.#environment.spawn(mesh, type, host);
     await this.look();
@@ -226,8 +248,8 @@ export class Cluster {
   }
 
   /**
-   * Like `retire`, but also deletes the node's events. Only a soak may call this, because nobody else uses a soak's
-   * cluster.
+   * Removes the node from the cluster as `retire` does, and also deletes the node's events. Only a soak test may call
+   * this, because nobody else uses that test's cluster.
    */
   async destroy(node: ClusterNode): Promise<void> {
     this.#leave(node);
@@ -254,7 +276,7 @@ export class Cluster {
     return this.#environment.twin(node.slot);
   }
 
-  /** Sets the state of the collector that all nodes export to. */
+  /** Makes the nodes' telemetry collector work normally, refuse connections or hang. */
   setCollector(state: CollectorState): Promise<void> {
     return this.#environment.setCollector(state);
   }
@@ -273,7 +295,10 @@ export class Cluster {
     return [...this.#everyHost].filter((name) => !theirs.has(name));
   }
 
-  /** Ids of all acknowledged test messages, from the files of all nodes that ever ran. */
+  /**
+   * Returns the ids of all test messages that nodes have acknowledged. Each node records these ids in its own file. The
+   * files of stopped nodes are read too.
+   */
   receivedNotes(): string[] {
     return readNotes(this.#directory);
   }
@@ -283,7 +308,10 @@ export class Cluster {
     return [...this.#disturbed];
   }
 
-  /** Discards everything that was recorded, so that the next fault starts with an empty recording. */
+  /**
+   * Discards the lists of ended nodes and of changes by other people, the ids of received test messages, and each
+   * node's recorded data. The next fault then starts with no data from earlier faults.
+   */
   forget(): void {
     this.#gone = [];
     this.#disturbed.clear();

@@ -1,6 +1,6 @@
 /**
- * A telemetry collector (OTLP over HTTP) that can be made to fail. The collector discards all data even while it works,
- * so a failure costs the user no telemetry.
+ * A telemetry collector (OTLP over HTTP) that can be made to fail. It always discards the data that it receives, so
+ * making it fail loses no telemetry that the user would otherwise see.
  */
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";

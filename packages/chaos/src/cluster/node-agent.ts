@@ -57,7 +57,10 @@ export class NodeAgent {
   #noteTargets: ReadonlySet<string> | undefined;
   #notesOpen = 0;
   #notesSent = 0;
-  /** The frozen state that the agent keeps reporting while blind mode (`AgentCalls.blind`) is on. */
+  /**
+   * The directory and stats from the moment when blind mode began. In blind mode, the agent keeps reporting this
+   * snapshot, so its node seems not to notice any fault.
+   */
   #blindSnapshot: { readonly directory: readonly Listed[]; readonly stats: AgentOutput<"stats"> } | undefined;
   #burner: Worker | undefined;
   readonly #hoard: Buffer[] = [];
@@ -88,7 +91,10 @@ export class NodeAgent {
     for (const entry of this.#node.directory.entries()) this.#noteChange({ kind: "joined", entry, atMs: 0 });
   }
 
-  /** Called when the chaos run disconnects. Stops the traffic and the busy thread, and leaves blind mode. */
+  /**
+   * Called when the chaos run disconnects. Stops the test traffic and the thread that burns CPU. It also ends blind
+   * mode, in which the agent hides all changes from the run.
+   */
   shut(): void {
     clearInterval(this.#notesTimer);
     clearTimeout(this.#flushTimer);

@@ -35,8 +35,8 @@ const SEEDS = 2;
 const START_WITHIN_MS = 120_000;
 const STOP_WITHIN_MS = 15_000;
 /**
- * A command prefix that kills the child when its parent dies, even if the child is frozen. `onHost` uses the same
- * command.
+ * A command prefix that kills the child when its parent dies, even if the child is frozen. Processes on lab hosts get
+ * the same prefix from `onHost`.
  */
 const DIES_WITH_PARENT = process.platform === "linux" ? ["setpriv", "--pdeathsig", "KILL", "--"] : [];
 const IDENTITY_FILE = "identity.json";
@@ -85,8 +85,9 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
   #count = 0;
 
   /**
-   * `directory` contains the agents' sockets and the received test messages (places.ts). `ledger` records the children,
-   * so that they can be found if this process is killed. `resources` are used only for members of a cluster.
+   * `directory` contains the sockets through which the test controls the nodes, and the test messages that the nodes
+   * have received (places.ts). `ledger` records the child processes, so that they can be found if this process is
+   * killed. `resources` are used only for members of a cluster.
    */
   constructor(directory: string, ledger?: Ledger, resources?: ClusterResources) {
     this.#directory = directory;

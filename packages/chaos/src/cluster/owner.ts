@@ -49,7 +49,7 @@ export interface RunningProcess {
   readonly bootMs?: number | undefined;
   /** How the last process in this slot ended. */
   readonly exit?: { readonly signal: string | null } | undefined;
-  /** The handle of the slot's latest process. It is set only in the parent of that process. */
+  /** The handle of the node's latest process. It is set only if this process has started the node's process. */
   readonly run?: NodeProcess | undefined;
 }
 
@@ -87,21 +87,33 @@ export interface NodeStart {
 /** Seeds of other meshes. */
 export type Contacts = Readonly<Record<string, readonly string[]>>;
 
-/** Gives faults control over the telemetry collector, over temporary nodes, and over the hosts of a lab. */
+/**
+ * Lets the code that injects faults control the telemetry collector, temporary nodes, and the simulated hosts of a
+ * network lab.
+ */
 export interface ChaosEnvironment {
   /**
    * The faults that are impossible because of this cluster's configuration, although the machine supports them. The key
    * is the fault's name, and the value is the reason.
    */
   readonly obstacles: Readonly<Record<string, string>>;
-  /** The cluster's lab, or undefined if the cluster runs in the machine's own network. */
+  /**
+   * The cluster's lab, which simulates separate hosts with network namespaces. Undefined if the cluster runs in the
+   * machine's own network.
+   */
   readonly lab: LabEnvironment | undefined;
   setCollector(state: CollectorState): Promise<void>;
-  /** Starts a new node. Resolves with its slot when it is ready. Only the owner of a temporary cluster lets the caller choose the host. */
+  /**
+   * Starts a new node. When the node is ready, resolves with its slot, which is the name by which the other methods
+   * refer to the node. The caller can choose `host` only in a temporary cluster.
+   */
   spawn(mesh: string, type: string, host?: LabHost): Promise<string>;
   /** Stops the node gracefully and forgets it. Its events stay on disk. */
   dismiss(slot: string): Promise<void>;
-  /** Like `dismiss`, but also deletes the node's events. Use it only in a cluster that was started for the run. */
+  /**
+   * Stops and forgets the node, like `dismiss`, and also deletes the node's events. Use this method only in a temporary
+   * cluster that was started for the chaos run.
+   */
   destroy(slot: string): Promise<void>;
   /**
    * Restarts the node gracefully with the same identity, but with a small disk or a fake clock. These conditions apply
@@ -109,8 +121,8 @@ export interface ChaosEnvironment {
    */
   settle(slot: string, conditions: Conditions): Promise<void>;
   /**
-   * Undoes `settle`, so that the node in this slot uses its normal disk and clock from its next start on. If `slot` is
-   * omitted, all nodes are affected.
+   * Removes the small disk or fake clock that `settle` has set up. The node in this slot uses its normal disk and clock
+   * from its next start on. If `slot` is omitted, all nodes are affected.
    */
   release(slot?: string): Promise<void>;
   /** Starts a second process with the identity of the node in the slot. Rejects if that process does not start. */

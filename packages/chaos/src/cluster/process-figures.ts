@@ -9,15 +9,18 @@ export interface ProcessFigures {
   readonly heapDataBytes: number | null;
   /** Memory outside the heap that belongs to objects on it, mainly buffers. */
   readonly externalBytes: number | null;
-  /** Active resources of the event loop: timers, pending requests and sockets, except for TCP connections (../soak/proc.ts). */
+  /**
+   * The number of the event loop's active timers, pending requests and sockets. TCP connections are left out;
+   * ../soak/proc.ts counts them separately.
+   */
   readonly handles: number;
   /**
-   * The number of the node's QUIC connections. `sizes` holds the sizes of all its collections. In a process without a
-   * node, `connections` is null and `sizes` is empty.
+   * The number of the node's QUIC connections. `sizes` holds the sizes of the node's internal data structures, by name.
+   * In a process without a node, `connections` is null and `sizes` is empty.
    */
   readonly connections: number | null;
   readonly sizes: Readonly<Record<string, number>>;
-  /** Ids of the node's neighbours, over all gossip channels. */
+  /** The ids of the node's neighbours in all its gossip swarms. */
   readonly links: readonly string[];
 }
 
@@ -32,10 +35,10 @@ export function readProcessFigures(collect: boolean): ProcessFigures {
 }
 
 /**
- * The correction factor for V8's code statistics, which omit literals, dependency lists and feedback. Heap snapshots on
- * Node 20 show that compiled code occupies 1.3 to 1.7 times the reported bytes. The factor was 1.6 in a soak test with
- * churn, 1.3 and 1.5 in the TypeScript compiler, and 1.4 to 1.7 for generated functions. The error of this estimate
- * stops growing once V8 compiles no more code.
+ * Multiply the code size that V8 reports by this factor to estimate the real size. V8's statistics omit literals,
+ * dependency lists and type feedback. Heap snapshots on Node.js 20 show that compiled code occupies 1.3 to 1.7 times
+ * the reported bytes. The factor was 1.6 in a soak test with churn, 1.3 and 1.5 in the TypeScript compiler, and 1.4 to
+ * 1.7 for generated functions. The error of the estimate stops growing once V8 compiles no more code.
  */
 const CODE_BYTES_PER_COUNTED = 1.5;
 
@@ -43,8 +46,8 @@ type Collect = (options?: { readonly type: "minor" }) => void;
 /** V8 exposes its garbage collector only with a flag, and only to contexts that are created afterwards. */
 let collect: Collect | undefined;
 /**
- * The code size at the first reading. Only the growth since then is meaningful, because V8's statistics include Node's
- * built-in code, which is not on the heap.
+ * The size of the compiled code at the first measurement. Only the growth since then is meaningful, because V8's
+ * statistics include the built-in code of Node.js, which is not on the heap.
  */
 let codeAtFirst: number | undefined;
 

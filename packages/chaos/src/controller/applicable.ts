@@ -10,11 +10,14 @@ const NEEDS_PROCESSES = "all nodes share one process; start the cluster without 
 export interface FaultCard extends Pick<Fault, "name" | "summary" | "expects" | "withinMs" | "healedWithinMs"> {
   /** The abilities that a lab must have for this fault. */
   readonly needs: readonly string[];
-  /** Why the fault is not possible in this cluster; null if it is. */
+  /** Why the fault is not possible in this cluster, or null if the fault is possible. */
   readonly obstacle: string | null;
 }
 
-/** Reports every lab ability as missing. It describes a cluster that runs in the machine's own network. */
+/**
+ * The abilities of a cluster that runs in the machine's own network instead of a network lab. Every ability is marked
+ * as missing.
+ */
 export const NO_LAB = Object.fromEntries(
   Object.keys(ABILITIES).map((ability) => [ability, { ability, ok: false, detail: NEEDS_LAB }]),
 ) as unknown as Abilities;

@@ -20,7 +20,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const nobody: Processes = { list: async () => [], ...harmlessProcesses };
 const bare: ChaosEnvironment = { ...harmless, release: async () => {} };
-/** A lab that has all abilities except `missing`. */
+/** Returns a fake network lab that claims to support every feature except those named in `missing`. */
 const labWithout = (...missing: string[]): ChaosEnvironment["lab"] => ({
   abilities: Object.fromEntries(
     Object.keys(ABILITIES).map((ability) => [ability, { ability, ok: !missing.includes(ability), detail: "gone" }]),

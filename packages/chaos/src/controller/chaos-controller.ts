@@ -191,8 +191,8 @@ export class ChaosController {
         const obstacle = cards.get(plan.fault.name)?.obstacle ?? null;
         const verdict =
           obstacle === null ? await this.#judge(run, plan, cluster, random) : skipped(plan.fault, obstacle);
-        // Call `release` even if the fault was aborted before its injection. The preparation may already have given the
-        // target a small disk or a fake clock.
+        // Give the nodes their normal disks and clocks back, even if the fault was aborted before its injection.
+        // Preparing the fault may already have given the target node a small disk or a fake clock.
         if (obstacle === null) await environment.release();
         run.verdicts.push(verdict);
         this.#tellVerdict(verdict);

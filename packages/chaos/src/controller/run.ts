@@ -49,7 +49,10 @@ export class ChaosRun {
     return this.#endedAtMs !== null;
   }
 
-  /** The number of verdicts and detection times in this run. The controller limits the total over all stored runs. */
+  /**
+   * The number of results that this run stores: one verdict per fault, and one detection time per node that watched the
+   * fault. The controller limits the total over all stored runs.
+   */
   get size(): number {
     return this.verdicts.reduce((sum, { witnesses = [] }) => sum + 1 + witnesses.length, 0);
   }

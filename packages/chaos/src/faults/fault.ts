@@ -38,7 +38,10 @@ export interface FaultRun {
   readonly targets: readonly ClusterNode[];
   /** The nodes that must detect the fault. Default: all other nodes whose directory includes the targets' mesh. */
   readonly witnesses?: readonly ClusterNode[];
-  /** Overrides `Fault.withinMs` if the limit depends on the targets. */
+  /**
+   * The time within which the fault must be detected. Set it to override `Fault.withinMs` if that time depends on the
+   * target nodes.
+   */
   readonly withinMs?: number;
   /**
    * Injects the fault. It may resolve with the monotonic time from which detection times are measured. Default: they

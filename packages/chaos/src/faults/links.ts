@@ -90,8 +90,8 @@ export const partitionSubset = labFault({
       witnesses: [...outside(), ...inside],
       inject: async () => {
         beganAtMs = monotonicMs();
-        // List the nodes on the other side of the partition again. In a soak test, some of them may have left since the
-        // fault was prepared.
+        // Refresh the list of nodes on the other side of the partition. In a soak test, some of them may have left
+        // since the fault was prepared.
         goneOutside = goneFrom(outside(), () => beganAtMs);
         await every({ cut: true });
       },

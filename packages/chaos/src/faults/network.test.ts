@@ -7,8 +7,9 @@ import { inboundFirewall } from "./network.js";
 const { untilTrue } = ClusterNode.prototype;
 
 /**
- * Runs the firewall fault with a single observing node, whose requests are answered only after the target has called
- * that node. `dropped` is the number of packets that the firewall has dropped.
+ * Runs the firewall fault with two fake nodes: the target behind the firewall, and a node that watches it. The target
+ * answers the watching node only after the target itself has called that node. `dropped` is the number of packets that
+ * the firewall has dropped.
  */
 async function shut({ reaches = true, isBlind = false, isSuspected = false, dropped = 1, withinMs = 110_000 } = {}) {
   let isOpened = false;

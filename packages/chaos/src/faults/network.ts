@@ -140,7 +140,8 @@ function collectorFault(name: string, summary: string, state: "gone" | "hanging"
 }
 
 /**
- * This timeout is longer than the longest pause between two export attempts of a node (telemetry/src/span-queue.ts).
+ * How long to wait for queued spans to reach the collector. This is longer than the longest pause between a node's
+ * attempts to export them (telemetry/src/span-queue.ts).
  */
 const ARRIVAL_MS = 22_000;
 const QUIET_MS = 3_000;

@@ -4,8 +4,8 @@ import type { Stage } from "./fault.js";
 import { cpuStarvation, diskFull } from "./resources.js";
 
 /**
- * Runs the disk-full fault with eight observing nodes. `lostBy` is how many of them drop the target from their
- * directories before the fault kills it.
+ * Runs the disk-full fault on a target node that eight other nodes watch. `lostBy` of these nodes drop the target from
+ * their directories before the fault kills the target.
  */
 async function fillDiskOf(lostBy: number) {
   const did: string[] = [];

@@ -1,6 +1,6 @@
 /**
- * Faults of a node's disk, clock, memory and CPU. These faults create mounts, files and control groups. They need a
- * lab, because a lab records such resources and can remove them after a crash.
+ * Faults of a node's disk, clock, memory and CPU. These faults create mounts, files and control groups. They need a lab
+ * (a test network of simulated hosts), because a lab records such resources and can remove them after a crash.
  */
 import { monotonicMs } from "../clock.js";
 import type { ClusterNode } from "../cluster/cluster-node.js";
@@ -32,8 +32,8 @@ export const diskFull = labFault({
         await injector.fillDisk(host);
         const fullAtMs = monotonicMs();
         const lost = await Promise.all(witnesses.map((witness) => gone(witness, fullAtMs, fullAtMs + CRASH_KNOWN_MS)));
-        // The target must stay listed while its disk is full, but fail only if most nodes have dropped it. In a soak
-        // test, another fault may have cut a few nodes off from the target.
+        // The other nodes must keep listing the target while its disk is full. This check fails only if most of them
+        // have dropped it, because in a soak test another fault may have cut a few nodes off from the target.
         if (lost.filter((lostAtMs) => lostAtMs !== undefined).length > witnesses.length / 2)
           throw new Error("most witnesses dropped the node while it should have kept running on the full disk");
         return target.crash();
@@ -86,7 +86,8 @@ export const clockSkew = labFault({
         await cluster.release(target);
       },
       verifyHealed: async () => {
-        // Ask an observing node that is still running, because another fault may have killed some of them.
+        // Several nodes (`witnesses`) watch the target. Ask one that is still running, because another fault may have
+        // killed some of these nodes.
         const seen = await aheadMs(witnesses.find(({ isRunning }) => isRunning) as ClusterNode);
         return Math.abs(seen.aheadMs) < 2_000 ? undefined : `the node's clock is still ${seen.aheadMs} ms off`;
       },
@@ -121,8 +122,8 @@ export const memoryPressure = labFault({
         const signal = await ended;
         if (signal !== "SIGKILL") throw new Error(`the node ended with ${signal} instead of SIGKILL`);
       },
-      // Count from the start of the injection. A node that is short of memory may hang, so its peers may declare it
-      // dead before the kernel kills it.
+      // Measure the detection time from the start of the fault, not from the node's death. A node that is short of
+      // memory may hang, so its peers may declare it dead before the kernel kills it.
       detect: goneFrom([target], () => beganAtMs),
       revert: async () => {
         if (target.isRunning) await target.crash();
@@ -137,8 +138,9 @@ export const memoryPressure = labFault({
 const CPU_SHARE = 0.1;
 const STARVED_ECHO_MS = 40;
 /**
- * The minimum fraction of the time during which the kernel must have throttled the node. The busy thread normally
- * brings the fraction close to 1. On a machine too busy to give the node its quota, the fraction is about 0.5.
+ * The minimum fraction of the time during which the kernel must have throttled the node. The fault starts a busy thread
+ * in the node, which normally brings the fraction close to 1. On a machine too busy to give the node its CPU quota, the
+ * fraction is about 0.5.
  */
 const LEAST_THROTTLED = 0.2;
 

@@ -47,7 +47,7 @@ export interface InvariantReport {
   readonly violations: readonly string[];
   readonly falseDeaths: readonly FalseDeath[];
   readonly notes: NoteFigures;
-  /** Failed messages by error code. */
+  /** The number of failed test messages for each error code. */
   readonly codes: Readonly<Record<string, number>>;
   /** Messages that were acknowledged although their receivers do not have them. */
   readonly lost: readonly string[];
@@ -119,8 +119,9 @@ function namesIn(cluster: Cluster): (id: string) => string {
 }
 
 /**
- * Returns the cases since the last `forget` in which a node was wrongly declared dead. A declaration is justified if
- * the fault caused it, or if either node was joining or leaving.
+ * Returns the cases in which a node was wrongly declared dead, since the last call of `cluster.forget()`. A declaration
+ * is justified if the injected fault caused it. It is also justified if the reporting node or the node declared dead
+ * was joining or leaving.
  */
 export function findFalseDeaths(cluster: Cluster, excuses: FaultRun["excuses"] = () => false): FalseDeath[] {
   const name = namesIn(cluster);
@@ -132,7 +133,7 @@ export function findFalseDeaths(cluster: Cluster, excuses: FaultRun["excuses"] =
   );
 }
 
-/** Counts the outcomes of the test messages since the last `forget`. */
+/** Counts the outcomes of the test messages since `cluster.forget()` last cleared the recorded outcomes. */
 export function countNotes(cluster: Cluster): Pick<InvariantReport, "notes" | "codes" | "lost"> {
   const received = new Map<string, number>();
   for (const note of cluster.receivedNotes()) received.set(note, (received.get(note) ?? 0) + 1);

@@ -21,7 +21,7 @@ import { type Before, checkInvariants, type InvariantReport, type NoteFigures } 
 export interface Verdict {
   readonly fault: string;
   readonly outcome: "passed" | "failed" | "skipped";
-  /** All reasons why the fault did not pass. */
+  /** All reasons why the outcome is `failed` or `skipped`. */
   readonly reasons: readonly string[];
   readonly expects: string;
   readonly targets: readonly string[];
@@ -53,9 +53,9 @@ export interface JudgeOptions {
   /** Multiplies every time limit, for busy machines. Default 1. */
   readonly patience?: number;
   /**
-   * Turns on a self-test of the checks. From the injection on, the agents of all nodes keep reporting their old state,
-   * so no node seems to detect the fault. The verdict must then be `failed`; a pass reveals checks that ignore what the
-   * nodes report.
+   * Turns on a self-test of the checks. Once the fault is injected, every node keeps reporting its old state to the
+   * chaos run, so no node seems to detect the fault. The verdict must then be `failed`. If it is `passed`, the checks
+   * ignore what the nodes report.
    */
   readonly blind?: boolean;
   readonly signal?: AbortSignal;
@@ -98,7 +98,7 @@ const ANSWER_WITHIN_MS = 1_000;
 const NOTE_INTERVAL_MS = 300;
 /** Time for pending messages to finish and for agents to report the outcomes. */
 const DRAIN_MS = 3_500;
-/** Time for queues to shrink to their former length. */
+/** After a fault, each node has this much time to work off the backlog in its queues. */
 const DRAINED_MS = 5_000;
 
 export async function judge(fault: Fault, options: JudgeOptions): Promise<Verdict> {
@@ -235,8 +235,8 @@ async function observe(fault: Fault, run: PreparedRun, options: JudgeOptions) {
 }
 
 /**
- * Resolves with the time that each observing node needed to detect the fault, or with undefined if the wait was
- * aborted.
+ * Waits for the nodes that must detect the fault. Resolves with the time that each node needed, or with undefined if
+ * the wait was aborted.
  */
 async function detecting(
   run: PreparedRun,

@@ -102,7 +102,10 @@ interface RunOptions {
   /** If false, the cluster runs on loopback, where only process faults are possible. Default: a lab if the machine supports it. */
   readonly lab?: boolean;
   readonly seed?: number;
-  /** See JudgeOptions. */
+  /**
+   * Turns on a self-test of the checks: all nodes keep reporting their state from before the fault, so the verdict must
+   * be `failed`.
+   */
   readonly blind?: boolean;
   readonly signal?: AbortSignal;
   readonly log?: (line: string) => void;

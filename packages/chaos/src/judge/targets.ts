@@ -20,7 +20,10 @@ export function fitsTarget(
   return name.startsWith(wanted) || id.startsWith(wanted) || type === wanted;
 }
 
-/** Creates the context for a fault. If `wanted` is given, the fault's first target must match it. */
+/**
+ * Creates the context in which a fault runs. If `wanted` is given, it selects the fault's first target node by type, or
+ * by a prefix of its name or id.
+ */
 export function stageOf(cluster: Cluster, random: Random, wanted?: string): Stage {
   return { cluster, pick: (count) => pickTargets(cluster, random, count, wanted) };
 }

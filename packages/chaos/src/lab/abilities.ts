@@ -32,8 +32,8 @@ export const ABILITIES = {
 } as const;
 
 /**
- * The name of the temporary resources in which features are tried. The name is random. A name based on the pid could
- * collide with resources that a killed process has left behind.
+ * To detect a feature, this module tries it in a temporary namespace or control group with this name. The name is
+ * random. A name based on the pid could collide with resources that a killed process has left behind.
  */
 const SCRATCH = `mwlprobe${randomBytes(4).toString("hex")}`;
 
@@ -219,7 +219,10 @@ export function groupParent(controller: "memory" | "cpu"): string | undefined {
   return findControlGroup(controller, "self")?.mount;
 }
 
-/** The file that holds the group's limit. Versions 1 and 2 of control groups name it differently. */
+/**
+ * Returns the file that holds a control group's memory or CPU limit. Versions 1 and 2 of control groups name the file
+ * differently.
+ */
 export function limitFile(controller: "memory" | "cpu", group: string): string | undefined {
   const names = { memory: ["memory.limit_in_bytes", "memory.max"], cpu: ["cpu.cfs_quota_us", "cpu.max"] }[controller];
   return names.map((name) => join(group, name)).find((path) => existsSync(path));

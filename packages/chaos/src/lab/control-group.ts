@@ -1,6 +1,7 @@
 /**
- * A control group that limits the memory or the CPU time of a lab process. The group is recorded in the lab's `Ledger`,
- * and is removed when the fault ends, or at the latest with the lab.
+ * A Linux control group that limits the memory or the CPU time of a process in the network lab. The group is removed
+ * when the fault ends. It is also listed among the lab's resources (`Ledger`), so it is removed at the latest when the
+ * lab is cleaned up.
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -67,8 +68,8 @@ export class ControlGroup {
       try {
         writeFileSync(join(this.#origin, "cgroup.procs"), pid);
       } catch {
-        // Skip the process, which has probably ended. If the write failed for another reason, the group is still in
-        // use, and `rmdirSync` below throws.
+        // Skip the process, which has probably ended. If it could not be moved for another reason, it is still in the
+        // control group, and `rmdirSync` below throws.
       }
     }
     rmdirSync(this.#path);
@@ -76,8 +77,8 @@ export class ControlGroup {
 }
 
 /**
- * Computes the share of throttled periods from `cpu.stat`. Its two counters have the same names in versions 1 and 2 of
- * control groups.
+ * Computes from `cpu.stat` the fraction of scheduler periods in which the control group was throttled. The two counters
+ * used here have the same names in versions 1 and 2 of control groups.
  */
 export function throttledShareOf(cpuStat: string): number {
   const figure = (name: string) => Number(new RegExp(`^${name} (\\d+)$`, "m").exec(cpuStat)?.[1] ?? 0);

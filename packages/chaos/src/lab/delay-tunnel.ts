@@ -45,8 +45,8 @@ export class DelayTunnel {
   }
 
   /**
-   * Applies a `LinkShape` to a network link. The switch process receives the shape before any of the link's packets are
-   * routed through the switch.
+   * Applies a `LinkShape` to a network link. Packets are delayed by a separate process, the switch. The switch receives
+   * the shape before any of the link's packets are routed through it.
    */
   async shape(from: LabHost, to: LabHost, shape: LinkShape): Promise<void> {
     this.#switch ??= HubProcess.start(this.#hub, "switch", this.#note);

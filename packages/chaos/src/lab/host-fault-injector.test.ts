@@ -13,7 +13,10 @@ import type { Lab } from "./lab.js";
 
 const refused = { code: "MESH_E_BAD_OPTION" };
 
-/** A lab of one host. Any change to its links or services fails the test. */
+/**
+ * Returns a fault injector for a fake network lab with one host. Any change to the lab's network links or services
+ * fails the test.
+ */
 function injectorOf(host = { name: "h1", namespace: "mwl0000h1", address: "10.77.0.1" }) {
   const links = { uplink: () => Promise.reject(new Error("a link was changed")) };
   const lab = { hosts: [host], links, directory: "/nowhere", hub: { namespace: "mwl0000hub", address: "" } };

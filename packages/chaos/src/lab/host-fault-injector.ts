@@ -1,14 +1,14 @@
 /**
- * Injects faults into the hosts of a lab, and reverts them. Callers identify a host by its name. Arguments and results
- * are JSON, because the caller may be in another process. In a running cluster, for example, the console injects faults
- * while the launcher owns the lab.
+ * Injects faults into the hosts of a lab, and reverts the faults. Callers identify a host by its name. Arguments and
+ * results are JSON, because the caller may be in another process. In a running cluster, for example, the console
+ * injects faults while the launcher owns the lab.
  *
  * 1. Only hosts of the lab and the processes of its nodes can be changed.
  * 2. The injector keeps track of active faults. Reverting a fault that is not active does nothing, and `undoAll`
  * reverts all active faults.
  *
  * The owner of the lab also owns the injector. The injector keeps one entry per host and kind of fault until the fault
- * is reverted. Each host has at most two small disks.
+ * is reverted. To simulate full disks, it mounts at most two small file systems per host.
  */
 import { appendFileSync, mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -61,7 +61,10 @@ export async function callFaultInjector(injector: HostFaultInjector, call: unkno
   return (injector[known] as (...args: readonly unknown[]) => Promise<unknown>)(...args);
 }
 
-/** Shifting an address adds this number to its third byte. A lab never has enough hosts to reach the shifted range. */
+/**
+ * To give a host a new IPv4 address, the injector adds this number to the third byte. The new address is always free,
+ * because a lab never has enough hosts to use such high addresses.
+ */
 const SHIFTED_NETWORK = 100;
 const SMALL_DISK_MIB = 2;
 const MAX_DISKS = 2;
@@ -204,7 +207,10 @@ export class LabFaultInjector {
     this.#limit(name, (pid) => ControlGroup.cpu(this.#lab.ledger, pid, within("share", share, 1)));
   }
 
-  /** Removes the limit. Resolves with the share (0 to 1) of time in which a CPU quota throttled the process. */
+  /**
+   * Removes the memory or CPU limit of the host's node. Resolves with the fraction (0 to 1) of time in which a CPU
+   * quota throttled the node's process.
+   */
   async unlimit(name: string): Promise<number> {
     const host = this.#host(name);
     const limit = this.#limits.get(host);
@@ -218,7 +224,7 @@ export class LabFaultInjector {
     await this.#services.set({ dns: state === "gone" ? "gone" : "ok" });
   }
 
-  /** Names of the hosts that have an active fault. */
+  /** Names of the hosts that have an active network fault, or a memory or CPU limit. */
   harmed(): readonly string[] {
     const hosts = [...this.#shaped, ...this.#shifted, ...this.#firewalled, ...this.#limits.keys()];
     return [...new Set(hosts.map(({ name }) => name))];

@@ -1,7 +1,7 @@
 /**
- * Runs a program of this package in the lab's hub, which is the network namespace of the lab's bridge. The program
- * sends a message when it is ready, and acknowledges each message that it has handled. The caller is responsible for
- * ending the program, which otherwise ends with this process.
+ * Runs a program of this package in the network lab's "hub". That is the network namespace of the lab's bridge, not an
+ * MQTT hub. The program sends an IPC message when it is ready, and acknowledges each message that it has handled. The
+ * caller is responsible for ending the program, which otherwise ends with this process.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

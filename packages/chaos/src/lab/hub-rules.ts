@@ -8,8 +8,9 @@ import type { LinkShape } from "./shape.js";
 interface Gate {
   readonly map: string;
   /**
-   * Returns the rule's parameter for a shape, or undefined if the shape does not need the rule. The set of possible
-   * values must be small, because each value gets a chain that lasts as long as the lab.
+   * Returns the argument for `rule` that produces the network conditions in `shape`, or undefined if these conditions
+   * do not need the rule. The set of possible values must be small, because each value gets an nftables chain that
+   * lasts as long as the lab.
    */
   readonly value: (shape: LinkShape) => number | undefined;
   readonly rule: (value: number) => string;
@@ -25,7 +26,10 @@ const LOSSY: Gate = {
   rule: (perMille) => `numgen random mod 1000 < ${perMille} counter drop`,
 };
 
-/** Drops packets above a size. Each size gets one chain, and `shapeProblem` limits the size to the lab's MTU. */
+/**
+ * Drops packets that are larger than `mtuBytes`. Each distinct size needs an nftables chain. The number of chains is
+ * bounded, because sizes above the lab's MTU are refused.
+ */
 const NARROW: Gate = {
   map: "narrow",
   value: ({ mtuBytes }) => mtuBytes,
@@ -52,7 +56,10 @@ export function lostPackets(rules: string): number {
   );
 }
 
-/** Generates the nftables commands for `Links`, and remembers which chains have been created already. */
+/**
+ * Generates the nftables commands that change the lab's network links, and remembers which nftables chains have been
+ * created already.
+ */
 export class HubRules {
   readonly #chains = new Set<string>();
 

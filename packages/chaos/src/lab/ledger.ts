@@ -38,7 +38,8 @@ export interface LedgerState extends LedgerEntries {
 
 const ID = /^[0-9a-f]{4}$/;
 /**
- * The most processes that a ledger lists. For comparison, a lab of 200 hosts with one restart each makes 400 entries.
+ * The maximum number of processes that a lab's ledger file lists. For comparison, a lab of 200 hosts with one restart
+ * each makes 400 entries.
  */
 const MAX_PROCESSES = 20_000;
 
@@ -86,8 +87,8 @@ export class Ledger {
   }
 
   /**
-   * Records a process after it has started, because its pid is not known earlier. A crash in between leaks nothing,
-   * because the process dies with its owner (pdeathsig).
+   * Records a process after it has started, because its pid is not known earlier. If the parent crashes before this
+   * call, no process is left behind, because the child dies with its parent (pdeathsig).
    */
   addProcess(pid: number): void {
     const startTime = readStartTime(pid);
@@ -143,8 +144,8 @@ export function parseLedger(id: string, text: string): LedgerState {
     ...(isMark(raw.owner) ? { owner: raw.owner } : {}),
     ...(raw.cluster === true ? { cluster: true } : {}),
     namespaces: names(raw.namespaces, (name) => name.startsWith(prefix) && !name.includes("/")),
-    // Never list pid 1 among the processes to kill. `isMark` accepts that pid, because in a container, pid 1 can own a
-    // lab.
+    // Never list pid 1 among the processes to kill. The validation in `isMark` accepts pid 1, because it also checks
+    // the lab's owner, which can have that pid in a container.
     processes: marks.filter(({ pid }) => pid > 1),
     mounts: names(raw.mounts, inLab),
     controlGroups: names(raw.controlGroups, (name) => name.startsWith("/sys/fs/cgroup/") && inLab(name)),

@@ -54,7 +54,10 @@ export class Links {
     return lostPackets(run("ip", ["netns", "exec", this.#hub, "nft", "list", "table", "bridge", "lab"]));
   }
 
-  /** Replaces the shape of the link in one direction. */
+  /**
+   * Replaces the impairments, such as delay and loss, of the network link from `from` to `to`. The opposite direction
+   * is not changed.
+   */
   shape(from: LabHost, to: LabHost, shape: LinkShape): Promise<void> {
     return this.#shapeAll([[from, to]], shape);
   }
@@ -128,8 +131,8 @@ export class Links {
       if (isRated || isDelayed(before) || isDelayed(shape)) this.#queues.shape(from, "eth0", to, shape);
       return;
     }
-    // The bridge's nftables rules do not apply to packets that go through the user-space switch. The switch therefore
-    // gets the whole shape, including cut, loss and MTU.
+    // Without netem, delayed packets go through a switch in user space (`#tunnel`). They bypass the nftables rules that
+    // normally apply cuts, loss and MTU limits. The switch must therefore apply all of `shape`, not only the delay.
     if (isDelayed(shape) || this.#tunnel.has(from, to)) await this.#tunnel.shape(from, to, shape);
     if (!isRated) return;
     for (const device of this.#tunnel.isOpen(from) ? ["eth0", TUNNEL_DEVICE] : ["eth0"]) {
@@ -164,7 +167,7 @@ const MAX_CLASSES = 4_000;
  */
 class Queues {
   readonly #netem: boolean;
-  /** Class numbers by destination, for each host and device. */
+  /** For each host and network device, maps a destination address to the number of its `tc` traffic class. */
   readonly #classes = new Map<string, Map<string, number>>();
 
   constructor(netem: boolean) {

@@ -74,7 +74,10 @@ export function zoneRules(zone: number): string {
   return `${["add table ip zones", "flush table ip zones", ...chains].join("\n")}\n`;
 }
 
-/** Accepts inbound packets only for known flows or mappings. Other packets are dropped silently, because a rejection would reveal the router. */
+/**
+ * Returns rules that accept an inbound packet only if it belongs to an established flow or to one of the router's port
+ * mappings. Other packets are dropped silently, because a rejection would reveal the router.
+ */
 function filterRules({ device, hubAddress }: NatSides): string[] {
   return [
     "add chain ip nat forward { type filter hook forward priority 0; policy drop; }",

@@ -1,6 +1,7 @@
 /**
- * Removes a lab, using only the list of its resources (`LedgerState`). Any process can therefore do the removal: the
- * lab's owner, `mesh lab down`, or the next lab after a crash. Removing a lab twice is harmless.
+ * Removes a network lab, using only the stored list of its resources (`LedgerState`). Any process can therefore do the
+ * removal: the lab's owner, `mesh lab down`, or the process that creates the next lab after a crash. Removing a lab
+ * twice is harmless.
  */
 import { existsSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -18,7 +19,7 @@ const POLL_MS = 20;
 export async function removeLab(state: LedgerState): Promise<string[]> {
   const left: string[] = [];
   for (const { pid, startTime } of state.processes) signalExactly(pid, startTime, "SIGKILL");
-  // Also kill processes that run in the lab's namespaces but are missing from the ledger.
+  // Also kill processes that run in the lab's namespaces but are missing from `state.processes`.
   for (const name of labNamespaces(state)) for (const pid of pidsIn(name)) kill(pid);
   const deadline = performance.now() + KILL_WAIT_MS;
   const running = () => state.processes.filter(({ pid, startTime }) => isSameProcess(pid, startTime));
@@ -47,7 +48,9 @@ export async function removeLeftOvers(): Promise<string[]> {
   return left;
 }
 
-/** The lab's existing namespaces, whether or not the ledger lists them. */
+/**
+ * Returns the lab's existing network namespaces, including any that are missing from the stored list of its resources.
+ */
 function labNamespaces({ id }: LedgerState): string[] {
   return namespaceNames().filter((name) => name.startsWith(labPrefix(id)));
 }

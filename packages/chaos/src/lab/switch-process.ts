@@ -1,7 +1,8 @@
 /**
- * The user-space switch is a process that delays packets on kernels without netem. It runs in the namespace of the
- * lab's bridge. Hosts send it the packets of delayed links over UDP (socat with a TUN device). The switch forwards them
- * late or drops them. It receives each `LinkShape` over IPC and ends with its parent.
+ * The user-space switch is a process that delays packets on kernels without netem. It runs in the same network
+ * namespace as the bridge that connects the simulated hosts. Hosts send it the packets that must be delayed through a
+ * UDP tunnel (socat with a TUN device). The switch forwards them late or drops them. Its parent process sends it the
+ * delay and loss settings (`LinkShape`) over IPC. The switch ends when its parent does.
  */
 import { createSocket } from "node:dgram";
 import { stopSignals } from "@meshwork/telemetry/process";
@@ -31,7 +32,8 @@ socket.on("message", (packet) => {
     send();
   }, delayMs);
 });
-// Ignore socket errors. A host whose socat has ended answers with ICMP errors, which must not affect the other hosts.
+// Ignore socket errors. Each simulated host exchanges its packets with this switch through a `socat` process. If that
+// process has ended, sending to it causes ICMP errors, which must not affect the other hosts.
 socket.on("error", () => {});
 process.on("message", (message: SwitchMessage) => {
   shapes.set(keyOf(message), message.shape);

@@ -1,4 +1,7 @@
-/** Decides what the user-space switch does with a packet. The switch is used on kernels without netem, and only for delayed links. */
+/**
+ * Decides whether the network lab's switch delays or drops a packet. The switch runs in user space. It is used only for
+ * links with a delay, and only if the kernel lacks the network emulator netem.
+ */
 import type { LinkShape } from "./shape.js";
 
 /**

@@ -26,7 +26,7 @@ export interface RawPeer {
 export interface EndpointPair {
   readonly a: Transport;
   readonly b: Transport;
-  /** Opens a connection to `b`. */
+  /** Connects the third, raw endpoint to the endpoint `b`. A test can write arbitrary bytes on this connection. */
   dialRaw(): Promise<RawPeer>;
   close(): Promise<void>;
 }
@@ -79,5 +79,8 @@ async function dialByHand(endpoint: LinkEndpoint, target: Transport): Promise<Ra
   }
 }
 
-/** A stream tag from the range for extensions. Tests use this tag and `TEST_TAG + 1`. */
+/**
+ * A stream's tag selects the handler for the stream. This tag is from the range that is reserved for extensions. Tests
+ * use this tag and `TEST_TAG + 1`.
+ */
 export const TEST_TAG = 0x90;

@@ -34,7 +34,7 @@ export interface FloodFigures {
   readonly roundTrips: number;
   readonly errors: readonly string[];
   readonly wrongReplies: number;
-  /** Connections opened during the flood. */
+  /** The number of connections that were opened during the flood of requests. */
   readonly connectionsOpened: number;
 }
 

@@ -1,4 +1,7 @@
-/** Runs the tests of the framer and of traced frames against broken implementations, to see that they fail. */
+/**
+ * `mesh test` has checks for the encoding of frames, with and without trace data. This file runs those checks against
+ * deliberately broken implementations, and expects the checks to fail.
+ */
 import { encodeFrame, FrameDecoder, type RequestFrame } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { FRAMING, type Framing, roundTripProblems, truncationProblems } from "./frames.js";

@@ -1,4 +1,7 @@
-/** The tests of `mesh test` in their order, quick ones first. Each test loads its modules only when it runs. */
+/**
+ * Lists the tests of `mesh test` in the order in which they run, with quick tests first. Each test loads its modules
+ * only when it runs.
+ */
 import type { MeshTest } from "./mesh-test.js";
 
 const MINUTE_MS = 60_000;

@@ -1,4 +1,7 @@
-/** Shows that each check on whole meshes fails if the observations are wrong. */
+/**
+ * Tests the checks that judge the behaviour of whole meshes. Each check is given made-up observations of a faulty mesh,
+ * and must report the fault.
+ */
 import { expect, test } from "vitest";
 import type { Change } from "../cluster/agent-protocol.js";
 import { isolationProblems, missingTypes, type ObservedNode, swarmProblems, unanswered } from "./mesh-checks.js";

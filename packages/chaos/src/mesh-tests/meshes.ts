@@ -34,7 +34,8 @@ export async function allTypesPresent(stage: TestStage): Promise<string> {
         return { from: node, to: others.find((other) => other !== node) ?? node };
       }),
     );
-    // A node that is the only member of its type counts as having reached that type.
+    // Each node must reach a member of every type. If a node is the only member of its own type, it sends no request
+    // for that type, and the type counts as reached.
     const answers = await ask(asked.filter(({ from, to }) => from !== to));
     const itself = asked.filter(({ from, to }) => from === to).map(({ from }) => ({ from: from.name, to: from.name }));
     expectNone(missingTypes(cluster.nodes, wanted, [...answers, ...itself]));
@@ -54,7 +55,10 @@ export async function halfRemoved(stage: TestStage): Promise<string> {
   });
 }
 
-/** Injects a fault into members of the last mesh. Throws if the fault fails any check of `mesh chaos`. */
+/**
+ * Injects a fault into members of the last mesh in `cluster.meshes`. Throws if the cluster's reaction fails any of the
+ * checks that `mesh chaos` makes.
+ */
 async function pass(fault: Fault, cluster: Cluster, { seed, signal }: TestStage, targets = 1): Promise<Verdict> {
   const pick = () => pickTargets(cluster, new Random(seed, fault.name), targets, cluster.meshes.at(-1));
   const verdict = await judge(fault, { abilities: NO_LAB, stage: { cluster, pick }, signal });
@@ -91,7 +95,7 @@ export async function meshToMesh(stage: TestStage): Promise<string> {
   const types = { gateway: 1, broker: 2, compute: 1 };
   return withCluster(stage, { meshes: ["mesh1", "mesh2"], types }, async (cluster) => {
     const changesBefore = changesOf(cluster.nodes);
-    // The killed node's own mesh must notice the death, and no other node may notice it.
+    // The members of the killed node's mesh must notice its death. Nodes of the other mesh must not notice it.
     await pass(killNode, cluster, stage);
     const { nodes } = cluster;
     const across = nodes.flatMap((from) => nodes.filter(({ mesh }) => mesh !== from.mesh).map((to) => ({ from, to })));
@@ -185,7 +189,8 @@ export async function shortSoak(times: Pick<SoakPlan, "durationMs" | "intervalMs
 }
 
 /**
- * Returns an error message for each failed check. It is also an error if no fault passed, or if the soak ended early.
+ * Returns an error message for each failed check. It also reports an error if none of the injected faults passed its
+ * checks, or if the soak test ended early.
  */
 export function soakProblems({ checks, state }: Pick<SoakReport, "checks" | "state">): string[] {
   const failed = checks.filter(({ outcome }) => outcome === "failed").map(({ id, detail }) => `${id}: ${detail}`);

@@ -1,4 +1,4 @@
-/** Runs the stream tests against broken endpoints in memory, to see that they fail. */
+/** Runs the stream tests against deliberately broken in-memory endpoints, to check that the tests detect the faults. */
 import { createMemoryTransport, type InboundStream, MemoryNetwork, type Transport } from "@meshwork/transport";
 import { SteadyClock } from "@meshwork/transport/testing";
 import { expect, test } from "vitest";

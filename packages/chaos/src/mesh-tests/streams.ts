@@ -11,7 +11,7 @@ import { expectNone, type TestStage } from "./mesh-test.js";
 
 const ECHO_FRAMES = 40;
 const ECHO_FRAME_BYTES = 60_000;
-/** No protocol reserves these tags. */
+/** A stream's tag says which protocol the stream carries. No protocol uses these tags. */
 const UNKNOWN_TAGS = [0x00, 0x06, 0x42, 0x80, 0xff];
 
 export async function biStreamEcho(stage: TestStage): Promise<string> {

@@ -10,10 +10,10 @@ import { MESH_TESTS } from "./index.js";
 import type { TestResult } from "./run.js";
 
 const MAX_RUNS = 20;
-/** The most progress lines that are kept for the current test. */
+/** At most this many progress lines are kept for the current test. */
 const MAX_PROGRESS = 8;
 
-/** Messages of the test process, in order. */
+/** The kinds of message that the test process sends, listed in the order in which they occur. */
 export type TestMessage =
   | { readonly kind: "started"; readonly test: string }
   | { readonly kind: "progress"; readonly test: string; readonly text: string }
@@ -61,7 +61,9 @@ export class TestController {
     this.#start = start;
   }
 
-  /** Increases whenever the view of a run changes, except for its elapsed times. */
+  /**
+   * Returns a counter that increases whenever the data of a test run changes. Changes of elapsed times do not count.
+   */
   changes(): number {
     return this.#changes;
   }
@@ -85,7 +87,10 @@ export class TestController {
     return names.find((name) => !MESH_TESTS.some((test) => test.name === name));
   }
 
-  /** Starts the named tests, or all if there are no names. Each runs once, in the usual order. Returns undefined if another run is unfinished. */
+  /**
+   * Starts the named tests, or all tests if `names` is empty. Each test runs once, in the order in which `MESH_TESTS`
+   * lists the tests. Returns undefined if another run is unfinished.
+   */
   start(names: readonly string[], seed = randomInt(2 ** 32)): TestRunView | undefined {
     const last = this.#runs.at(-1);
     if (last !== undefined && last.endedAtMs === undefined) return undefined;

@@ -20,7 +20,7 @@ import { expectNone, type TestStage } from "./mesh-test.js";
 const CASES = 256;
 const MAX_SPANS = 1_000;
 
-/** The codec under test. frames.test.ts passes broken ones. */
+/** The codec under test. frames.test.ts substitutes deliberately broken codecs. */
 export interface MessageCodec {
   readonly throughRequest: (frame: RequestFrame) => { readonly traceparent?: string; readonly tracestate?: string };
   readonly throughOneWay: (frame: RequestFrame) => { readonly traceparent?: string; readonly tracestate?: string };

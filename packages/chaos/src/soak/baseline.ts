@@ -37,7 +37,7 @@ const KINDS: Readonly<Record<string, CountKind>> = {
 
 /**
  * The built-in size limits of collections that fill and empty with the current traffic. Each limit applies to a single
- * gossip channel, and says nothing about how quickly the collection fills.
+ * gossip swarm, and says nothing about how quickly the collection fills.
  */
 const FLOW_CAPS: Readonly<Record<string, number>> = {
   receivedIds: 20_000,
@@ -69,7 +69,7 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
   verifierKeys: 4_096,
   knownPeers: 32_768,
   refusingPeers: 1_024,
-  /** The answers from members of other meshes, which are cached for a minute. */
+  /** The results of looking up nodes in other meshes. Each result is cached for a minute. */
   remoteAnswers: 256,
   /** Meshes that this node has called. */
   remoteMeshes: 1_000,
@@ -79,7 +79,7 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
   rulesPulls: 4,
   rulesPushes: 16,
   rulesPeersAsked: 64,
-  // Stores of the console.
+  // The remaining limits apply to the collections that the console keeps.
   events: 1_000,
   nodeEvents: 10_000,
   historyEntries: 20_000,
@@ -130,7 +130,10 @@ export function kindOf(count: string): CountKind {
   return KINDS[count] ?? "exact";
 }
 
-/** Returns the collection's size limit for a single gossip channel, or undefined if it has no limit. */
+/**
+ * Returns the size limit of the collection that `count` names, or undefined if it has no limit. The limit applies to
+ * each gossip swarm separately.
+ */
 export function capOf(count: string): number | undefined {
   return PAST_CAPS[count] ?? FLOW_CAPS[count];
 }

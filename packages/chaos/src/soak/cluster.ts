@@ -7,12 +7,15 @@ import type { Abilities } from "../lab/abilities.js";
 
 export interface SoakCluster {
   readonly nodes: Cluster;
-  /** The abilities that faults can use. If the cluster has no lab, all lab abilities are reported as missing. */
+  /**
+   * The lab features that faults can use on this machine, such as cutting a network link. If the cluster does not run
+   * in a network lab, all lab features are reported as missing.
+   */
   readonly abilities: Abilities;
   /** The launcher's directory with the sockets of all processes (../cluster/places.ts). */
   readonly directory: string;
   readonly launcherPid: number;
-  /** Process id of the first console process. */
+  /** The process id that the console had when the cluster started. */
   readonly consolePid: number;
   /** Sizes of the console's own collections, including those of its node. */
   consoleSizes(): Promise<Readonly<Record<string, number>>>;

@@ -30,7 +30,10 @@ export interface EventDisk {
 }
 
 const POLL_MS = 500;
-/** How long `finish` waits for the next missing event. Keepers compare their events at most every 10 s. */
+/**
+ * How long `finish` waits for the next missing event. The event may have to be copied between keepers first, and
+ * keepers compare their events at most every 10 s.
+ */
 const ARRIVAL_MS = 60_000;
 /** Maximum number of lost events that are listed. */
 const MAX_NAMED = 20;

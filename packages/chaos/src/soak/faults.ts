@@ -38,7 +38,7 @@ export interface SoakStage extends Stage {
 }
 
 export interface SoakFault extends Fault {
-  /** Number of targets, all in one mesh. Default 1. */
+  /** The number of nodes that the fault hits. They all belong to the same mesh. Default 1. */
   readonly strikes?: number;
   /** True if the target must be restarted after the fault to get its normal disk and clock back. */
   readonly settles?: boolean;

@@ -17,7 +17,7 @@ export interface ProcFigures {
   readonly threads: number;
 }
 
-/** USER_HZ is 100 on every architecture that Node supports. */
+/** /proc counts CPU time in ticks. A second has 100 ticks (USER_HZ) on every architecture that Node.js supports. */
 const TICK_MS = 10;
 
 export function readProc(pid: number): ProcFigures | undefined {

@@ -13,7 +13,10 @@ const compiling = (heap: number[]) => heap.map((bytes, minute) => bytes + (1.5e6
 
 const RESPAWN = { atMs: 1, how: "leave" as const, target: "a", successor: "b", detail: "", waitsMs: [20] };
 
-/** A soak of an hour without problems: only compiled code grows, and no message or node was lost. */
+/**
+ * Returns the state of a one-hour soak without problems. Only the memory for compiled code grows, and no message or
+ * node was lost.
+ */
 function goodSoak(further: Partial<SoakState> = {}, leaking?: string): SoakState {
   const state = newSoakState({
     command: "mesh soak --seed 42",

@@ -42,14 +42,14 @@ export interface SoakReport {
 
 export const DEATH_BOUND_MS = 5_000;
 /**
- * The minute of the soak at which the report shows the resource usage for the second time. The project's first
- * measurements were taken at the same minute, so the figures are comparable.
+ * The report shows the resource usage at two points of the soak test. This is the minute of the second point. The
+ * project's first measurements were taken at the same minute, so the figures are comparable.
  */
 const SECOND_READING_MINUTE = 32;
 
 /**
- * Builds a soak's report. `directory` is the path of the soak's state, and appears in the command that the report
- * suggests.
+ * Builds a soak test's report. `directory` holds the test's saved state. The report needs that path to suggest a `mesh
+ * soak --continue` command.
  */
 export function buildReport(state: SoakState, directory = "DIR"): SoakReport {
   const slopes = slopesOf(state);
@@ -93,8 +93,8 @@ function faultChecks({ faults }: SoakState): Check[] {
 }
 
 /**
- * Checks how quickly the survivors noticed all kills or all leaves. A few late detections are tolerated, but no
- * detection may be missing.
+ * Checks how quickly the remaining nodes noticed that a node was killed ("kills") or had left the mesh ("leaves"). A
+ * few late detections are tolerated, but no detection may be missing.
  */
 function learntCheck(what: "kills" | "leaves", { count, p50, p99, max, never }: WaitFigures): Check {
   const id = `survivors learn of ${what}`;

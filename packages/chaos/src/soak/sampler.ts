@@ -1,6 +1,6 @@
 /**
- * Records the resource usage of the cluster's processes. The sampler reads /proc every 5 s, queries each process's
- * agent every 10 s, and forces a garbage collection every 20 s. For a process that runs throughout the soak, each
+ * Records the resource usage of the cluster's processes. The sampler reads /proc every 5 s, asks each process for its
+ * own metrics every 10 s, and forces a garbage collection every 20 s. For a process that runs throughout the soak, each
  * metric is stored as a time series of per-minute minima. Other processes contribute only to the totals.
  *
  * Each uninterrupted run of a soak has its own sampler. The sampler keeps one entry per running process, and writes the

@@ -34,7 +34,7 @@ export interface SoakPlan {
   /** The interval at which one node is replaced by a node with a new identity. Null turns these replacements off. */
   readonly churnMs: number | null;
   readonly faults: readonly PlannedFault[];
-  /** Whether each process has its own host in a network lab. */
+  /** Whether each process runs on its own virtual host in a test network, the "lab". */
   readonly lab?: boolean;
 }
 
@@ -75,9 +75,9 @@ export function makePlaces(meshes: readonly string[], types: ReadonlyMap<string,
 }
 
 /**
- * Returns the scheduled faults and respawns from `fromMs` on, which is the time at which a continued soak resumes. The
- * schedule is always generated from time 0 and then trimmed. A continued soak thus draws the same random numbers as an
- * uninterrupted soak.
+ * Returns the scheduled faults and node replacements from `fromMs` on. `fromMs` is the time at which an interrupted
+ * soak test resumes. The schedule is always generated from time 0 and then trimmed. A resumed test thus draws the same
+ * random numbers as an uninterrupted test.
  */
 export function makeSchedule(plan: SoakPlan, places: readonly Place[], fromMs = 0): SoakEvent[] {
   const faultRandom = new Random(plan.seed, "faults");
@@ -94,7 +94,7 @@ export function makeSchedule(plan: SoakPlan, places: readonly Place[], fromMs = 
   }
   const toCome = () => events.filter(({ atMs }) => atMs >= fromMs).sort((a, b) => a.atMs - b.atMs);
   if (plan.churnMs === null) return toCome();
-  // Respawns are shifted by half an interval, so that they do not always coincide with faults.
+  // Node replacements are shifted by half of `churnMs`, so that they do not always coincide with faults.
   for (let atMs = plan.churnMs / 2; atMs < plan.durationMs; atMs += plan.churnMs) {
     const how = churnRandom.chance(0.5) ? "kill" : "leave";
     events.push({ kind: "churn", atMs, how, place: churnRandom.pick(mortal).index, seed: drawSeed(churnRandom) });

@@ -30,10 +30,10 @@ export interface SoakOptions {
   /** Starts the cluster, which ends with the soak. */
   readonly launch: (signal: AbortSignal) => Promise<SoakCluster>;
   readonly faults: readonly SoakFault[];
-  /** Called every minute and at the end, to save the state. */
+  /** Called every minute and at the end, to save the soak's progress and results. */
   readonly checkpoint?: (state: SoakState) => void;
   readonly progress: (text: string) => void;
-  /** Ends the soak early. The state keeps what was recorded until then. */
+  /** Aborting this signal ends the soak early. The option `state` keeps the results that were recorded until then. */
   readonly signal: AbortSignal;
 }
 
@@ -78,15 +78,15 @@ class Soak implements SampledSoak {
   readonly #events: EventCheck;
   readonly #abort = new AbortController();
   readonly signal: AbortSignal;
-  /** The current nodes, keyed by `Place.index`. */
+  /** The current node in each slot of the cluster. The keys are the slots' numbers (`Place.index`). */
   readonly #nodes = new Map<number, ClusterNode>();
   /** The data directory of each node, by id. */
   readonly #disks = new Map<string, string>();
-  /** The `Place.index` of each node that a fault or a respawn is working on. */
+  /** The slots of the cluster (`Place.index`) whose node is currently the target of a fault, or is being replaced. */
   readonly #busy = new Set<number>();
   /**
-   * The nodes that a fault has hit, by id. The value is the time until which the soak does not record how quickly the
-   * node notices changes.
+   * The nodes that a fault has hit. Each node's id maps to a time. Until that time, the soak does not record how
+   * quickly the node notices that other nodes join or end.
    */
   readonly #impaired = new Map<string, number>();
   readonly #respawns = new Set<Promise<void>>();
@@ -178,8 +178,8 @@ class Soak implements SampledSoak {
   }
 
   /**
-   * Runs the soak's main phase. It starts faults and respawns when they are due, and periodically samples the
-   * processes, reads the stored events and saves the state.
+   * Runs the soak's main phase. It injects faults and replaces nodes according to the schedule. It also periodically
+   * samples the processes, reads the stored events and saves the soak's progress.
    */
   async #active(): Promise<void> {
     const state = this.#state;
@@ -200,7 +200,8 @@ class Soak implements SampledSoak {
     while (elapsed() < state.plan.durationMs) {
       state.elapsedMs = elapsed();
       for (const job of jobs) {
-        // A job does not start while its previous run is unfinished, for example because a frozen node delays a sample.
+        // A periodic job does not start while its previous run is unfinished. For example, sampling the processes can
+        // take long if a node is frozen.
         if (elapsed() < job.dueMs || job.isBusy) continue;
         job.dueMs += job.everyMs;
         job.isBusy = true;
@@ -287,8 +288,8 @@ class Soak implements SampledSoak {
   }
 
   /**
-   * Restarts the node with its normal disk and clock. If a fault had moved the node to a small disk, the event check
-   * treats that small disk as lost.
+   * Restarts the node with its normal disk and clock. If a fault had moved the node to a small disk, the soak's check
+   * for missing events treats that small disk as lost.
    */
   async #leaveConditions(node: ClusterNode): Promise<void> {
     const before = this.#disks.get(node.id) ?? "";
@@ -339,8 +340,8 @@ class Soak implements SampledSoak {
   }
 
   /**
-   * Returns how long each observer took to satisfy `detect`, or null if it timed out. Observers that have ended or were
-   * hit by a fault are left out.
+   * Returns how long each node in `observers` took to notice the change for which `detect` waits, or null if the wait
+   * timed out. Nodes that have ended or were hit by a fault are left out.
    */
   async #waitFor(observers: readonly ClusterNode[], sinceMs: number, detect: FaultRun["detect"]) {
     const waits = observers.map(async (observer) => {
@@ -400,7 +401,10 @@ class Soak implements SampledSoak {
     return this.#cluster.consoleSizes();
   }
 
-  /** Adds what the cluster has recorded since the last fault to the soak's state. */
+  /**
+   * Updates the soak's results with what the cluster has recorded since the last fault, such as lost test messages and
+   * nodes wrongly declared dead.
+   */
   #note(): void {
     const { nodes } = this.#cluster;
     const falseDeaths = findFalseDeaths(nodes, ({ id }) => this.#impaired.has(id));

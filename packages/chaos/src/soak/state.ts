@@ -21,7 +21,10 @@ export interface MessageTotals {
   verified: number;
   lost: number;
   doubled: number;
-  /** Messages whose arrival cannot be checked, because a process or a disk was gone too early. */
+  /**
+   * The number of requests or events whose delivery cannot be checked, because a process ended or a disk was destroyed
+   * before the check.
+   */
   unverifiable: number;
   /** Failed requests by error code. */
   failed: Record<string, number>;
@@ -59,8 +62,8 @@ export interface SoakState {
   events?: MessageTotals;
   lostEvents?: readonly string[];
   /**
-   * Whether the resource counts returned to the baseline, combined over all runs of the soak that finished. Null until
-   * a run has finished.
+   * Whether the resource counts, such as open handles, returned to their values from before the first fault. If the
+   * soak test was continued, this combines the results of all finished runs. Null until a run has finished.
    */
   quiet: BaselineReturn | null;
   consumers: Consumer[];
@@ -109,7 +112,7 @@ export interface RespawnRecord {
 export interface BaselineReturn {
   readonly settledMs: number;
   readonly compared: number;
-  /** Counts that differ from the baseline. */
+  /** The resource counts that differ from their values before the first fault. */
   readonly differences: readonly Difference[];
 }
 

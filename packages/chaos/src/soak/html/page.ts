@@ -1,4 +1,4 @@
-/** Renders a soak's report as a self-contained HTML page. */
+/** Renders the report of a soak test as a self-contained HTML page. */
 import type { Check } from "../check.js";
 import { isPlanted, type SlopeRow } from "../memory-checks.js";
 import { DEATH_BOUND_MS, type Moment, type SoakReport, type WaitFigures } from "../report.js";

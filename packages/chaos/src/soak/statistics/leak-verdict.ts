@@ -32,8 +32,8 @@ export interface LeakFinding {
   /** True if a single jump in memory use can explain the growth. */
   readonly oneStep: boolean;
   /**
-   * True if memory grows fast enough to be a leak, but the run is too short to be sure. Memory outside the heap rises
-   * until `HIGH_WATER_MINUTE` even without a leak.
+   * True if memory grows fast enough to be a leak, but the run is too short to be sure. Even without a leak, memory
+   * outside the heap rises for the first four hours (`HIGH_WATER_MINUTE`).
    */
   readonly rising: boolean;
 }

@@ -29,7 +29,11 @@ export interface SlopeInterval {
 /** The minimum number of points in a series. Fewer points give no useful confidence interval. */
 export const MIN_POINTS = 8;
 
-/** `confidence` is between 0 and 1, for example 0.95. Returns undefined if no part has enough points. */
+/**
+ * Estimates the slope of a series and its confidence interval. `parts` holds the sections of the series, and points are
+ * compared only within a section. `confidence` is between 0 and 1, for example 0.95. Returns undefined if no section
+ * has at least `MIN_POINTS` points.
+ */
 export function slopeInterval(parts: readonly (readonly Point[])[], confidence: number): SlopeInterval | undefined {
   const usable = parts.filter((part) => part.length >= MIN_POINTS);
   const slopes = Float64Array.from(usable.flatMap(pairSlopes)).sort();

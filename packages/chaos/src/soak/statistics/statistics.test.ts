@@ -59,7 +59,8 @@ test("the interval contains the true slope as often as its confidence says", () 
     const interval = slopeInterval([series(seed, 45, 2, 1)], 0.95);
     if (interval !== undefined && interval.lower <= 2e6 / 60 && 2e6 / 60 <= interval.upper) held += 1;
   }
-  // On average, 190 of the intervals contain the true slope. 177 is four standard deviations below that.
+  // On average, 190 of the 200 confidence intervals contain the true slope. 177 is four standard deviations below that
+  // average.
   expect(held).toBeGreaterThanOrEqual(177);
 });
 

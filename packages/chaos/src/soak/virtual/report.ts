@@ -1,4 +1,7 @@
-/** Judges a soak in virtual time from its result alone. A run that was cut short does not pass. */
+/**
+ * Decides whether a simulated soak test has passed, using only the results that the run returned. A run that was cut
+ * short does not pass.
+ */
 
 import { waitsOf } from "../../judge/judge.js";
 import { capOf, compareCounts } from "../baseline.js";
@@ -151,8 +154,8 @@ function rememberedCheck({ after, options, stopped }: FinishedVirtualSoak): Chec
       detail: `the quiet time lasts ${hours(options.quietMs)} h, but the records expire after 24 h`,
     };
   }
-  // `healingEntries` counts the peers that a node keeps dialling in order to heal a partition. The node's seeds
-  // never leave that list, so the check allows one entry per member of the mesh.
+  // `healingEntries` counts the peers that a node keeps dialling in order to heal a partition. The node's seeds always
+  // stay among these peers. Any member can be a seed, so the check allows one entry per member of the mesh.
   const broken = [...after].flatMap(([node, { counts }]) =>
     REMEMBERED.filter((count) => (counts[count] ?? 0) > (count === "healingEntries" ? options.nodes : 0)).map(
       (count) => `${count} of ${node}: ${counts[count]}`,

@@ -53,7 +53,7 @@ export interface VirtualRun {
 export interface VirtualVerdict {
   readonly atMs: number;
   readonly fault: FaultKind;
-  /** Why the fault did not pass. */
+  /** The checks that the mesh failed after this fault. The list is empty if the mesh recovered in time. */
   readonly reasons: readonly string[];
   /**
    * If the fault was a kill, how long each survivor took to notice it. Infinity means that the survivor never noticed.
@@ -115,8 +115,9 @@ export async function runVirtualSoak({ options, progress, signal }: VirtualRun):
       const watch = new MembershipWatch(cluster);
       verdicts.push({ atMs, fault, ...strike(cluster, watch, fault, isMortal) });
       world.runFor(everyMs);
-      // Do not count false deaths for a partition. Each side correctly declares the other side's nodes dead. After the
-      // partition heals, these obituaries may reach the other side, where they would look like false deaths (swarm.ts).
+      // A false death is a running node that is declared dead. Do not count false deaths for a partition, because each
+      // side is right to declare the unreachable nodes dead. After the partition heals, these obituaries may reach the
+      // other side, where they would look like false deaths (swarm.ts).
       watches.push(fault.endsWith("partition") ? new MembershipWatch(cluster) : watch);
       // Round the remaining time up. A tiny fraction of a millisecond might not advance the virtual clock, and the loop
       // would never end.
