@@ -55,7 +55,10 @@ export function serveWebSockets(node: MeshNode, webSockets: WebSocketPath): bool
   return server !== undefined;
 }
 
-/** Serves clients until the node closes. Resolves with the port; undefined without `http`. Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND. */
+/**
+ * Serves clients until the node closes. Resolves with the HTTP port, or with undefined if the option `http` is not set.
+ * Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND.
+ */
 export async function serveClients(node: MeshNode, options: ClientOptions): Promise<number | undefined> {
   const address = httpAddress(options);
   const { shares } = eventsOf(node);

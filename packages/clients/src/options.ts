@@ -70,7 +70,10 @@ function hostOf(text: string): string {
 
 const OPERATION = /^[a-z0-9._-]{1,64}$/;
 
-/** The programs that answer calls, by operation. Throws MESH_E_BAD_OPTION. */
+/**
+ * Parses `--serve`. Returns a map from each operation to the URL of the program that answers its calls. Throws
+ * MESH_E_BAD_OPTION.
+ */
 export function localPrograms({ serve = {} }: ClientOptions): ReadonlyMap<string, URL> {
   const pairs = typeof serve === "string" ? listItems(serve).map(pairOf) : Object.entries(serve);
   return new Map(

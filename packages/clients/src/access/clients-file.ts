@@ -232,8 +232,8 @@ export class KnownClients {
   }
 
   /**
-   * Returns the client with this token, even if it has expired, so that the refusal can name the expiry. The lookup
-   * uses the token's digest, so its timing reveals nothing about tokens.
+   * Returns the client with this token. An expired client is returned too, so that the caller can tell the client when
+   * its token expired. The lookup uses the token's digest, so its timing reveals nothing about tokens.
    */
   withToken(token: string): Client | undefined {
     this.#look();
@@ -264,7 +264,7 @@ export class KnownClients {
     );
   }
 
-  /** The web origins that at least one client allows. */
+  /** The origins of the web pages that may use the token of at least one client. */
   get origins(): readonly string[] {
     this.#look();
     return [...this.#byToken.values()].flatMap(({ origins }) => origins);

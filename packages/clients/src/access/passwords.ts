@@ -22,8 +22,9 @@ export function hashPassword(password: string): string {
 }
 
 /**
- * Checks passwords without blocking the node. Only one check runs at a time, because scrypt shares Node's thread pool
- * with disk I/O. After a user's first correct login, a cached digest replaces the slow check.
+ * Checks passwords without blocking the node. Only one check runs at a time, because scrypt shares the thread pool of
+ * Node.js with disk I/O. After a user's first correct login, later logins skip scrypt and are compared with a cached
+ * digest of the password.
  *
  * The login code of a hub owns this object. The pool `passwordChecks` limits the waiting checks, and at most
  * `MAX_KNOWN` digests are cached.
@@ -45,9 +46,9 @@ export class PasswordChecks {
   }
 
   /**
-   * Queues the slow check, and returns a promise that resolves once `isRight` can answer. Returns undefined if no slow
-   * check is needed. `share` belongs to the IP address that logs in. Throws MESH_E_OVERLOADED if too many checks are
-   * waiting.
+   * Queues the slow scrypt check of a password. Returns a promise, after which `isRight` can tell whether the password
+   * is correct. Returns undefined if no scrypt check is needed. `share` belongs to the IP address that logs in. Throws
+   * MESH_E_OVERLOADED if too many checks are waiting.
    */
   check({ password: stored }: WithPassword, password: Uint8Array, share: Share): Promise<void> | undefined {
     if (stored === undefined || this.#right.has(stored)) return undefined;

@@ -87,7 +87,10 @@ export function checkOfEvents(
 export const forbidden = (client: Client, right: TopicRight, name: string): ClientError =>
   new ClientError("MESH_E_FORBIDDEN", `${client.name} may not ${VERBS[right]} ${name}, which needs --${right} ${name}`);
 
-/** Whether the client still has the right. Streams call this, because a right can be removed while they run. */
+/**
+ * Whether the client still has `right` for the topic. Long-running requests call this, because the client can lose a
+ * right while they run.
+ */
 export function mayStill(
   node: MeshNode,
   clients: KnownClients,

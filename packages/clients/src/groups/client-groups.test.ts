@@ -211,7 +211,8 @@ test("the notes of groups and named readers are not among the topics that * stan
     headers: { authorization: `Bearer ${token}` },
   });
   expect(table.status).toBe(403);
-  // A permission for the exact name does allow appending, because a user may have an ordinary topic with this name.
+  // Unlike `*`, a permission for the exact name allows appending to this topic, because a user may have an ordinary
+  // topic with this name.
   allowClient(dataDir, "test", { append: ["mesh.groups.orders"] });
   await expect.poll(async () => (await note()).status).toBe(201);
 });

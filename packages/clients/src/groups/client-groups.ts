@@ -21,12 +21,18 @@ import { HeldEvents } from "./held-events.js";
 import { LateResults } from "./late-results.js";
 import { Program } from "./program.js";
 
-/** The upper limit of `parallel`. It is low because each event can take 1 MiB. */
+/**
+ * The maximum value of the query parameter `parallel`, which is the number of jobs that a worker holds at once. It is
+ * low because each job's event can take 1 MiB.
+ */
 const MAX_PARALLEL = 100;
 const RETRIES = 10;
 const MAX_RETRIES = 1_000;
 const MIN_LIMIT_MS = 100;
-/** The maximum value of the query parameter `limit`. A Node.js timer cannot wait longer. */
+/**
+ * The maximum value of the query parameter `limit`, which is the time that a worker has to confirm a job. A Node.js
+ * timer cannot wait longer.
+ */
 const MAX_LIMIT_MS = 2 ** 31 - 1;
 const MAX_ERROR_CHARS = 1_000;
 
@@ -75,8 +81,8 @@ export class ClientGroups {
   }
 
   /**
-   * Returns the topic and group that the request names, after checking the client's right to work there. Throws
-   * MESH_E_INVALID_INPUT or MESH_E_FORBIDDEN.
+   * Returns the topic and group that the request names, after checking that the client may be a worker for that topic.
+   * Throws MESH_E_INVALID_INPUT or MESH_E_FORBIDDEN.
    */
   #groupIn({ client, params, query }: Exchange, given: string) {
     const { node } = this.#options;
@@ -87,8 +93,8 @@ export class ClientGroups {
   }
 
   /**
-   * Charges the client for one worker, and for the group if the client has not joined it before. Throws
-   * MESH_E_OVERLOADED.
+   * Counts one more worker against the client's limit of workers. If the client has not joined this group before, the
+   * group also counts against its limit of groups. Throws MESH_E_OVERLOADED if a limit is exceeded.
    */
   #begin(client: string, name: string, share: Share): void {
     const own = this.#begun.get(client) ?? new Set();
@@ -135,7 +141,7 @@ export class ClientGroups {
     stream.finish();
   };
 
-  /** Handles the request in which a program reports the result of an event. */
+  /** Handles the request in which a worker reports that a job is done, has failed, or was not tried. */
   readonly #answer = async (exchange: Exchange): Promise<void> => {
     const { client, params, query, response } = exchange;
     const { name, ...group } = this.#groupIn(exchange, params.group!);
@@ -149,8 +155,9 @@ export class ClientGroups {
       // The event counts as done, even if the group has passed it to another program by now.
       const isHeard = held?.hasLeader() === true;
       held?.end({});
-      // If no connected worker has passed the result to the group's leader, the result exists only in this node's
-      // memory. In that case, send it to the leader separately, and respond only when it has arrived.
+      // Normally the worker that holds the job passes the result to the group's leader. If that worker is gone or has
+      // no connection to the leader, the result exists only in this node's memory. In that case, send the result
+      // separately, and respond only when the leader has it.
       if (!isHeard)
         await this.#late.done(
           name,

@@ -1,7 +1,7 @@
 /**
- * Reports events that a program has finished after its stream ended. The results go to the keeper that leads the group,
- * even if this node has restarted in between. Each group has one message in flight, and the next message carries all
- * results that arrived meanwhile.
+ * Reports jobs that an HTTP client has finished after its stream of jobs ended. The results go to the keeper that leads
+ * the group, even if this node has restarted since it delivered the job. For each group, only one message to the keeper
+ * is in flight at a time. The next message carries the results that arrived meanwhile.
  *
  * `ClientGroups` owns this object. Each queued result belongs to a waiting HTTP request, so the limits on requests also
  * bound the queue.
@@ -18,8 +18,8 @@ export interface GroupName {
   readonly mesh: string | undefined;
   readonly group: string;
   /**
-   * Whether this client has joined the group at this node. If so, the group exists, even if no keeper has stored its
-   * record yet.
+   * Whether this client has joined the group at this node. If so, the group exists, even if no keeper has stored
+   * anything about the group yet.
    */
   readonly isKnown: boolean;
   /** The client's long-lived share, which outlasts the HTTP request. */
@@ -44,8 +44,8 @@ export class LateResults {
   }
 
   /**
-   * Resolves when the keeper knows that this event is done. `name` identifies the group. Throws MESH_E_INVALID_INPUT or
-   * MESH_E_TIMEOUT.
+   * Tells the group's leader that the event `id` is done, and resolves when the leader has received that result. `name`
+   * identifies the group. Throws MESH_E_INVALID_INPUT or MESH_E_TIMEOUT.
    */
   done(name: string, group: GroupName, id: string): Promise<void> {
     const line = this.#lines.get(name) ?? { last: Promise.resolve(), next: undefined };
@@ -81,7 +81,10 @@ export class LateResults {
     if (!hasHeard) throw new MeshError("MESH_E_TIMEOUT", `no keeper of ${topic} answers; repeat the request`);
   }
 
-  /** Whether the group has a stored record. Without this check, a misspelt name would create a new group. */
+  /**
+   * Whether the group exists, which means that its progress has been stored. Without this check, reporting a result
+   * under a misspelt group name would create a new group.
+   */
   async #isStored({ topic, mesh, group, share }: GroupName): Promise<boolean> {
     const records = this.#events.topic(groupsTopicOf(topic), mesh);
     for await (const events of records.read({ key: recordKey("group", group), timeoutMs: ASK_MS, share }))

@@ -30,7 +30,7 @@ export interface ProgramOptions {
   /** The program's events count against this share. */
   readonly share: Share;
   readonly held: HeldEvents;
-  /** Returns the key of an event in `held`. */
+  /** Converts an event's id into the name under which `held` tracks the event. */
   readonly nameOf: (id: string) => string;
   /** The client's name. */
   readonly client: string;

@@ -14,7 +14,10 @@ export const COMMON_HEADERS = { "cache-control": "no-store", "x-content-type-opt
 export const JSON_TYPE = "application/json";
 /** The size of the largest body that `mediaTypeOf` tries to parse as JSON. */
 const MAX_JSON_BYTES = 256 * 1024;
-/** An unread response of up to this size is not counted, because the connection's fixed memory charge covers it. */
+/**
+ * A client is not charged for an unread response of up to this size, because the fixed memory charge for its connection
+ * covers these bytes.
+ */
 const SHORT_ANSWER_BYTES = 1024;
 /**
  * After refusing a request, the node reads and discards the remaining body for at most this long. It stops earlier if
@@ -43,7 +46,7 @@ export function answer(
 export function unreadOf(response: ServerResponse, share: Share): () => void {
   let unread: Hold | undefined;
   const count = () => {
-    // Count the length twice, because Node holds both the string and its encoded bytes.
+    // Count the length twice, because Node.js holds both the string and its encoded bytes.
     const bytes = 2 * response.writableLength;
     if (bytes === 0 && unread === undefined) return;
     if (unread === undefined) {
@@ -54,15 +57,16 @@ export function unreadOf(response: ServerResponse, share: Share): () => void {
     unread.set(bytes);
     if (bytes > 0) share.makeRoom();
   };
-  // Count at the end of the tick, because only then does Node pass a write on to the operating system.
+  // Count the unsent bytes at the end of the tick, because Node.js does not pass a write to the operating system before
+  // then.
   return () => {
     if (unread !== undefined || response.writableLength > SHORT_ANSWER_BYTES) process.nextTick(count);
   };
 }
 
 /**
- * Sends an error response. If a response has already begun, this function destroys the connection instead. After a
- * clean end, the client would wrongly assume that it had received all events.
+ * Sends an error response. If a response has already begun, this function destroys the connection instead. If it ended
+ * that response normally, the client would wrongly assume that it had received all events.
  */
 export function answerError(response: ServerResponse, error: unknown, onUpload: () => void): void {
   if (response.headersSent || response.destroyed || response.req.socket.destroyed) {

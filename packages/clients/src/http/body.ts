@@ -1,4 +1,7 @@
-/** Reads the body of a request, or of a local program's answer. It stops as soon as a limit is exceeded. */
+/**
+ * Reads the body of an HTTP request from a client, or of an HTTP response from a local program. Reading stops as soon
+ * as the body exceeds a limit on its size, memory or time.
+ */
 
 import { isUtf8 } from "node:buffer";
 import type { IncomingMessage } from "node:http";
@@ -17,8 +20,8 @@ const CHUNK_OBJECT_BYTES = 300;
 /** A body up to this size counts as short: reading it takes less time than parsing the request's headers. */
 const SHORT_BODY_BYTES = 4 * 1024;
 /**
- * The maximum number of bytes that Node buffers for an unread body. Node reads until it has 16 KiB, and the last read
- * can add 64 KiB.
+ * The maximum number of bytes that Node.js buffers for an unread body. Node.js reads from the socket until it has 16
+ * KiB, and the last read can add 64 KiB.
  */
 const BODY_AHEAD_BYTES = 80 * 1024;
 /** The approximate memory of one zlib decompressor. */
@@ -27,7 +30,9 @@ const CONVERTED_BYTES = 256 * 1024;
 /** The time limit for receiving a request's body. Each byte that arrives extends the limit. */
 const BODY_MS = 30_000;
 const SLOWEST_BYTES_PER_MS = 8;
-/** The longest time that a request can take within the limits above. */
+/**
+ * The longest time that receiving a request can take, if the largest allowed body arrives at the slowest allowed rate.
+ */
 export const LONGEST_REQUEST_MS = Math.ceil(2 * BODY_MS + MAX_BODY_BYTES / SLOWEST_BYTES_PER_MS);
 
 interface ReadOptions {
@@ -154,7 +159,7 @@ async function inUtf8(body: Buffer, share: Share, memory: Hold, type = ""): Prom
   const parts: Buffer[] = [];
   for (let at = 0; at < body.length; at += CONVERTED_BYTES) {
     const bytes = body.subarray(at, at + CONVERTED_BYTES);
-    // Use `stream`, because some versions of Node decode Windows-1252 correctly only in that mode.
+    // Use the option `stream`, because some versions of Node.js decode Windows-1252 correctly only in that mode.
     const part = Buffer.from(decoding(charset, () => decoder.decode(bytes, { stream: true })));
     if (!memory.tryResize(memory.amount + part.length)) throw noRoom(share);
     parts.push(part);

@@ -63,8 +63,8 @@ export class Certificate {
         server.setSecureContext(this.read());
         this.#stamp = stamp;
       } catch (error) {
-        // Keep the old certificate, and try again at the next check. A renewal may have replaced only one of the two
-        // files so far.
+        // Keep the old certificate, and try again at the next check. A renewal may have replaced only the certificate
+        // file or only the key file so far.
         onFailed(error);
       }
     }, LOOK_MS).unref();

@@ -25,19 +25,20 @@ const REQUEST_BYTES = 7 * 1024;
 const USUAL_HEAD_BYTES = 16 * 1024;
 /** The number of queued requests above which a connection is paused. */
 const FEW_WAITING = 16;
-/** Node reads up to this much from a socket at once. */
+/** Node.js reads up to this many bytes from a socket at once. */
 const READ_BYTES = 64 * 1024;
 const MAX_JOINED = 1_024;
 /**
  * If a request has more headers than this, its client is charged for the CPU time of parsing them. That time is
- * estimated from their size, because Node parses headers before our code can start a timer.
+ * estimated from their size, because Node.js parses headers before our code can start a timer.
  */
 const USUAL_HEADERS = 100;
 const HEAD_BYTES_PER_MS = 64 * 1024;
 
 /**
  * Why a connection is paused: too many of its requests are queued, or its IP address or client has to wait for CPU
- * time. An authenticated connection can wait for its address and its client at once.
+ * time. An authenticated connection can be paused twice at once, if both its IP address and its client have used up
+ * their CPU time.
  */
 type PauseReason = "waiting" | `time of ${string}`;
 
@@ -49,20 +50,20 @@ export class Connection {
    * authentication, it is the share of the client that sent the latest token.
    */
   share: Share;
-  /** The long-lived share of the remote IP address. */
+  /** The share of the remote IP address. This share stays open after the connection has closed. */
   readonly address: Share;
   /** One callback for each pipelined request that waits for an earlier response. The callback resumes the request. */
   readonly waiting = new Set<() => void>();
   /** Whether no waiting request has made progress since the last periodic check. */
   isStalled = false;
   /**
-   * Whether the connection was closed because its queued requests exceeded the client's limits. Node still holds those
-   * requests in memory.
+   * Whether the connection was closed because its queued requests exceeded the client's limits. Node.js still holds
+   * those requests in memory.
    */
   hasOverflowed = false;
   /** Accounts for the memory of the next request's incomplete headers. */
   unfinished: Hold;
-  /** An upper bound of `socket.bytesRead` at the end of the latest request. */
+  /** An upper bound of how many bytes the client has sent on this socket up to the end of its latest request. */
   parsedBytes = 0;
   request: IncomingMessage | undefined;
   /** The promise of the route handler that is running on this connection, if any. */
@@ -79,7 +80,8 @@ export class Connection {
   }
 
   /**
-   * Stops reading the socket. That is the only way to delay requests, because Node parses everything that it has read.
+   * Stops reading the socket. That is the only way to delay requests, because Node.js parses everything that it has
+   * read.
    */
   pause(reason: PauseReason): void {
     const socket = this.request?.socket ?? this.socket;
@@ -114,11 +116,12 @@ export class Connections {
 
   add(socket: Socket): void {
     const end = endOf(socket);
-    // The same socket is added again after the server has declined a protocol upgrade.
+    // Ignore a socket that is already tracked. The server adds a socket a second time after it has declined a protocol
+    // upgrade.
     if (this.#byEnd.get(end)?.socket === socket || !this.#slots.add(socket)) return;
     const connection = new Connection(socket, this.#shares.accept(addressUser(clientOfAddress(socket.remoteAddress))));
-    // Charge the connection's memory explicitly. A slot in `httpConnections` would include this memory, but only
-    // authenticated connections have a slot.
+    // Charge the connection's memory explicitly. An authenticated connection pays for its memory through its slot in
+    // the pool `httpConnections`, but a new connection has no such slot yet.
     connection.share.count("overhead", POOLS.httpConnections.within!.bytes);
     this.#byEnd.set(end, connection);
     this.#list(connection);
@@ -181,7 +184,10 @@ export class Connections {
     this.#unlist(connection);
   }
 
-  /** Marks a handed-over connection as logged in, so that it is not closed to make room for new connections. */
+  /**
+   * Marks a connection as logged in after it was upgraded to a WebSocket. The connection is then not closed to make
+   * room for new connections.
+   */
   keep({ socket }: Connection): void {
     this.#slots.trust(socket);
   }
@@ -201,8 +207,8 @@ export class Connections {
     const isBehind = response.socket === null;
     const time = isBehind && this.#joinPause(connection) ? undefined : this.#step(connection);
     if (!isBehind && time === undefined) return undefined;
-    // Charge the client's long-lived share, because the request goes on waiting for CPU time even if its connection
-    // closes.
+    // Charge the request's memory to `share.account`, which outlives the connection. The request goes on waiting for
+    // CPU time even if its connection closes.
     const hold = share.account.tryHold("memory", memoryOf(request) + bytesAhead(request));
     const turn = hold && (isBehind ? behindOthers(connection, response) : time);
     if (turn === undefined) {
@@ -219,10 +225,11 @@ export class Connections {
 
   /**
    * Joins the body chunks from one socket read, and charges the CPU time for parsing them. Joining saves memory: a
-   * client can send each byte as a chunk, and Node keeps two objects per chunk.
+   * client can send each byte as a chunk, and Node.js keeps two objects per chunk.
    */
   joinChunks(connection: Connection, request: IncomingMessage, response: ServerResponse): void {
-    // Mark the body as being read. Otherwise Node would parse and discard an unread body without calling `push`.
+    // Mark the body as being read. Otherwise Node.js would parse and discard an unread body without calling
+    // `request.push`, where we charge the CPU time.
     request.read(0);
     response.once("finish", () => request.resume());
     const { push } = request;
@@ -243,7 +250,8 @@ export class Connections {
       const count = chunks.push(chunk);
       if (count === 1) {
         sinceMs = performance.now();
-        // `nextTick` would flush too early, because Node runs its tick queue after each chunk.
+        // `nextTick` would flush before any chunks could be joined, because Node.js runs `nextTick` callbacks after
+        // each chunk.
         setImmediate(flush);
       } else if (count === MAX_JOINED) {
         this.#spend(connection, performance.now() - sinceMs);
@@ -304,10 +312,12 @@ export class Connections {
     for (const [, connections] of this.#byUser) {
       for (const connection of connections) {
         const { socket, request, unfinished } = connection;
-        // Estimate the size of incomplete request headers, which Node's parser buffers without reporting them.
+        // Estimate the size of incomplete request headers. The HTTP parser of Node.js buffers them without reporting
+        // them.
         const bytes = request?.complete === false ? 0 : Math.max(0, socket.bytesRead - connection.parsedBytes);
         if (bytes > USUAL_HEAD_BYTES && !unfinished.tryResize(bytes)) socket.destroy();
-        // Resume a stalled connection, because a paused socket does not notice that its client has left.
+        // Resume reading if the connection's queued requests have made no progress since the last check. The client may
+        // have disconnected, and a paused socket would not notice that.
         if (connection.isStalled) connection.resume("waiting");
         connection.isStalled = true;
       }
@@ -362,7 +372,8 @@ function behindOthers(connection: Connection, response: ServerResponse): Promise
   if (waiting.size >= FEW_WAITING) connection.pause("waiting");
   return new Promise((resolve) => {
     const goOn = () => {
-      // Destroy the request here, or Node would build a costly error with a stack for each waiting request.
+      // If the connection has closed, destroy the request here. Otherwise Node.js would create an error with a stack
+      // trace for each waiting request, which is slow.
       if (connection.socket.destroyed) response.req.destroy();
       waiting.delete(goOn);
       slot.release();
@@ -381,8 +392,8 @@ export function memoryOf({ url = "", rawHeaders }: IncomingMessage): number {
 }
 
 /**
- * Keeps a socket paused, although Node.js resumes it after each request and whenever a body is read. Returns a function
- * that resumes the socket, unless Node.js itself has paused it.
+ * Keeps a socket paused. Node.js resumes a socket after each request and whenever a body is read, so this function
+ * pauses it again each time. The returned function resumes the socket, unless Node.js itself has paused it.
  */
 function keepPaused(socket: Socket): () => void {
   let isWanted = !socket.isPaused();

@@ -11,7 +11,7 @@ const SILENCE_MS = 5_000;
 
 export function answerAfterHalfClose(socket: Socket): void {
   socket.allowHalfOpen = true;
-  // Setting a timeout is enough, because Node's HTTP server destroys a socket that times out.
+  // Setting a timeout is enough, because the HTTP server of Node.js destroys a socket that times out.
   socket.once("end", () => socket.setTimeout(SILENCE_MS));
 }
 

@@ -3,8 +3,8 @@ import type { Server } from "node:net";
 import { MeshError } from "@meshwork/protocol";
 
 /**
- * Starts listening, and resolves with the port. `option` names the address's flag in errors, such as `--http
- * (MESH_HTTP)`. Throws MESH_E_PORT_TAKEN or MESH_E_BIND.
+ * Starts listening, and resolves with the port. `option` is the flag that set the address, such as `--http
+ * (MESH_HTTP)`, and appears in error messages. Throws MESH_E_PORT_TAKEN or MESH_E_BIND.
  */
 export async function listenAt(
   server: Server,

@@ -16,13 +16,13 @@ export interface Exchange {
    */
   readonly share: Share;
   /**
-   * Returns a share that stays open until the route handler returns. Use it for work that continues after the client
-   * has disconnected.
+   * Returns a share of the node's resources that the client's request can use until the route handler returns. Use this
+   * share for work that continues after the client has disconnected.
    */
   readonly untilDone: () => Share;
   /**
-   * A route that writes its response in parts calls this after each part, so that unread bytes are charged to the
-   * client.
+   * A route that writes its response in parts calls this after each part. The bytes that the client has not read yet
+   * then count against the client's memory limit.
    */
   readonly onWritten: () => void;
   /** The values of the placeholders in the route's path. */
@@ -49,7 +49,10 @@ export interface Route {
   readonly about: string;
   readonly query?: Readonly<Record<string, Parameter>>;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Describes the request's body. Clients that are generated from the OpenAPI document send JSON. */
+  /**
+   * The description of the request's body in the OpenAPI document. That document declares each body as JSON, so
+   * generated clients send JSON.
+   */
   readonly takes?: string;
   /** Maps each status to its meaning, and to the media type and schema of the response's body. */
   readonly answers: Readonly<Record<number, readonly [about: string, type?: string, schema?: object]>>;

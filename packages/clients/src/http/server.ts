@@ -42,7 +42,10 @@ const MAX_BUCKETS = 1_024;
 const KEEP_ALIVE_MS = 75_000;
 const HEADERS_MS = 30_000;
 const LOOK_MS = 100;
-/** The fixed memory charge of a connection covers a request of up to this size. */
+/**
+ * Each connection is charged a fixed amount of memory, which covers one request with headers of up to this size. Larger
+ * headers are charged separately.
+ */
 const USUAL_REQUEST_BYTES = 10 * 1024;
 const LARGE_HEAD_BYTES = 32 * 1024;
 /**
@@ -99,11 +102,11 @@ export class ClientServer {
       this.#certificate === undefined
         ? createServer(settings, handle)
         : createTlsServer({ ...settings, ...this.#certificate.read() }, handle);
-    // Without this property, Node drops the answers to a client that has half-closed its connection.
+    // Without this property, Node.js drops the answers to a client that has half-closed its connection.
     Object.assign(this.#server, { httpAllowHalfOpen: true });
     ownServers.add(this.#server);
-    // Newer versions of Node call this function, and serve declined upgrades as plain requests. Older versions need
-    // `handleAsPlain`.
+    // Newer versions of Node.js call this function for each upgrade request. If it returns false, they serve the
+    // request as plain HTTP. On older versions, `handleAsPlain` has to feed such a request back to the server.
     Object.assign(this.#server, { shouldUpgradeCallback: (request: IncomingMessage) => this.#isUpgrade(request) });
     this.#server.prependListener("connection", (socket: Socket) => {
       this.#connections.add(socket);
@@ -150,7 +153,8 @@ export class ClientServer {
       this.#connections.joinChunks(connection, request, response);
     const turn = connection && this.#connections.turnOf(connection, request, response);
     if (turn !== undefined) await turn;
-    // Destroy the request of a closed connection here, or Node would build a costly error with a stack for it.
+    // If the connection has closed, destroy the request here. Otherwise Node.js would destroy it with an error, whose
+    // stack trace is costly to build.
     if (connection === undefined || connection.socket.destroyed) {
       discardHeaders(request);
       return void request.destroy();
@@ -248,7 +252,8 @@ export class ClientServer {
       handleAsPlain(this.#server, event, request, socket, head);
       return;
     }
-    // Node has removed its own error listener, and an unhandled socket error would end the process.
+    // Add an error listener, because Node.js removes its own listener after an upgrade request. An unhandled socket
+    // error would end the process.
     socket.on("error", () => socket.destroy());
     try {
       this.#guard.checkHost(request);
@@ -266,8 +271,8 @@ export class ClientServer {
       // Log the reason, because browsers do not tell a page why its WebSocket was refused.
       this.#logRefusal(request, error);
       answerSocket(socket, error);
-      // Close the socket explicitly. After an upgrade request, Node no longer reads the socket or applies timeouts to
-      // it.
+      // Close the socket explicitly. After an upgrade request, Node.js no longer reads the socket or applies timeouts
+      // to it.
       socket.destroySoon();
     }
   }
@@ -339,7 +344,10 @@ export class ClientServer {
   }
 }
 
-/** Frees the headers of a refused request. Node keeps the request until its socket has closed, which can take long under load. */
+/**
+ * Frees the headers of a refused request. Node.js keeps the request until its socket has closed, which can take long
+ * under load.
+ */
 function discardHeaders(request: IncomingMessage): void {
   request.headers = {};
   request.rawHeaders = [];

@@ -1,8 +1,9 @@
 /**
- * Handles upgrades from HTTP to WebSocket. Another package serves the WebSockets, at one path of the server.
+ * Handles upgrades from HTTP to WebSocket. Another package serves the WebSockets, at one URL path of the server.
  *
- * Once the server has an `upgrade` listener, Node passes it every request that offers any other protocol. For example,
- * Java's client offers HTTP/2 with every first request. Such requests are fed back to the server as plain requests.
+ * Once the server has an `upgrade` listener, Node.js passes every request with an `Upgrade` header to that listener,
+ * even if the header does not ask for WebSocket. For example, Java's client offers an upgrade to HTTP/2 in its first
+ * request. Such requests are fed back to the server as plain requests.
  */
 import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
@@ -15,7 +16,7 @@ export interface Upgrade {
   readonly head: Buffer;
   /** The authenticated client, or undefined if the request had no token. */
   readonly client: Client | undefined;
-  /** Whether the client allows the origin of the web page that sent the request. */
+  /** Whether the origin of the web page that sent the request is among the origins that are allowed for `client`. */
   readonly isOpenTo: (client: Client) => boolean;
   /** Call this when the peer has logged in, so that its connection is not closed to make room for new connections. */
   readonly trust: () => void;
@@ -23,14 +24,15 @@ export interface Upgrade {
 
 export interface WebSocketPath {
   readonly path: string;
-  /** Takes over the connection. An error that it throws is sent as the HTTP response. */
+  /** Takes over the connection. If this function throws, the error is sent as the HTTP response. */
   readonly serve: (upgrade: Upgrade) => void;
 }
 
 export const isWebSocket = ({ headers }: IncomingMessage): boolean => headers.upgrade?.toLowerCase() === "websocket";
 
 /**
- * Feeds an upgrade request back to the server as a plain request. `event` is the server's event for new connections.
+ * Removes the `Upgrade` header from a request, and passes the request to the server again as a plain HTTP request.
+ * `event` is the name of the event that the server emits for a new connection.
  */
 export function handleAsPlain(
   server: Server,

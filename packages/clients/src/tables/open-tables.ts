@@ -38,7 +38,8 @@ export class OpenTables {
 
   /**
    * Opens the table if necessary, and calls `work` with it. Throws MESH_E_OVERLOADED if the table does not fit into the
-   * client's share. If the request's share closes first, the call ends, but the table goes on opening.
+   * client's share. If `request` is closed while the table is opening, this call rejects, but the table goes on
+   * opening.
    */
   async use(
     request: Share,
@@ -79,7 +80,8 @@ export class OpenTables {
       open.isOpening = false;
     });
     const open: OpenTable = { key, table, share, isOpening: true, usedAtMs: 0, users: 0 };
-    // Handle a failure here too, because all requests may have ended before the table fails.
+    // If the table fails to open, a request that waits for it normally closes it. Close it here too, because all
+    // requests may have ended by then.
     table.catch(() => this.#close(open));
     return open;
   }

@@ -19,11 +19,13 @@ import { STUCK_MS } from "../topics/event-streams.js";
 import { changed, checkIfMatch, isNamed } from "./conditions.js";
 import { OpenTables } from "./open-tables.js";
 
-/** A pending change takes about this much memory besides its value. */
+/**
+ * While a client's write to a table is in progress, it takes about this much memory in addition to the written value.
+ */
 const CHANGE_BYTES = 4 * 1024;
 /**
- * The number of copies of a value in memory while it is stored: a string, its bytes, an event, a batch, the table's
- * string, and a line of the table's file.
+ * While a value is being written to a table, it exists this many times in memory: as the request's string, as bytes, in
+ * an event, in a batch, as the table's string, and as a line for the table's file.
  */
 const VALUE_COPIES = 6;
 const PORTION_KEYS = 1_000;
@@ -145,7 +147,8 @@ export class ClientTables {
     await topic.claim(share);
     let hasCopies = true;
     const apply = async (whenStored?: () => void) => {
-      // Wait for room in the disk queue. With `copies`, release that room at once, so that waiting for keepers does not
+      // Reserve room in the pool `diskQueue`, which limits the bytes that wait to be written to disk. If the write has
+      // `copies`, release the room at once. Otherwise the write would hold the room while it waits for keepers, and
       // block the client's other writes.
       const queued = await share.queue("diskQueue", CHANGE_BYTES + (text?.length ?? 0));
       if (options.copies > 0) queued.release();
@@ -192,7 +195,8 @@ export class ClientTables {
   #checkRight({ client, params, query }: Exchange, right: "read" | "append"): void {
     const [topic, mesh] = [params.topic!, textIn(query, "mesh")];
     checkTopic(this.#node, client, right, topic, mesh);
-    // Refuse a client that may not see failed events, because a table cannot filter them out.
+    // Refuse the read if the topic can hold failed events that this client may not see. A table cannot hide single
+    // events from a client.
     if (right === "read" && checkOfEvents(this.#node, client, right, topic, mesh))
       throw forbidden(client, right, topic);
   }

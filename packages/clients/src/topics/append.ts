@@ -97,7 +97,8 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     const labelBytes = areLines ? events.sizeOf("", optionsOf(wanted, lines.length)) : 0;
     if (name !== undefined) await progress.check(key, lines, account);
     if (areLines) checkSizes(labelBytes, lines, progress.lines);
-    // Reserve memory before the first line is stored, because lines take far more memory as events than in the body.
+    // Reserve memory before the first line is stored. A line takes far more memory once it is an event than it took in
+    // the request body.
     if (areLines && !memory.tryResize(portionOf(lines, progress.lines, labelBytes + EVENT_OBJECT_BYTES).bytes))
       throw noRoom(account);
     while (progress.lines < lines.length) {
@@ -147,7 +148,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     checkTopic(node, client, "append", wanted.topic, wanted.mesh);
     const topic = events.topic(wanted.topic, wanted.mesh);
     checkWritable(topic);
-    // Count the request's memory again, because the event holds copies of the request's headers.
+    // Charge the request's memory to the client a second time, because the event holds copies of the request's headers.
     if (wanted.headers !== undefined) exchange.untilDone().count("memory", memoryOf(request));
     const body = await exchange.body();
     const areLines = LINES.test(mediaTypeIn(request));

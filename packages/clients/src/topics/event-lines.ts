@@ -53,7 +53,10 @@ export function lineOf(
 const LINE_BREAKS = { "\u0085": "\\u0085", "\u2028": "\\u2028", "\u2029": "\\u2029" };
 const ESCAPES = Object.entries(LINE_BREAKS);
 
-/** Frames an event's JSON as a line or as a server-sent event. A reconnecting browser sends the last `id` by itself. */
+/**
+ * Frames an event's JSON as a line or as a server-sent event. The position becomes the `id` of the server-sent event,
+ * because a browser automatically sends the last `id` back when it reconnects.
+ */
 export function framed(json: string, format: Format, position: string | undefined): string {
   let line = json;
   for (const [char, escaped] of ESCAPES) if (line.includes(char)) line = line.replaceAll(char, escaped);

@@ -69,12 +69,13 @@ export class EventStream {
   }
 
   /**
-   * Writes to the stream. Resolves with false if the client is slow, in which case the caller must wait for `taken`.
+   * Writes to the stream. Resolves with false if the client is slow. The caller must then await the promise `taken`,
+   * which resolves when the write buffer has drained.
    */
   async write(text: string): Promise<boolean> {
     this.begin();
     this.#isQuiet = false;
-    // Write a Buffer, because Node would scan a string twice: to count its bytes, and to encode it.
+    // Write a Buffer, because Node.js would scan a string twice: to count its bytes, and to encode it.
     const hasRoom = this.#response.write(Buffer.from(text));
     this.#onWritten();
     if (hasRoom) return true;
@@ -107,9 +108,12 @@ export class EventStream {
     this.#response.end();
   }
 
-  /** Sends a heartbeat, or disconnects a client that is stuck or has lost its right. Call this every `HEARTBEAT_MS`. */
+  /**
+   * Sends a heartbeat, or disconnects a client that has stopped reading or is no longer allowed to read. Call this
+   * every `HEARTBEAT_MS`.
+   */
   beat(nowMs: number): void {
-    // A response that has ended but is not yet delivered can get stuck too.
+    // A client can also stop reading after the node has ended the response, while the last bytes are still unsent.
     if (this.#response.writableEnded) this.#stuckSinceMs ??= nowMs;
     const isStuck = this.#stuckSinceMs !== undefined && nowMs - this.#stuckSinceMs > STUCK_MS;
     if (isStuck || !this.info.mayGoOn()) this.#response.destroy();

@@ -15,15 +15,18 @@ const SINCE = /^since:(\d{1,15})$/;
 
 type Beginning = { readonly after?: string; readonly since?: number };
 
-/** An id is a position, or `since:` and a Unix time in ms. */
+/**
+ * Converts the `id` of a server-sent event to the starting point of a read. The id is either a position or `since:<Unix
+ * time in ms>`.
+ */
 export function beginningOf(id: string): Beginning {
   const [, sinceMs] = SINCE.exec(id) ?? [];
   return sinceMs === undefined ? { after: id } : { since: Number(sinceMs) };
 }
 
 /**
- * Resolves with undefined if no first id is needed: the stream begins with events at once, or its starting point is
- * fixed.
+ * Resolves with the `id` that records where a stream of server-sent events starts. Resolves with undefined if no such
+ * id is needed: the stream begins with events at once, or its starting point is fixed.
  */
 export async function firstIdOf(
   node: MeshNode,

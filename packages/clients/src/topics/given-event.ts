@@ -29,7 +29,8 @@ export async function givenEvent(exchange: Exchange): Promise<Readonly<Record<st
 }
 
 /**
- * Whether the JSON has too much structure to be an event. Parsing millions of values would block the node for a second.
+ * Whether the JSON has more characters outside of strings than a valid event can have. Such JSON could hold millions of
+ * values, and parsing them would block the node for a second.
  */
 function isTooNested(text: string): boolean {
   let outside = 0;

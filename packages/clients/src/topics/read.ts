@@ -90,7 +90,10 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     return now;
   };
 
-  /** `goesOn` is true if a browser reconnects, in which case the starting point in its URL is out of date. */
+  /**
+   * `goesOn` is true if a browser reconnects to continue an earlier read. The parameters `last` and `since` in its URL
+   * are then out of date, and are ignored.
+   */
   const read = async (exchange: Exchange, after: string | undefined, goesOn = false): Promise<void> => {
     const { request, response, client, params, query, share } = exchange;
     const topic = params.topic!;
@@ -115,15 +118,16 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const needsId = format === "sse" && live && reader === undefined && after === undefined;
     const firstId = needsId ? await firstIdOf(node, topic, { ...given, mesh, key }, share) : undefined;
     const { after: text, ...since } = beginningOf(firstId ?? after ?? "");
-    // Only a position from the client needs checking. This node has computed `firstId` itself.
+    // Only a position that the client has sent needs checking. If `firstId` is set, this node has computed the starting
+    // position itself.
     const gate = firstId === undefined && text && reader === undefined ? await handle.gate(share) : KEEPERS_WORD;
     const position =
       reader === undefined
         ? await admitted(text ?? "", gate, share, exchange.untilDone().count("overhead"), badAfter)
         : await begin(exchange, reader);
     if (reader !== undefined) exchange.untilDone().hold("overhead", memoryOf(position));
-    // Yield to other clients between two slow steps. Decoding a long position can take a whole time slice, and the read
-    // then copies that position.
+    // Let other clients run now. Decoding a long position may have used up this client's time slice, and the next step,
+    // which copies the position, is slow too.
     if (text) await share.turn();
     const info = {
       kind: live ? ("live" as const) : ("export" as const),

@@ -11,7 +11,10 @@ const STEM_CHARS = 19;
  * at any other node.
  */
 const COPY_MS = 1_000;
-/** After a wait for a keeper has timed out, confirmations skip that wait during this period. */
+/**
+ * A reader's confirmation normally waits until a keeper has stored the cursor. After such a wait has timed out,
+ * confirmations skip the wait for this long.
+ */
 const WITHOUT_COPIES_MS = 30_000;
 
 /**
@@ -28,8 +31,8 @@ function meshNameOf({ client, name }: Pick<CursorName, "client" | "name">): stri
 export interface ReaderRecord {
   readonly store: Pick<RecordStore, "save" | "remove" | "finish">;
   /**
-   * The underlying store. It is reused when the cursor is loaded again, so that the reader can go on writing
-   * incremental records.
+   * The store that `store` wraps. It is reused when the cursor is loaded again, so that the reader can go on saving
+   * only the changes to its cursor.
    */
   readonly inner: RecordStore;
   /** The events that the reader has confirmed. Undefined if the mesh does not know the reader. */

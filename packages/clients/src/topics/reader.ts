@@ -1,8 +1,9 @@
 /**
- * One named reader of an HTTP client. Its cursor is stored twice: in local files, and as a record at the keepers. The
- * files let the program go on while no keeper answers, and the record lets it go on at another node.
+ * One named reader of an HTTP client. Its cursor is stored twice: in local files, and as a record at the keepers. With
+ * the files, the client can keep reading while no keeper answers. With the record, the client can resume at another
+ * node.
  *
- * `Readers` owns each `Reader`, which holds a single position.
+ * `Readers` owns each `Reader`. A `Reader` holds only one position in memory.
  */
 import { Cursor, type CursorFiles, type Epoch, type RecordStore } from "@meshwork/events";
 import { memoryOf, Position } from "@meshwork/log";
@@ -31,7 +32,7 @@ export class Reader {
   readonly files: CursorFiles;
   readonly cursor: Cursor;
   readonly share: Share;
-  /** Counts the cursor's position against the reader's client. */
+  /** Charges the reader's client for the memory that the cursor's position takes. */
   readonly memory: Hold;
   /** True once the reader has confirmed a position. Deleting the reader's cursor resets it to false. */
   hasPosition: boolean;
@@ -55,10 +56,11 @@ export class Reader {
     this.#options = options;
     this.files = files;
     this.hasPosition = position !== undefined;
-    // A failure to write the record is ignored, because the next write includes this position.
+    // A failure to store the cursor in the mesh is ignored, because the next write includes this position.
     const save = async (done: Position) => {
       const saveRecord = () => this.#record?.save(done).catch(() => {});
-      // Save the file and the record in separate turns, because encoding the position can take a whole time slice.
+      // Let other work run between saving the cursor to the file and to the mesh. Each save encodes the position, which
+      // can use up the client's whole slice of CPU time.
       const file = share.turn().then(() => files.save(done));
       if (memoryOf(done) > HEAVY_BYTES) await file;
       await Promise.all([file, share.turn().then(saveRecord)]);
@@ -94,8 +96,9 @@ export class Reader {
     this.#isInMesh = record.done !== undefined || !record.isCurrent;
     if (!record.isCurrent) this.#loadLater();
     if (this.isEarlier && !record.isCurrent) return;
-    // Earlier versions stored a reader's cursor only at its node, so two nodes could have readers of the same name. If
-    // the mesh already has the other node's cursor, keep this cursor local, so that both readers still get all events.
+    // Earlier versions stored a reader's cursor only at its node, so two nodes could have separate readers of the same
+    // name. If the keepers already have a cursor under this name, it belongs to the other node's reader. Keep this
+    // reader's cursor local in that case, so that both readers still get all events.
     this.#isOfThisNode = this.isEarlier && record.done !== undefined;
     if (!this.#isOfThisNode) return this.#take(record);
     warn(`the reader ${name.name} of ${name.client} stays with this node, because another one has its name`);
@@ -104,8 +107,8 @@ export class Reader {
   async #take({ store, done, epoch, isCurrent }: ReaderRecord): Promise<void> {
     const { files, isEarlier } = this;
     const known = files.epoch;
-    // If no keeper has answered, the record came from the local disk, and may predate the reader's last deletion or
-    // rewind.
+    // If no keeper has answered, the loaded cursor came from the local disk, and may predate the reader's last deletion
+    // or rewind.
     const isOutdated = known !== undefined && isLater(known, epoch) && !isCurrent;
     if (isOutdated || isEarlier) this.#record = undefined;
     if (isOutdated) return;

@@ -1,8 +1,8 @@
 /**
- * The named readers of HTTP clients. Their files are in `readers/` of the node's data directory.
+ * Manages the named readers of HTTP clients. Their cursor files are in `readers/` of the node's data directory.
  *
- * `serveClients` owns this object and closes it. The pools `httpReaders` and `stored` limit the number of readers and
- * their memory.
+ * `serveClients` owns this object and closes it. The pool `httpReaders` limits the number of readers, and the pool
+ * `stored` limits their memory.
  */
 import { join } from "node:path";
 import { CursorFiles, type CursorName, type Events, MAX_POSITION_CHARS } from "@meshwork/events";
@@ -18,7 +18,7 @@ export interface ReadersOptions extends Omit<ReaderOptions, "signal"> {
   readonly shares: Shares;
   /** Whether a client of this name still exists. */
   readonly isClient: (name: string) => boolean;
-  /** Reports topics that a rule has deleted, so that their readers can be removed. */
+  /** Reports when the mesh's authority has deleted a topic by a rule, so that the topic's readers can be removed. */
   readonly removals?: Events["removals"];
 }
 
@@ -54,13 +54,19 @@ export class Readers {
     return this.#readers.size;
   }
 
-  /** Copies cursors that exist only on this node to the mesh. If that fails, each reader's next stream tries again. */
+  /**
+   * Some cursors may exist only on this node. This method stores them in the mesh. If that fails for a reader, the node
+   * tries again when the reader next opens a stream.
+   */
   async carryOver(): Promise<void> {
     await this.#load();
     for (const reader of [...this.#readers.values()]) if (reader.hasPosition) await reader.load();
   }
 
-  /** Resolves with undefined if the reader has confirmed nothing yet. Throws MESH_E_OVERLOADED. */
+  /**
+   * Resolves with the reader's position, or with undefined if the reader has confirmed nothing yet. Throws
+   * MESH_E_OVERLOADED if the node has no room for the reader.
+   */
   positionOf(name: ReaderName): Promise<Position | undefined> {
     return this.#with(name, async (reader) => {
       await reader.load();
@@ -102,7 +108,8 @@ export class Readers {
   }
 
   /**
-   * Adds a reader. If the pool is full, it first evicts idle readers that have no position or whose client was removed.
+   * Adds a reader. If the pool `httpReaders` has no room for it, this method first evicts idle readers that have
+   * confirmed nothing or whose client was removed.
    */
   #add(name: ReaderName): Reader {
     const share = this.#options.shares.open(clientUser(name.client));
@@ -149,8 +156,8 @@ const idOf = ({ client, topic, name }: ReaderName): string => `${client} ${topic
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
 
 /**
- * Resolves with the memory size of the cursor's position after adding `position`. Throws if the merged position is too
- * long for the cursor's file, or if it fails the checks of `gate`.
+ * Resolves with the memory that the cursor's position would take if `position` were merged into it. Throws if the
+ * merged position is too long for the cursor's file, or if `gate` refuses it as too complex.
  */
 async function memoryOfSum({ cursor, share }: Reader, position: Position, gate: PositionGate): Promise<number> {
   try {

@@ -43,15 +43,15 @@ export interface RequestName {
 }
 
 /**
- * How many lines of a request are stored. Lines are stored in order, and a body that is a single event counts as one
- * line.
+ * Tracks how many lines of a request's body have been stored as events. Lines are stored in order, and a body that is a
+ * single event counts as one line.
  */
 export class Progress {
   lines = 0;
   last: EventName | undefined;
   /** How many keepers are known to have confirmed all stored lines. */
   copies = Number.POSITIVE_INFINITY;
-  /** The digest of the key and all lines so far. Undefined if the request has no Idempotency-Key. */
+  /** The digest of the events' key and of all lines stored so far. Undefined if the request has no Idempotency-Key. */
   #digest: string | undefined;
 
   constructor(isNamed: boolean) {
@@ -128,7 +128,7 @@ type TopicRequests = Map<string, ClientRequests>;
 
 interface KnownTopic {
   requests: Promise<TopicRequests> | undefined;
-  /** Whether `requests` may lack some of the requests in the log. */
+  /** True if the topic's log may contain idempotency keys that have not been loaded into `requests`. */
   isStale: boolean;
   readonly stopWatching: () => void;
   /** The clients that have recently used the topic. The topic is forgotten when this set is empty. */

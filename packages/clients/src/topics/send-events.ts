@@ -94,14 +94,17 @@ async function sendUntilSlow(
   const iterator = events[Symbol.asyncIterator]();
   const hasIds = stream.format === "sse" && marks !== "only";
   let idChars = 0;
-  /** This is a function of its own, so that no variable holds an old event while the next one is awaited. */
+  /**
+   * This is a separate function so that its variables go out of scope after each portion. Sent events can then be
+   * garbage-collected while the read waits for the next event.
+   */
   const nextPortion = async () => {
     let text = "";
     let last: TopicEvent | undefined;
     while (last?.more !== false && text.length < PORTION_CHARS) {
       const { done, value: event } = await iterator.next();
       if (done) break;
-      // Wait for a new turn, because encoding a large event can take several time slices.
+      // Encoding a large event takes a lot of CPU time, so first wait until it is this client's turn to use the CPU.
       if (event.body.length > PORTION_CHARS) await share.turn();
       const place = !event.more && marks !== "only" ? "position" : marks === "none" ? "none" : "mark";
       const id = hasIds && (!event.more || idChars <= SHORT_ID_CHARS) ? event.position : undefined;
