@@ -86,7 +86,7 @@ test("a node is found by name, id or unique prefix", async () => {
   }
   const ambiguous = await harness.call("/api/nodes/mesh1");
   expect([ambiguous.status, (await ambiguous.json()).code]).toEqual([409, "MESH_E_AMBIGUOUS_NAME"]);
-  // A departed node does not make the prefix of a live one ambiguous.
+  // If a name prefix matches one live node and one departed node, it selects the live node.
   harness.node.join(entryOf("mesh1", "gateway", 7));
   expect((await harness.call("/api/nodes/mesh1.gat")).status).toBe(409);
   harness.node.depart(entryOf("mesh1", "gateway", 7).id, "expired");

@@ -59,12 +59,15 @@ export interface ConsoleOptions extends ConsoleTokens, Omit<ModelOptions, "clock
     readonly maxMetricNodes?: number;
     /** How often the console checks its alert rules. Default 2,000. */
     readonly alertJudgeMs?: number;
-    /** How long the first API request waits for the nodes' figures. Default 1,000. */
+    /**
+     * Nodes send their stats only while a client watches the console. This is how long a client's first API request
+     * waits for these stats. Default 1,000.
+     */
     readonly firstLookMs?: number;
   };
   readonly clock?: ConsoleClock;
   readonly version?: string;
-  /** Receives errors inside the console, one line each. */
+  /** Called with one line of text for each internal error of the console. */
   readonly log?: (line: string) => void;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Tests that only the delete action removes a node's stored events, and only if the request states their correct
- * number.
+ * Tests that only the delete action removes a node's stored events, and only if the request correctly states how many
+ * events will be deleted.
  */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -81,7 +81,8 @@ test("a token for telemetry sends telemetry, one for reading reads, and neither 
     expect([method, path, send === "MESH_E_FORBIDDEN"]).toEqual([method, path, kind !== "send"]);
   }
   expect(other.supervisor.actions).toEqual([]);
-  // The intake also accepts the console's main token, which nodes with an older configuration still use.
+  // The endpoint that receives telemetry also accepts the console's main token, which nodes with an older configuration
+  // still use.
   expect(await statusOf(TOKEN, "POST", "/v1/traces")).toBe(200);
   await other.console.close();
 });

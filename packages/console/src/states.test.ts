@@ -126,11 +126,11 @@ test("a node's directory shows its own view of the members, and a member's row s
     agreeing: 0,
     observers: [{ observer: gateway.name, state: "suspected" }],
   });
-  // The console now suspects the member too, so both agree.
+  // The console now suspects the broker too, so it agrees with the gateway.
   harness.node.suspect(broker.id);
   expect(await row(broker)).toMatchObject({ state: "suspected", observers: [], agreeing: 1 });
   expect(await row(remote)).toMatchObject({ state: "alive", observers: [{ observer: gateway.name, state: "dead" }] });
-  // The observer has left, so its view no longer counts.
+  // The gateway leaves, so its reports about other members no longer count.
   harness.node.depart(gateway.id, "left");
   expect(await row(remote)).toMatchObject({ observers: [] });
 });

@@ -316,7 +316,7 @@ export class FakeNode {
     this.#emit({ kind: "refuted", entry, atMs: performance.now() });
   }
 
-  /** `by` lists the nodes that signed a death. `sinceMs` is the time of the departure. */
+  /** `by` lists the nodes that signed the obituary of a dead member. `sinceMs` is the time of the departure. */
   depart(id: string, kind: Departure["state"], by: readonly string[] = [], sinceMs = performance.now()): void {
     const entry = this.#entryOf(id);
     this.entries = this.entries.filter((candidate) => candidate !== entry);

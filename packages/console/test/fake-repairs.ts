@@ -1,4 +1,7 @@
-/** A fake `Repairs` whose functions always succeed, and whose lists have one row each. */
+/**
+ * Fakes the console's repair actions, such as deleting a retained message. Every action succeeds, and every list that
+ * is returned has one row.
+ */
 import type { TopicEvent } from "@meshwork/node";
 import type { Repairs } from "../src/ports/repairs.js";
 

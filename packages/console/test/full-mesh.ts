@@ -1,6 +1,6 @@
 /**
  * Fills a test console with fake data, so that every metric family of `GET /metrics` has samples. The data consists of
- * two reports, a roster, stats, processes, calls and an alert.
+ * two exports of a node's metrics, a roster, stats, processes, calls and an alert.
  */
 import { expect, vi } from "vitest";
 import type { AlertList } from "../src/schemas/api-types.js";

@@ -13,7 +13,10 @@ export const TOKEN = "t".repeat(32);
 export const HANG_LIMIT_MS = 110_000;
 const PATIENCE = { headerTimeoutMs: HANG_LIMIT_MS, bodyTimeoutMs: HANG_LIMIT_MS, sendTimeoutMs: HANG_LIMIT_MS };
 
-/** Replaces the decoders of the telemetry package. A request is a JSON list of spans, and the byte 0xff is malformed. */
+/**
+ * Replaces the decoders of the telemetry package. A trace request is a JSON list of spans. A metrics request counts as
+ * malformed if its first byte is 0xff.
+ */
 export const fakeDecoders: IntakeDecoders = {
   decodeTraceRequest: (bytes) => fakeDecoders.decodeTraceRequestJson(Buffer.from(bytes).toString()),
   decodeTraceRequestJson: (text) => JSON.parse(text) as IntakeSpan[],
@@ -153,7 +156,7 @@ export interface StreamMessage {
   readonly data: any;
 }
 
-/** Opens a live stream. */
+/** Opens the console's stream of server-sent events. */
 export async function openStream(harness: Harness, lastEventId?: string, query = "") {
   const abort = new AbortController();
   const response = await harness.call(`/api/stream${query}`, {

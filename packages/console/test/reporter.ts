@@ -21,7 +21,10 @@ export interface Figures {
   readonly directory?: Readonly<Record<string, number>>;
   readonly activePeers?: number;
   readonly suspected?: number;
-  /** Sizes of further collections. */
+  /**
+   * The sizes of the node's in-memory collections, by name. They are reported in the same metric as `activePeers` and
+   * `suspected`.
+   */
   readonly sizes?: Readonly<Record<string, number>>;
   readonly cpuUsedCores?: number;
   readonly ramUsedBytes?: number;

@@ -18,7 +18,10 @@ import { KeeperDisks } from "./keeper-disks.js";
 import { KeptTopics } from "./kept-topics.js";
 import { TopicReports } from "./topic-reports.js";
 
-/** How long stats and reports count as current. Stats arrive at least every 10 s, and reports once a minute. */
+/**
+ * How long a node's stats and its metrics reports count as current. Stats arrive at least every 10 s, and reports once
+ * a minute.
+ */
 const STATS_FRESH_MS = 30_000;
 const REPORT_FRESH_MS = 150_000;
 /** A record counts as current for this multiple of its refresh interval. */
@@ -125,8 +128,8 @@ export class FactsCollector {
       figureOf(report, ({ directory }) => directory.find((line) => line.mesh === mesh)?.entries),
     );
     const watchedDelay = figureOf(stats, ({ eventLoopDelayP99Ms }) => eventLoopDelayP99Ms);
-    // Both reports and stats contain the event loop's delay. Ignore the report's value if stats arrived after the
-    // report, even if those stats have since become stale.
+    // A node sends its event loop's delay in two ways: in its metrics report and in its stats. Ignore the report's
+    // value if stats arrived after the report, even if those stats have since become stale.
     const isOver = aged !== undefined && row.statsAtMs > aged.atMs;
     const reportedDelay = figureOf(isOver ? undefined : report, ({ loopDelaySeconds }) => {
       return loopDelaySeconds && 1_000 * loopDelaySeconds;

@@ -26,9 +26,9 @@ export class KeptTopics {
   readonly #known = new Map<string, Known>();
 
   /**
-   * Returns each known topic, and how long it has had no keeper. `rows` are the live nodes. `departures` are the
-   * departed nodes, newest first. They are needed to find topics whose last keeper departed before the console saw that
-   * keeper alive.
+   * Returns each topic that has or once had a keeper, and how long the topic has been without one. `rows` are the live
+   * nodes. `departures` are the departed nodes, newest first. The departures are needed to find topics whose last
+   * keeper departed before the console saw that keeper alive.
    */
   collect(
     rows: readonly NodeRow[],

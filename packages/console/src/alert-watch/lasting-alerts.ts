@@ -1,7 +1,8 @@
 /**
  * Keeps two kinds of alerts open when the console no longer has figures for them. Normally, an alert resolves as soon
- * as no rule returns a verdict for it. In two cases, the problem persists without a verdict:
- * - Events wait on the disk of a node that does not answer.
+ * as the alert rules return no verdict for it, neither good nor bad. In two cases, the problem persists without a
+ * verdict:
+ * - Events that have not reached a keeper are on the disk of a node that does not answer.
  * - A topic lost its keeper before the console restarted.
  */
 import { keepsTopic } from "@meshwork/protocol";
@@ -41,6 +42,7 @@ function stillWithoutKeeper({ live }: ConsoleModel, last: Verdict): Verdict[] {
   const topic = last.subject.slice(`${last.mesh}/`.length);
   if (rows.some(({ entry }) => keepsTopic(entry?.record.keeps, topic)))
     return [{ ...last, judgement: "good", value: 1 }];
-  // Keep the alert only while the mesh has a node other than a console, because otherwise nobody needs a keeper.
+  // Keep the alert about the missing keeper open only while the mesh has a node that is not a console. A mesh that has
+  // only consoles needs no keeper.
   return rows.some(({ type }) => type !== CONSOLE_TYPE) ? [{ ...last, judgement: "bad", value: 0 }] : [];
 }

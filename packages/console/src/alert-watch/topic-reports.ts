@@ -13,13 +13,17 @@ import type { NodeRow } from "../live/node-row.js";
 import type { TopicAnswer } from "../live/topic-checks.js";
 import type { AgedReport } from "../metrics/node-reports.js";
 
-/** The time within which an event should reach all keepers. After a change, keepers compare their events every 10 s. */
+/**
+ * The time within which an event should reach all keepers. After a topic has changed, its keepers compare their events
+ * every 10 s.
+ */
 const SETTLED_MS = 30_000;
 /** How long a report counts as current. A node sends two more reports within this time. */
 const FRESH_MS = 150_000;
 /**
- * How many past event counts are stored per keeper and topic. A keeper's report can be `FRESH_MS` old, and is compared
- * with other keepers' counts that are another `SETTLED_MS` older. The stored counts must cover the sum of both times.
+ * How many past event counts are stored per keeper and topic. A keeper's report can be `FRESH_MS` old. It is compared
+ * with the counts that the other keepers had `SETTLED_MS` before that report. The stored counts must therefore reach
+ * back by `FRESH_MS + SETTLED_MS`.
  */
 const MAX_COUNTS = FRESH_MS / SETTLED_MS + 2;
 
@@ -48,8 +52,8 @@ const keyAtNode = ({ row, topic }: Entry): string => `${row.id}/${topic}`;
 
 export class TopicReports {
   /**
-   * The recent event counts of each keeper and topic. They are at least `SETTLED_MS` apart, however often the keeper
-   * answers.
+   * The recent event counts of each keeper and topic. At most one count is stored every `SETTLED_MS`, however often the
+   * keeper reports.
    */
   #counts = new Map<string, readonly Count[]>();
   readonly #answerOf: (id: string) => TopicAnswer | undefined;

@@ -1,6 +1,6 @@
 /**
- * Tests the life cycle of an alert: it is raised after a delay, stays open while its figure is unknown, and is
- * acknowledged and resolved. Also tests the limits on the number of alerts.
+ * Tests the life cycle of an alert: it is raised after a delay, stays open while the monitored value is unavailable,
+ * and is acknowledged and resolved. Also tests the limits on the number of alerts.
  */
 import { beforeEach, expect, test } from "vitest";
 import type { EventInput } from "../history/event-log.js";
@@ -36,7 +36,7 @@ const verdictOf = (judgement: Judgement, subject = "a1", value: number | null = 
   cause: "3 of 2",
 });
 
-/** Applies one verdict every 2 s. */
+/** Reports the same judgement to the tracker every 2 s of simulated time, until `forMs` has passed. */
 function judged(judgement: Judgement, forMs: number): void {
   for (const endMs = nowMs + forMs; nowMs < endMs; nowMs += 2_000) tracker.apply([verdictOf(judgement)]);
   tracker.apply([verdictOf(judgement)]);

@@ -1,14 +1,16 @@
 /**
- * Turns verdicts into alerts. A condition that is bad for long enough raises an alert. Once the condition is good for
- * long enough, the alert is resolved. A user can acknowledge an open alert. If the measured figure becomes unknown, the
- * alert stays open without a figure.
+ * Turns verdicts into alerts. A verdict is an alert rule's judgement of one condition, such as whether a certain node
+ * is alive. A condition that is bad for long enough raises an alert. Once the condition is good for long enough, the
+ * alert is resolved. A user can acknowledge an open alert. If the measured value becomes unknown, the alert stays open
+ * without a value.
  *
- * A user can also dismiss an alert, which resolves it even if the problem persists. The problem then raises a new alert
- * only if it ends and comes back.
+ * A user can also dismiss an alert, which resolves it even if the problem persists. The problem then normally raises a
+ * new alert only if it ends and comes back.
  *
- * `ConsoleModel` owns the tracker, which holds at most `MAX_OPEN` unresolved alerts and only counts further alerts. For
- * each verdict, it also holds at most one condition that has not raised an alert yet. Dashboards receive up to
- * `MAX_RESOLVED` alerts that were resolved within the last hour. Up to `MAX_PAST` older alerts are kept for a week.
+ * `ConsoleModel` owns the tracker, which holds at most `MAX_OPEN` unresolved alerts and only counts further alerts. It
+ * also remembers the bad conditions that have not raised an alert yet, at most one for each verdict. Dashboards receive
+ * up to `MAX_RESOLVED` alerts that were resolved within the last hour. Up to `MAX_PAST` older alerts are kept for a
+ * week.
  */
 
 import type { EventInput } from "../history/event-log.js";
@@ -31,15 +33,18 @@ const INVENTED: ReadonlySet<string> = new Set(
   "M013 M014 M019 M020 M021 M022 M024 M025 M026 M028 M030 M031 M032".split(" "),
 );
 /**
- * If a user dismisses an alert of one of these rules, the alert is raised again as soon as its figure rises above the
- * dismissed value.
+ * If a user dismisses an alert with one of these codes, the alert is raised again as soon as its measured value is
+ * higher than at the dismissal.
  */
 const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027"]);
 const MAX_RESOLVED = 128;
 const RESOLVED_SHOWN_MS = 3_600_000;
 const MAX_PAST = 500;
 const PAST_KEPT_MS = 7 * 86_400_000;
-/** An open page receives an update of each alert at least this often, because the page shows the age of the figure. */
+/**
+ * An open dashboard receives an update of each alert at least this often, because it shows how long ago the alert's
+ * value was measured.
+ */
 const TOLD_MS = 10_000;
 
 export class AlertTracker {
@@ -58,7 +63,10 @@ export class AlertTracker {
   #past: Alert[] = [];
   /** Dismissed alerts whose conditions have not ended yet, by code and subject. */
   readonly #dismissed = new Map<string, Alert>();
-  /** For each alert code, how many subjects the last check could evaluate, and how many lacked a figure. */
+  /**
+   * For each alert code, how many subjects (such as nodes or topics) the last check could evaluate, and how many had no
+   * measured value.
+   */
   #coverage = new Map<AlertCode, { judged: number; unknown: number }>();
   #leftOut = 0;
   #nextId = 1;
@@ -174,8 +182,8 @@ export class AlertTracker {
     }
     const before = alert.verdict;
     const isDue = Math.floor(nowMs / TOLD_MS) > Math.floor(alert.judgedMs / TOLD_MS);
-    // Only a bad verdict explains the problem. After any other verdict, the alert keeps the cause and the details of
-    // the last bad verdict.
+    // Only a verdict with the judgement `bad` describes the cause of the problem. Any other verdict updates the alert's
+    // judgement and measured value, but the alert keeps the cause and the details of the last `bad` verdict.
     alert.verdict = judgement === "bad" ? verdict : { ...before, judgement, value, limit, figureAgeMs };
     alert.judgedMs = nowMs;
     if (

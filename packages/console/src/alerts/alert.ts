@@ -4,7 +4,7 @@
 import type { AlertCode } from "./catalogue.js";
 import type { Verdict } from "./verdict.js";
 
-/** The wording with which an event explains why an alert was resolved. */
+/** The texts with which the console's event log explains why an alert was resolved. */
 export const REASONS = { cleared: "back to normal", gone: "the node or mesh is gone", dismissed: "dismissed" } as const;
 export type Resolution = keyof typeof REASONS;
 
@@ -15,19 +15,26 @@ export type Resolution = keyof typeof REASONS;
  */
 const DEATH_KEPT_MS = 86_400_000;
 /**
- * After a restart, the console needs time to find the nodes again. An alert that was restored from the journal
- * therefore stays open this long without a verdict. Alerts about departures use `DEATH_KEPT_MS` instead.
+ * After a restart, the console needs time to find the nodes again. An alert from before the restart therefore stays
+ * open this long, even if its rule cannot be evaluated yet. Alerts about dead nodes and departed keepers use
+ * `DEATH_KEPT_MS` instead.
  */
 const FOUND_AGAIN_MS = 60_000;
 
 export interface Alert {
   readonly id: number;
   verdict: Verdict;
-  /** When `verdict` was made. The age of its figure counts from then. */
+  /**
+   * When the alert's rule was evaluated to produce `verdict`. `verdict.figureAgeMs` is the age that the measured value
+   * had at this time.
+   */
   judgedMs: number;
   readonly badSinceMs: number;
   readonly raisedMs: number;
-  /** Until this time, the alert stays open even if its subject gets no verdict. */
+  /**
+   * Until this time, the alert stays open even if its rule is not evaluated for the node or topic that the alert is
+   * about.
+   */
   readonly keptUntilMs: number;
   goodSinceMs: number | undefined;
   acknowledgedMs: number | undefined;

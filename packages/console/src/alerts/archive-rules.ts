@@ -1,6 +1,6 @@
 /**
- * The alert rules for a topic's archive. Alerts are forwarded to chat channels, so they quote neither a keeper's error
- * nor the archive's address.
+ * The alert rules for a topic's archive. The alerts quote neither a keeper's error nor the archive's address, because
+ * those details should not reach the chat channels to which alerts are forwarded.
  */
 import type { AlertCode } from "./catalogue.js";
 import type { TopicFacts } from "./facts.js";

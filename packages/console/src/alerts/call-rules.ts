@@ -19,14 +19,20 @@ const LIMITS = {
    */
   callsPerMinute: 10,
 } as const;
-/** The minimum number of bad calls for an alert. */
+/** The minimum number of failed or slow calls for an alert. */
 const LEAST_BAD = 3;
 const LIKELY = 0.05;
-/** To detect a sudden outage early, an operation also counts as bad if half of its last ten calls are bad. */
+/**
+ * To detect a sudden outage early, an operation also counts as failing if half of its last ten calls failed. The same
+ * rule applies to slow calls.
+ */
 const LAST_CALLS = 10;
 const LAST_SHARE = 0.5;
 
-/** Judges `calls`, which are sorted oldest first. `badShare` is the share of bad calls at which the result is "bad". */
+/**
+ * Decides whether too many of `calls` are bad, that is, failed or slow. The calls are sorted oldest first. `badShare`
+ * is the fraction of bad calls at which the result is "bad".
+ */
 function judgeNewest(calls: readonly RecentCall[], isBad: (call: RecentCall) => boolean, badShare: number): Judgement {
   const first = calls.findIndex(isBad);
   if (first < 0) return "good";

@@ -7,7 +7,7 @@ export interface AlertRule {
   readonly severity: "warn" | "error";
   readonly meaning: string;
   readonly advice: string;
-  /** Unit of the figure and its limit. */
+  /** The unit of the value that the alert measures, and of the alert's threshold. */
   readonly unit:
     | "cores"
     | "bytes"

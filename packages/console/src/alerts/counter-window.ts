@@ -1,7 +1,7 @@
 /**
  * Measures how much a counter grew within a time window. If the counter decreases, its process has restarted, so the
- * earlier samples are discarded. Samples must be a sixth of the window apart, which limits the window to seven samples.
- * `FactsCollector` owns one window per node and counter.
+ * earlier samples are discarded. A sample is ignored if it follows the previous sample by less than a sixth of the
+ * window, so the window holds at most seven samples. `FactsCollector` owns one window per node and counter.
  */
 export class CounterWindow {
   readonly #windowMs: number;

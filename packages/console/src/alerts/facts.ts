@@ -22,12 +22,12 @@ export interface NodeFacts {
   readonly ramBudgetBytes: number | undefined;
   /** Neighbours in the node's active view of its own mesh. */
   readonly peers: Figure | undefined;
-  /** Connections beyond one per peer. */
+  /** The number of the node's extra connections. The first connection to each peer is not counted. */
   readonly furtherConnections: Figure | undefined;
   readonly connectionsOpenedPerMinute: Figure | undefined;
-  /** Spans that were lost within the last five minutes. */
+  /** How many of the node's telemetry spans were lost within the last five minutes. */
   readonly telemetryDropped: Figure | undefined;
-  /** How many messages arrived at a full queue of the node within the last five minutes. */
+  /** How many messages in the last five minutes arrived at one of the node's queues while that queue was full. */
   readonly overflows: Figure | undefined;
   /** The free space on the disk that holds the node's data directory. */
   readonly diskFreeBytes: Figure | undefined;
@@ -36,15 +36,21 @@ export interface NodeFacts {
   readonly host: string | undefined;
   /** How many members of its own mesh the node lists in its directory. */
   readonly ownMeshListed: Figure | undefined;
-  /** How many members joined the node's mesh too recently to be counted in `ownMeshListed`. */
+  /**
+   * How many members joined the node's mesh so recently that the node's reported member count (`ownMeshListed`) may not
+   * include them.
+   */
   readonly ownMeshNewer: number;
   /** The 99th percentile of the event loop's delay. */
   readonly loopDelayMs: Figure | undefined;
-  /** Why the event loop was late (`LateBecause` of the node), as far as the node knows. */
+  /**
+   * The cause that the node reports for its event loop's delay: "computing", "no-processor" or "stopped" (see the type
+   * `LateBecause`).
+   */
   readonly lateBecause: string | undefined;
   /**
-   * The number of lasting one-sided gossip links (only one end lists the other as its neighbour) that this node
-   * probably causes.
+   * How many persistent one-sided neighbour relations this node has probably caused. A relation is one-sided if only
+   * one of the two nodes lists the other as its neighbour.
    */
   readonly oneSidedLinks: Figure | undefined;
   /**
@@ -115,7 +121,7 @@ export interface GroupFacts {
   readonly standstillMs: number;
 }
 
-/** The lag of one reader of a topic. The reader may have disconnected since. */
+/** The last reported lag of one reader of a topic. The reader may no longer be connected. */
 export interface ReaderFacts {
   readonly name: string;
   /** How many events the reader has not read yet, and how long the oldest of them has waited. */
@@ -125,7 +131,7 @@ export interface ReaderFacts {
 
 export interface MeshFacts {
   readonly mesh: string;
-  /** Live members in the console's directory. */
+  /** How many live members of this mesh the console's directory lists. */
   readonly live: number;
   /**
    * The names of the live members that at least two other nodes report as suspected or dead. A report is ignored if two

@@ -10,8 +10,9 @@ const LIMITS = {
   standstillMs: 300_000,
   clearedMs: 60_000,
   /**
-   * Replaces `standstillMs` while the group's handlers are running. A handler may need ten minutes, but one that
-   * exceeds this limit may be hanging.
+   * How long a group whose handlers are running may go without finishing an event. A healthy handler may need ten
+   * minutes, but a handler that exceeds this limit may be hanging. If no handler is running, `standstillMs` applies
+   * instead.
    */
   busyMs: 1_800_000,
 } as const;

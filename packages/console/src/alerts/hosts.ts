@@ -19,7 +19,8 @@ export const leastFreeBytes = (sizeBytes: number): number => Math.min(2 * 2 ** 3
 export function fullestDisks(nodes: readonly NodeFacts[]): Disk[] {
   return [...byHost(nodes)].map(([host, all]) => {
     const known = all.filter(({ diskFreeBytes, diskSizeBytes }) => diskFreeBytes && diskSizeBytes);
-    // Compare free space relative to each disk's limit, because a small disk has a lower limit.
+    // Divide each disk's free space by the threshold at which that disk counts as nearly full, because a small disk has
+    // a lower threshold.
     const room = (node: NodeFacts) => node.diskFreeBytes!.value / leastFreeBytes(node.diskSizeBytes!);
     const fullest = known.reduce<NodeFacts | undefined>(
       (least, node) => (least === undefined || room(node) < room(least) ? node : least),

@@ -1,4 +1,4 @@
-/** The rule for a topic that has lost its last keeper. */
+/** The alert rule for a topic that has lost its last keeper. */
 import type { KeptTopicFacts } from "./facts.js";
 import { type Verdict, verdict } from "./verdict.js";
 

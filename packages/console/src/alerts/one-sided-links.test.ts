@@ -1,6 +1,6 @@
 /**
- * Tests that `OneSidedLinks` finds gossip links that only one end has listed for too long, and identifies the node that
- * probably causes them.
+ * A gossip link is one-sided if only one of its two nodes lists the other as a neighbour. Tests that `OneSidedLinks`
+ * finds links that stay one-sided for too long, and identifies the node that probably causes them.
  */
 import { beforeEach, expect, test } from "vitest";
 import { groupByCause, LASTING_MS, OneSidedLinks } from "./one-sided-links.js";
@@ -48,8 +48,8 @@ test("the time starts over if the other end becomes the holder, or the link or a
 
 test("while an end is silent, the link neither becomes lasting nor stops being so", () => {
   follow("a b", 0);
-  // Only node `a` has sent a recent report. The link is not listed until the reports of both nodes have shown it as
-  // one-sided for `LASTING_MS`.
+  // Node `a` lists `b` as its neighbour, but `b` does not list `a`. `follow` returns such a link only when the reports
+  // of both nodes have shown this for `LASTING_MS`. Here, only `a` has sent a recent report.
   expect(follow("a b", { a: 2 * LASTING_MS, b: 1_000 })).toEqual([]);
   expect(follow("a b", {})).toEqual([]);
   expect(follow("a b", LASTING_MS)).toHaveLength(1);

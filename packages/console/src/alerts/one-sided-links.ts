@@ -31,8 +31,8 @@ export class OneSidedLinks {
   readonly #entries = new Map<string, Entry>();
 
   /**
-   * Updates the links and returns those that have stayed one-sided. `members` has the neighbours of every live member,
-   * or undefined for a member without a recent report.
+   * Updates the list of one-sided gossip links, and returns the links that have been one-sided for at least
+   * `LASTING_MS`. `members` has the neighbours of every live member, or undefined for a member without a recent report.
    */
   follow(members: ReadonlyMap<string, Neighbors | undefined>): OneSidedLink[] {
     for (const [key, { holder, other }] of this.#entries) {

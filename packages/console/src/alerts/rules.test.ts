@@ -1,4 +1,7 @@
-/** Tests each rule with a table of figures: bad, good, between the limits, and unknown. */
+/**
+ * Tests each alert rule with a table of figures. A figure can be bad, good, unknown, or between the thresholds that
+ * raise and clear the alert.
+ */
 import { expect, test } from "vitest";
 import type { CallFacts } from "../store/service-graph.js";
 import type { AlertCode } from "./catalogue.js";

@@ -28,32 +28,38 @@ const LIMITS = {
    * fraction of the budget.
    */
   budgetCleared: 0.9,
-  /** The CPU limits for a node without peers, in cores. An idle node uses less than 0.01. */
+  /** The alert thresholds for the CPU use of a node without peers, in cores. An idle node uses less than 0.01. */
   isolatedCpuBad: 0.1,
   isolatedCpuGood: 0.05,
   /**
-   * The limits for the rate of new connections. In a stable mesh, a node opens fewer than one a minute, for gossip
-   * shuffles and regular checks.
+   * The alert thresholds for the rate of new connections. In a stable mesh, a node opens fewer than one a minute, for
+   * regular checks and to exchange lists of gossip peers.
    */
   openedPerMinuteBad: 30,
   openedPerMinuteGood: 10,
-  /** The limits for a record's age, in multiples of its refresh interval. */
+  /** The alert thresholds for the age of a node's record, in multiples of the node's refresh interval. */
   refreshBad: 2,
   refreshGood: 1.25,
   loopDelayBadMs: 200,
   loopDelayGoodMs: 50,
-  /** A disk alert clears when the free space reaches this multiple of the limit. */
+  /**
+   * An alert about low disk space clears when the free space reaches this multiple of the threshold that raised the
+   * alert.
+   */
   diskCleared: 1.25,
   /**
-   * How long a writer's events may wait for a keeper. `ownShare` is the fraction of the allowed disk space that the
-   * waiting events may fill.
+   * An alert is raised if a writer's events wait longer than `waitingMs` for a keeper. It is also raised if these
+   * events fill more than the fraction `ownShare` of their allowed disk space.
    */
   waitingMs: 600_000,
   ownShare: 0.8,
-  /** The limits for the age of a reader's oldest unread event. */
+  /** The alert thresholds for the age of a reader's oldest unread event. */
   readerDelayBadMs: 300_000,
   readerDelayGoodMs: 60_000,
-  /** How many nodes must show signs of a split for an alert. A single node may just be behind. */
+  /**
+   * At least this many nodes must show signs of a network split before an alert is raised. A single node may just have
+   * an outdated directory.
+   */
   splitNodes: 2,
   /** A node counts as split off if its directory is smaller than the console's by more than this share of the mesh. */
   splitShare: 0.1,
@@ -161,7 +167,10 @@ function judgeNode(node: NodeFacts, meshLive: number): Verdict[] {
   ];
 }
 
-/** Judges the delay of a node's event loop. The condition counts as bad from the moment at which the delay began. */
+/**
+ * Judges the delay of a node's event loop. The problem is dated back by the length of the delay, to the moment at which
+ * the loop stalled.
+ */
 function loopLate(node: NodeFacts): Verdict {
   const { id, name, mesh, loopDelayMs } = node;
   const { loopDelayBadMs, loopDelayGoodMs } = LIMITS;

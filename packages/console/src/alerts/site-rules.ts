@@ -13,8 +13,8 @@ import { listOf, type Verdict, verdict } from "./verdict.js";
 const MAX_OWN = 10;
 
 /**
- * Evaluates the alert rules for the sites of a roster. `alerted` holds the subjects of the alerts about silent sites
- * (M027) that are open or dismissed.
+ * Evaluates the alert rules for the sites of a roster. `alerted` names the sites and meshes that already have an open
+ * or dismissed alert M027, which reports silent sites.
  */
 export function judgeRoster(roster: RosterFacts, alerted: ReadonlySet<string>): Verdict[] {
   const { mesh, ageMs, silent, unchecked, listed, isFull } = roster;

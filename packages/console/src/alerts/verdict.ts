@@ -3,8 +3,9 @@ import type { AlertCode } from "./catalogue.js";
 import type { Figure } from "./facts.js";
 
 /**
- * `between` means that the figure lies between the two limits, where an alert keeps its state. `unknown` means that the
- * figure is missing or too old to judge.
+ * A measured value is `bad` if it passes the threshold that raises an alert, and `good` if it passes the threshold that
+ * clears the alert. `between` these thresholds, the alert stays as it is. `unknown` means that the value is missing or
+ * too old to judge.
  */
 export type Judgement = "bad" | "between" | "good" | "unknown";
 

@@ -1,6 +1,7 @@
 /**
- * Routes that change something: processes through the supervisor, messages through the console's node, and demo traffic. Actions on processes and on
- * the demo traffic are logged as events.
+ * The API routes that perform actions. They control processes through the supervisor, send messages through the
+ * console's node, and control the demo traffic. Actions on processes and on the demo traffic are recorded in the
+ * console's event list.
  */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { summarise, unseenCpuShare } from "@meshwork/node/cpu-profile";
@@ -50,7 +51,7 @@ export function actionRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   const act = async (name: string, process: ManagedNode, action: ProcessAction): Promise<ActionOutcome> => {
     const outcome = await supervisorOf().act(process.slot, action);
     logged(action, name, `${action} of ${name}: ${outcome.result}`);
-    // Refresh the list, so that the next request finds the new process.
+    // Refresh the console's list of processes, so that the next request finds any process that the action has started.
     await model.live.processes();
     return outcome;
   };
@@ -102,8 +103,8 @@ export function actionRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     if (found === undefined)
       return c.json({ name, action: "delete" as const, result: "already" as const, pid: null }, 200);
     const { process } = found;
-    // The request must state how many events it deletes. Check that number only if the node's process has ended,
-    // because the supervisor refuses to delete a running node anyway.
+    // A request to delete a node's data must state how many events the node stores. Check that number only if the
+    // node's process has ended, because the supervisor refuses to delete a running node anyway.
     const stored = isEnded(process.state) ? countOf(await storedTopics(process.dataDir)) : events;
     if (stored !== events) throw new ConsoleError("MESH_E_OTHER_EVENTS", `${name} has ${stored}, not ${events}`);
     const outcome = await act(name, process, "delete");

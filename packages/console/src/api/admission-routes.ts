@@ -1,6 +1,6 @@
 /**
- * The routes that list passes, invite nodes and revoke them. Invitations and revocations are logged as events, but no
- * event contains a ticket.
+ * The routes that list passes, invite nodes and revoke them. Invitations and revocations appear in the console's event
+ * log, but tickets never do.
  */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { parseName } from "@meshwork/protocol";

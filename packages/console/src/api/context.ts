@@ -24,13 +24,16 @@ export function requireEnabled<T>({ options: { readOnly } }: ConsoleModel, contr
   return controller;
 }
 
-/** Returns the run if there is one. Throws MESH_E_NO_SUCH_RUN. */
+/** Returns `run`, or throws MESH_E_NO_SUCH_RUN if `run` is undefined. */
 export function runOf<T>(id: number, run: T | undefined): T {
   if (run === undefined) throw new ConsoleError("MESH_E_NO_SUCH_RUN", String(id));
   return run;
 }
 
-/** Finds a row by name, id or unique prefix. Throws MESH_E_UNKNOWN_NAME, MESH_E_AMBIGUOUS_NAME. */
+/**
+ * Finds the console's entry for a node by name, id or unique prefix. Throws MESH_E_UNKNOWN_NAME if no node matches, and
+ * MESH_E_AMBIGUOUS_NAME if several nodes match.
+ */
 export function rowOf(model: ConsoleModel, ref: string): NodeRow {
   const { row, ambiguous } = model.live.find(ref);
   if (row !== undefined) return row;

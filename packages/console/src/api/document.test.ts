@@ -92,7 +92,7 @@ beforeEach(async () => {
 });
 afterEach(() => harness.console.close());
 
-/** Sends a request and checks the answer against the document and the expected status. */
+/** Sends a request, and checks that the answer has the expected status and conforms to the OpenAPI document. */
 async function ask(status: number, method: string, path: string, body?: unknown, headers: Record<string, string> = {}) {
   const init: RequestInit = { method, headers };
   if (body instanceof Uint8Array) Object.assign(init, { body });

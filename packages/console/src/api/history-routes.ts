@@ -1,4 +1,4 @@
-/** The routes that serve the mesh's history of the last 24 hours, and the past figures of each node. */
+/** The routes that serve the mesh's history of the last 24 hours, and the past metrics of each node. */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { withGaps } from "../history/figure-history.js";
 import * as alertEndpoints from "../schemas/alert-schemas.js";

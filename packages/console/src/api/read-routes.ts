@@ -154,7 +154,8 @@ const TIMEOUT_MS = 1_500;
 
 /**
  * `GET /api/nodes/{name}/seen` asks the other members of a node's mesh which state they list for that node. After an
- * action such as a kill, this shows whether the mesh has noticed it, which the launcher cannot know.
+ * action such as a kill, the answers show whether the members have noticed the action. The launcher does not have this
+ * information.
  */
 export function seenRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   routes.openapi(endpoints.seen, async (c) => {

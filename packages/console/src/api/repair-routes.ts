@@ -1,6 +1,6 @@
 /**
  * The routes with which an operator changes stored data, such as a group's failed events or a table's keys. Each change
- * is logged as a console event, which contains no value and no token.
+ * is recorded in the console's event log. The log entry never contains a stored value or a token.
  */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { MeshError } from "@meshwork/protocol";
@@ -23,7 +23,8 @@ const resultOf = (isDone: boolean) => ({ result: isDone ? ("done" as const) : ("
 export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   const { node } = model;
   /**
-   * Returns the repair functions, or throws if the console has none. Also throws if no live node keeps the topic `ref`.
+   * Returns the functions for the console's repair actions, such as changing a table's key. Throws if the console was
+   * started without them, or if no live node keeps the topic `ref`.
    */
   const repairsOf = (ref?: TopicRef): Repairs => {
     if (model.options.repairs === undefined) throw new ConsoleError("MESH_E_NO_REPAIRS");
@@ -136,8 +137,8 @@ export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
 }
 
 /**
- * Rethrows a refusal by the mesh with advice for console users. The original message is written for programs and
- * commands.
+ * If the mesh has refused an action for lack of rights, rethrows the error with advice for console users. The original
+ * advice is meant for programs and the command line.
  */
 function explain(error: unknown): never {
   const { code, message } = error as Partial<MeshError>;

@@ -57,7 +57,9 @@ function orderOf({
   };
 }
 
-/** The defaults for a verdict's missing fields. The API represents an unknown value as null. */
+/**
+ * The defaults for fields that are missing from a verdict of a chaos run. The API represents an unknown value as null.
+ */
 const UNKNOWN = {
   withinMs: null,
   witnesses: [],

@@ -1,6 +1,6 @@
 /**
- * The routes for sites. Reads are served from the console's copies of the rosters. A change goes to a keeper, and is
- * logged as an event.
+ * The HTTP routes for sites. Reads are served from the console's copies of the rosters. A change is sent to a keeper of
+ * the roster, and is recorded in the console's own event log.
  */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { Site } from "@meshwork/node";

@@ -15,7 +15,7 @@ function kindOf(summary: TraceSummary): string {
   return summary.rootName === SPAN_CONSOLE_REQUEST ? "console" : "other";
 }
 
-/** Whether an operation or the root's name contains `part`, which is in lower case. */
+/** Whether one of the trace's operations or the name of its root span contains `part`. `part` must be in lower case. */
 function matchesOperation({ operation, rootName, operations }: TraceSummary, part: string): boolean {
   const has = (text: string) => text.toLowerCase().includes(part);
   return has(operation ?? rootName ?? "") || operations.some(has);
@@ -56,8 +56,8 @@ export function traceRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const { name } = c.req.valid("param");
     live.sync();
     const { row } = live.find(name);
-    // Read the boot trace from the trace store if it is still there. The node's row holds a copy, but the `ageMs` of
-    // that copy is out of date.
+    // Read the boot trace from the trace store if it is still there. The node's entry in the console's list (`row`)
+    // holds a copy, but that copy's `ageMs` is out of date.
     const found = model.bootOf(row?.name ?? name) ?? row?.boot;
     if (found === undefined) throw new ConsoleError("MESH_E_NO_BOOT_TRACE", unknown(model, name));
     return c.json(found, 200);

@@ -55,7 +55,7 @@ type Query<C extends Call> =
   RequestOf<C> extends { query: infer Q extends z.ZodType } ? { readonly query?: z.output<Q> } : unknown;
 type Body<C extends Call> = RequestOf<C> extends { body: infer B } ? { readonly body: z.input<JsonOf<B>> } : unknown;
 
-/** What a call needs: `path` for its parameters, `query`, `body`. */
+/** The input of a call. `path` holds the path parameters, `query` the query parameters, and `body` the request body. */
 export type Input<C extends Call> = Path<C> & Query<C> & Body<C>;
 
 /** The input is optional if the call needs none. */

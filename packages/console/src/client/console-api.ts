@@ -33,7 +33,10 @@ declare const ANSWER: unique symbol;
  */
 export type Target<A> = string & { readonly [ANSWER]: A };
 
-/** The response header with the number of synthetic members. It is sent only if the console has any. */
+/**
+ * The response header with the number of synthetic (simulated) members. It is sent only if the console shows such
+ * members.
+ */
 export const SYNTHETIC_HEADER = "meshwork-synthetic";
 const TIMEOUT_MS = 10_000;
 
@@ -189,15 +192,16 @@ export class ApiFailure extends Error {
 }
 
 /**
- * Reads the events of the console's stream (`/api/stream`). Each event consists of one `id`, one `event` and one `data` line, in this order, and an
- * empty line. The console sends a ping every 2 s, so a stream that is silent for longer counts as broken.
+ * Reads the events of the console's stream (`/api/stream`). Each event consists of one `id`, one `event` and one `data`
+ * line, in this order, and an empty line. The console sends a ping every 2 s, so a stream that is silent for much
+ * longer counts as broken.
  */
 
 /** The maximum length of one event of the stream. For comparison, a snapshot of 200 nodes is about 0.6 MB. */
 const MAX_EVENT_CHARS = 32 * 1024 * 1024;
 
 export interface StreamEvent {
-  /** `api.stream` resumes after the event with this id. */
+  /** The event's id. Pass it to `ConsoleApi.stream` to resume the stream after this event. */
   readonly id: string;
   readonly event: string;
   /** The event's payload, as JSON. */

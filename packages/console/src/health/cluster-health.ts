@@ -19,7 +19,7 @@ import { siteFindings } from "./site-findings.js";
 export interface HealthFacts {
   /** Names of the live nodes, without consoles. */
   readonly live: ReadonlySet<string>;
-  /** True if the reporting node is a member of a mesh but cannot reach any other node. */
+  /** True if the node that computes the health is a member of a mesh but cannot reach any other node. */
   readonly isAlone?: boolean;
   readonly suspected: readonly Affected[];
   /** The keepers that have not reported the state of their topics. */

@@ -10,7 +10,7 @@ import { ALERT_RULES } from "../alerts/catalogue.js";
 import type { AlertView } from "../schemas/api-types.js";
 import type { OverdueSite, RosterFacts } from "../sites/roster-facts.js";
 
-/** The maximum number of sites that a finding names. The Sites page lists all sites. */
+/** The maximum number of sites that the health summary names for one problem. The Sites page lists all sites. */
 const MAX_NAMES = 3;
 const UNKNOWN_ADVICE = "Start a node that keeps the roster, or find out why it does not answer.";
 const UNCHECKED_ADVICE = "The roster's keeper has just started, and gives each site 15 minutes to find it.";
@@ -27,8 +27,8 @@ export interface SiteFinding {
 }
 
 /**
- * Returns the problems of sites for the health summary. `alerts` are the unresolved alerts about silent sites (M027),
- * which stay open while no keeper knows whether the sites are back.
+ * Returns the problems of sites for the health summary. `alerts` are the unresolved alerts about silent sites (M027).
+ * Such an alert stays open while no keeper knows whether its sites have reconnected.
  */
 export function siteFindings(rosters: readonly RosterFacts[], alerts: readonly AlertView[]): SiteFinding[] {
   const common = { view: "sites", isAcknowledged: false } as const;

@@ -68,7 +68,10 @@ export class EventLog {
     return this.#rows.length;
   }
 
-  /** The number of events in the per-node lists. The newest of these events are in the log too. */
+  /**
+   * The total number of events in the separate lists that hold each node's last events. The newest of these events are
+   * in the main log too.
+   */
   get nodeEvents(): number {
     return this.#ofNodes.size;
   }
@@ -110,8 +113,8 @@ export class EventLog {
   }
 
   /**
-   * Completes a unique prefix to the name of a node that has events. Also finds nodes that departed before the
-   * console's last restart.
+   * Returns the full node name that begins with `prefix`, or undefined if there is no unique match. It searches the
+   * nodes that have events in this log, including nodes that departed before the console's last restart.
    */
   nameOf(prefix: string): string | undefined {
     const names = new Set([...this.#past, ...this.#rows].map(({ node }) => node));
@@ -120,7 +123,10 @@ export class EventLog {
     return others.length === 0 ? (name ?? undefined) : undefined;
   }
 
-  /** Returns a node's older events from its own list, followed by its events in the main log. */
+  /**
+   * Returns a node's events, oldest first. Events that the main log has already dropped come from the node's separate
+   * list in `#ofNodes`.
+   */
   #rowsOf(name: string): readonly Row[] {
     const oldestId = this.#rows[0]?.id ?? 0;
     const older = this.#ofNodes.of(name).filter(({ id }) => id < oldestId);

@@ -1,6 +1,6 @@
 /**
- * Stores the figures of each node over the last day, one point a minute. Nodes report these figures whether or not a
- * client watches the console.
+ * Stores each node's CPU use, memory use, request duration and traffic over the last day, one point a minute. Nodes
+ * report these figures whether or not a client watches the console.
  *
  * `ConsoleModel` owns this history, which holds at most 1,440 points for each of 256 nodes. The node that reported
  * least recently is evicted first.
@@ -11,7 +11,10 @@ import type { PastEntry } from "./history.js";
 
 const MAX_POINTS = 1_440;
 const MAX_NODES = 256;
-/** A longer pause between reports is shown as a gap: the node was not running, or could not reach the console. */
+/**
+ * If two reports of a node are further apart than this, the charts show a gap. The node was not running then, or could
+ * not reach the console.
+ */
 const GAP_MS = 180_000;
 /** The minimum time between two points. A report that arrives sooner is skipped. */
 const LEAST_APART_MS = 45_000;
@@ -35,7 +38,7 @@ interface Series {
 
 export class FigureHistory {
   readonly #byId = new Map<string, Series>();
-  /** Called with each new point, so that the journal can store it. */
+  /** Called with each new data point, so that the console can store the point on disk. */
   onAdded: (id: string, point: FigurePoint) => void = () => {};
 
   get size(): number {
@@ -100,7 +103,10 @@ function ratioOf(amount: number, per: number): number | null {
   return Number.isFinite(ratio) ? ratio : null;
 }
 
-/** Puts a point without figures into each gap, so that no chart draws a line across it. */
+/**
+ * Inserts a point with null values wherever a node's reports were interrupted, so that no chart draws a line across
+ * that period.
+ */
 export function withGaps(points: readonly FigurePoint[]): FigurePoint[] {
   const unknown = { cpuUsedCores: null, ramUsedBytes: null, requestMs: null };
   const silent = { ...unknown, framesSentPerMinute: null, framesReceivedPerMinute: null };

@@ -146,7 +146,7 @@ test("uses the neighbours that records named for times without reported links", 
   expect(inM(1_500)).toEqual(["m|a|b true true", "m|a|c true false"]);
   expect(stateAt(3_000)?.links).toEqual(["m|b|c true true"]);
   expect(inM(5_500)).toEqual(["m|a|b true true", "m|a|c true false"]);
-  // Dead members have no links.
+  // Member b is dead by now, so its gossip connections are no longer listed.
   expect(inM(7_000)).toEqual(["m|a|c true false"]);
   expect([500, 3_000, 5_500].map((ms) => history.at(WALL + ms)?.linksFrom)).toEqual(["records", "reports", "records"]);
 });

@@ -26,14 +26,14 @@ export const WINDOW_MS = 86_400_000;
 export const RECORDED_AGAIN_MS = 12 * 3_600_000;
 export const HISTORY_LIMITS: HistoryLimits = { maxEntries: 20_000, maxBytes: 8 * 1024 * 1024 };
 /**
- * The heap size of an entry, as measured with Node 20. It excludes the strings of names and keys, which the entry
- * shares with other tables.
+ * The heap size of an entry, as measured with Node.js 20. It excludes the strings of names and keys, which the entry
+ * shares with the console's other data structures.
  */
 const ENTRY_BYTES = 440;
 const MARK_BYTES = 200;
 /**
- * The heap size of a neighbour's id. Ids add to an entry's size, because each received record allocates new strings for
- * them.
+ * The heap size of a neighbour's id. Each id counts towards the size of its history entry, because entries do not share
+ * these strings: they are allocated anew for each member record that arrives.
  */
 const ID_BYTES = 88;
 
@@ -52,7 +52,7 @@ export interface HistoryLimits {
   readonly maxBytes: number;
 }
 
-/** An entry as the journal keeps it. */
+/** An entry of the history, in the form in which the console's journal stores it on disk. */
 export interface PastEntry {
   readonly mark: Omit<Mark, "id"> | undefined;
   readonly change: Change | undefined;
@@ -67,11 +67,14 @@ export class History {
   readonly #versions: VersionClock;
   readonly #limits: HistoryLimits;
   readonly #originMs: number;
-  /** The state before the oldest entry. */
+  /** The members and gossip links as they were before the oldest entry. */
   readonly #base = new PastState();
   readonly #now = new PastState();
   #entries: Entry[] = [];
-  /** The index of the oldest valid entry in `#entries`. Evicted entries before it are cut off the array in blocks. */
+  /**
+   * The index of the oldest valid entry in `#entries`. The entries before this index are evicted, and are removed from
+   * the array later, many at a time.
+   */
   #first = 0;
   #bytes = 0;
   #evicted = 0;
@@ -122,19 +125,20 @@ export class History {
   }
 
   /**
-   * Stores the neighbours that are listed in a member's record. The history uses them for periods in which no client
-   * watched the console.
+   * Stores the neighbours that are listed in a member's record. Nodes report their gossip links only while a client
+   * watches the console. For all other periods, the history derives the links from these neighbours.
    */
   neighbors(key: string, ids: readonly string[]): void {
     const held = this.#now.neighbors.get(key);
     if (held === ids) return;
     const change = { kind: "neighbors", key, ids } as const;
-    // The refreshed record names the same neighbours. Keep the new array, so that the comparison above succeeds next time.
+    // If the member's new record names the same neighbours, add no entry to the history. Still keep the new array, so
+    // that the fast check `held === ids` succeeds next time.
     if (held?.length === ids.length && ids.every((id) => held.includes(id))) this.#now.apply(change);
     else this.#add(undefined, change);
   }
 
-  /** Records which ends report the link now. */
+  /** Records which of a gossip link's two nodes currently report that link. */
   link(link: Link, nameOf: NameOf): void {
     const held = this.#now.links.get(link.key);
     if (held?.aReports === link.aReports && held.bReports === link.bReports) return;
@@ -146,7 +150,7 @@ export class History {
     if (held !== undefined) this.#add(linkMark("down", held, nameOf), { kind: "link-gone", key });
   }
 
-  /** Records whether nodes report their links, which they do while a client watches. */
+  /** Records whether a client is watching the console. Nodes report their gossip links only during that time. */
   watched(on: boolean): void {
     if (on !== this.#now.watched) this.#add(undefined, { kind: "watched", on });
   }
@@ -157,7 +161,10 @@ export class History {
     this.#push(mark, change, atMs);
   }
 
-  /** Finishes the restore. Removes the links of the earlier run, because no node has reported them since. */
+  /**
+   * Call this after all entries of the console's earlier run have been restored. It removes the gossip links of that
+   * run, because no node has reported them in the current run.
+   */
   restored(): void {
     for (const key of [...this.#now.links.keys()]) this.#add(undefined, { kind: "link-gone", key });
     this.watched(false);
@@ -204,7 +211,10 @@ export class History {
     return { entries: this.size, bytes: this.#bytes, maxEntries, maxBytes, evictedEntries: this.#evicted };
   }
 
-  /** Returns the newest `limit` annotations of the timeline after `sinceVersion`, oldest first. */
+  /**
+   * Returns the newest `limit` annotations of the timeline, oldest first. Each annotation gets a rising version number
+   * when it is added. Annotations up to `sinceVersion` are left out.
+   */
   marks(limit: number, sinceVersion = 0): HistoryMark[] {
     const nowMs = this.#nowMs();
     const marks: HistoryMark[] = [];
@@ -223,7 +233,10 @@ export class History {
     return { atMs: nowMs, windowMs: WINDOW_MS, reachesAtMs: fromMs, store: this.store(), marks: this.marks(limit) };
   }
 
-  /** The state at a moment, or undefined if the history does not reach back that far. A future moment means now. */
+  /**
+   * Returns the members and gossip links as they were at `momentMs`, or undefined if the history does not reach back
+   * that far. A future moment means now.
+   */
   at(momentMs: number): HistoryState | undefined {
     this.sweep();
     const nowMs = this.#nowMs();

@@ -1,6 +1,6 @@
 /**
- * Tests that the history has gossip links whether or not a client watches, and states whether they come from the nodes'
- * records or their stats.
+ * Tests that the console's history records which nodes are gossip neighbours, even while no client watches the console.
+ * The history must also state whether this information comes from the nodes' records or from their stats.
  */
 import { expect, test } from "vitest";
 import { entryOf, FakeNode, statsOf } from "../../test/fake-node.js";

@@ -1,6 +1,6 @@
 /**
  * Holds the members and gossip links at one moment, and applies changes to them. `History` owns each `PastState`, which
- * is as large as the console's live tables were at that moment.
+ * has one entry for each member and link that the console listed at that moment.
  */
 import type { HistoryState, LinkView, NodeView } from "../schemas/api-types.js";
 import { isDeparted } from "../schemas/node-states.js";
@@ -23,7 +23,7 @@ export type Change =
 export class PastState {
   readonly members = new Map<string, Member>();
   /**
-   * Maps a member's key to the neighbours that are listed in the member's record. They belong to the gossip of the
+   * Maps a member's key to the neighbours that are listed in the member's record. A record lists only neighbours in the
    * member's own mesh.
    */
   readonly neighbors = new Map<string, readonly string[]>();
@@ -77,8 +77,9 @@ export class PastState {
   }
 
   /**
-   * Returns the gossip links between current members, according to the neighbours in their records. A record lists only
-   * neighbours in its node's own mesh, so an observer's end of a link is unknown (null).
+   * Returns the gossip links between current members, according to the neighbours in their records. Each link says for
+   * both nodes whether the node lists the other as a neighbour. For an observer, that value is unknown (null), because
+   * a record lists only neighbours in its node's own mesh.
    */
   #namedLinks(): Link[] {
     const links = new Map<string, Link>();

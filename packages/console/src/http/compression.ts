@@ -45,7 +45,10 @@ export class LiveGzip extends Transform {
   }
 }
 
-/** Whether the client accepts this content encoding. Hono's middleware compresses ordinary API answers (api/app.ts). */
+/**
+ * Whether the client accepts this content encoding. Ordinary API answers do not need this function, because the web
+ * framework Hono compresses them (api/app.ts).
+ */
 export function accepts({ headers }: Pick<IncomingMessage, "headers">, encoding: string): boolean {
   return String(headers["accept-encoding"] ?? "")
     .split(",")
@@ -56,9 +59,9 @@ export function accepts({ headers }: Pick<IncomingMessage, "headers">, encoding:
 }
 
 /**
- * Returns the stream to which a live answer is written. Call this function before the headers are sent. Each write
- * reaches the client at once. The compressor keeps its dictionary between writes, so repeated field names cost little.
- * If the client reads too slowly, `write` returns false.
+ * Returns the stream to which the body of a streaming HTTP response is written. Call this function before the headers
+ * are sent. Each write reaches the client at once. The compressor keeps its dictionary between writes, so repeated
+ * field names cost little. If the client reads too slowly, `write` returns false.
  */
 export function liveOutput(request: IncomingMessage, response: ServerResponse): Writable {
   if (!accepts(request, "gzip")) return response;

@@ -15,8 +15,8 @@ export type Guard = ReturnType<typeof createGuard>;
 const LOOPBACK_NAMES = ["127.0.0.1", "localhost", "[::1]"];
 
 /**
- * The URL at which browsers find the console under `name`. `name` is a host name or address on the console's own port, or the whole origin of a
- * proxy. Throws MESH_E_INVALID_INPUT.
+ * Returns the URL at which browsers reach the console. If `name` is a host name or an address, the URL uses the
+ * console's own `port`. `name` may also be the full origin of a proxy. Throws MESH_E_INVALID_INPUT for any other value.
  */
 export function allowedUrlOf(name: string, port: number): URL {
   const text = name.includes("://") ? name : `http://${name}:${port}`;
@@ -42,12 +42,12 @@ export function createGuard(options: ConsoleTokens & { port: number; hosts?: rea
    */
   const isForwarded = (origin: string, host = "") => isLoopbackHost(host) && origin === `http://${host}`;
   return {
-    /** Throws MESH_E_BAD_HOST. */
+    /** Throws MESH_E_BAD_HOST unless the Host header names a loopback address or an allowed host. */
     checkHost(request: IncomingMessage): void {
       const host = request.headers.host?.toLowerCase();
       if (host === undefined || !(hosts.has(host) || isLoopbackHost(host))) throw new ConsoleError("MESH_E_BAD_HOST");
     },
-    /** Throws MESH_E_CROSS_SITE. */
+    /** Throws MESH_E_CROSS_SITE if the request comes from a web page of another origin. */
     checkOrigin(request: IncomingMessage): void {
       const origin = request.headers.origin?.toLowerCase();
       const site = request.headers["sec-fetch-site"];
@@ -56,7 +56,10 @@ export function createGuard(options: ConsoleTokens & { port: number; hosts?: rea
       if (!isOwn) throw new ConsoleError("MESH_E_CROSS_SITE");
       if (site !== undefined && site !== "same-origin" && site !== "none") throw new ConsoleError("MESH_E_CROSS_SITE");
     },
-    /** Throws MESH_E_UNAUTHORIZED, MESH_E_FORBIDDEN. */
+    /**
+     * Throws MESH_E_UNAUTHORIZED if the request has no valid token, and MESH_E_FORBIDDEN if its token does not grant
+     * the required access.
+     */
     checkToken: tokenCheck(options),
   };
 }

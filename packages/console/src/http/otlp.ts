@@ -51,7 +51,8 @@ export class Intake {
     if (!json && type !== "application/x-protobuf") throw this.#refused("MESH_E_BAD_CONTENT_TYPE", type);
     const encoding = (request.headers["content-encoding"] ?? "identity").toLowerCase();
     if (encoding !== "identity" && encoding !== "gzip") throw this.#refused("MESH_E_BAD_CONTENT_TYPE", encoding);
-    // Reserve the space before reading, so that many slow bodies cannot exceed the limit together.
+    // Count the body towards `maxBytesUnderWay` before reading it. Otherwise many bodies that arrive slowly could
+    // exceed that limit together.
     const { maxBytes, maxBytesUnderWay, bodyTimeoutMs } = this.#options;
     const declared = Number(request.headers["content-length"]);
     const reserved = encoding === "gzip" || !Number.isFinite(declared) ? maxBytes : Math.min(declared, maxBytes);
@@ -167,7 +168,7 @@ class PartialSuccess {
     this.rejected += count;
   }
 
-  /** Encodes the answer to the request. It is empty if nothing was left out. */
+  /** Encodes the answer to the request. The answer is empty if no span or metric point was rejected. */
   encode(kind: "traces" | "metrics", json: boolean): Uint8Array {
     if (!json) return encodeExportResponse(this.rejected, this.#reason);
     // In OTLP/JSON, 64-bit integers are strings.
@@ -177,13 +178,14 @@ class PartialSuccess {
 }
 
 /**
- * Counts the points of an OTLP/JSON request. The console does not store them, because nodes send protobuf. Throws if
- * `text` is not such a request.
+ * Counts the metric points of an OTLP/JSON request. The console stores only points that arrive as protobuf, which is
+ * the format that nodes send. Throws if `text` is not an OTLP/JSON request.
  */
 function countPointsJson(text: string): number {
   let points = 0;
   const request: unknown = JSON.parse(text, (name, value) => {
-    // A metric has its points in the field of its kind: `gauge`, `sum`, `histogram` and others.
+    // Count `dataPoints` at any depth, because the enclosing field depends on the kind of metric: `gauge`, `sum`,
+    // `histogram` and others.
     if (name === "dataPoints" && Array.isArray(value)) points += value.length;
     if (name === "resourceMetrics" && !(Array.isArray(value) && value.every((item) => typeof item === "object")))
       throw new Error("resourceMetrics is not a list of objects");

@@ -84,7 +84,7 @@ test("over HTTP, too many requests get a coded 429, and requests without a token
     "1",
     "MESH_E_RATE_LIMITED",
   ]);
-  // An action is still accepted, because actions have a separate token bucket.
+  // A POST request is still accepted, because requests that change something have a separate rate limit.
   expect((await post("/api/demo")).status).not.toBe(429);
   await console.close();
 });

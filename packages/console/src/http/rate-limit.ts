@@ -18,8 +18,8 @@ export type RequestKind = "page" | "read" | "act" | "intake" | "refused";
 export const REQUESTS_PER_SECOND = 200;
 const MAX_CLIENTS = 1_024;
 /**
- * The rate of each kind of request, relative to reads. All exporters on a machine share one address, so the intake has
- * a higher rate.
+ * The allowed rate of each kind of request, relative to reads. Telemetry uploads (`intake`) get a higher rate, because
+ * all nodes on a machine share one address and so count as one client.
  */
 export const SHARE: Readonly<Record<RequestKind, number>> = { page: 1, read: 1, act: 1, intake: 2.5, refused: 0.25 };
 /**

@@ -55,12 +55,12 @@ export interface HttpServerOptions {
   readonly readOnly: boolean;
   readonly synthetic: (() => SyntheticView) | undefined;
   /**
-   * Returns the guard. This is a function because the guard needs the port, which is known only once the server
-   * listens.
+   * Returns the guard, which checks each request's host, origin and token. This is a function because the guard needs
+   * the port, which is known only once the server listens.
    */
   readonly guard: () => Guard;
   readonly telemetry: Pick<Telemetry, "withSpan"> | undefined;
-  /** The clock of the rate limit. */
+  /** Returns the current time, which the server uses for rate limiting. */
   readonly nowMs: () => number;
   readonly onInternal: (error: unknown) => void;
 }
@@ -78,8 +78,8 @@ const SERVER_KIND = 1;
 export const MAX_CONNECTIONS = 256;
 const MAX_API_BODY_BYTES = 64 * 1024;
 /**
- * The body limit for changing a table. A value of 60 KiB travels inside a JSON string, where escapes can double its
- * size.
+ * The maximum body size of a request that changes a table. It leaves room for a table value of 60 KiB, which is sent
+ * inside a JSON string, where escapes can double its size.
  */
 const MAX_TABLE_BODY_BYTES = 128 * 1024;
 
@@ -144,7 +144,7 @@ export function createHttpServer(options: HttpServerOptions): Server {
       if (type !== "application/json") throw new ConsoleError("MESH_E_BAD_CONTENT_TYPE", type);
       const maxBytes = path === "/api/topics/table" ? MAX_TABLE_BODY_BYTES : MAX_API_BODY_BYTES;
       const body = await readBody(request, { maxBytes, timeoutMs: bodyTimeoutMs });
-      // If `rawBody` is set, the adapter uses it instead of reading the request.
+      // If `rawBody` is set, `@hono/node-server` uses it instead of reading the request's body again.
       Object.assign(request, { rawBody: body });
     }
     if (options.telemetry === undefined) return route(request, response);
@@ -176,7 +176,7 @@ export function createHttpServer(options: HttpServerOptions): Server {
     (request, response) => {
       countWhenDone(options.metrics.http, request, response);
       // On a timeout, close the connection only if the client has stopped reading. Leave it open if the route is still
-      // computing its response. Without this listener, Node would close the connection in both cases.
+      // computing its response. Without this listener, Node.js would close the connection in both cases.
       response.on("timeout", (socket: Socket) => {
         if (socket.writableLength > 0) socket.destroy();
       });

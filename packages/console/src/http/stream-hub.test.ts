@@ -145,13 +145,14 @@ test("an event is sent at once, but many events do not cause more deltas than th
   };
   event(20);
   expect(response.events).toEqual(["snapshot", "delta"]);
-  // The next regular delta is a whole tick away.
+  // The next periodic delta is due 250 ms after the delta that was just sent, so nothing is sent within 240 ms.
   version += 1;
   nowMs += 240;
   vi.advanceTimersByTime(240);
   expect(response.events).toHaveLength(2);
   for (let i = 0; i < 1_000; i += 1) event(10);
-  // The ten seconds allow four deltas a second, plus a burst of seven.
+  // The loop above simulates ten seconds. In that time, the console may send four deltas a second, plus one burst of
+  // seven.
   expect(response.events.length - 2).toBeLessThanOrEqual(10 * 4 + 7 + 1);
   expect(response.events.length - 2).toBeGreaterThanOrEqual(10 * 4 - 1);
 });

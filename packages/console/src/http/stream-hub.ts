@@ -20,7 +20,7 @@ import { liveOutput } from "./compression.js";
 const TICK_MS = 250;
 /** Only every fourth delta includes the cluster summary and the service graph, which change with each span. */
 const SLOW_TICKS = 4;
-/** Events that occur within this time of each other are sent in one update. */
+/** After a console event, the stream waits this long for further events, and then sends all of them in one update. */
 const GATHER_MS = 20;
 const MAX_URGENT = 8;
 /**
@@ -34,7 +34,9 @@ const STUCK_MS = 60_000;
 
 interface Client {
   readonly response: ServerResponse;
-  /** The response, or the compressor in front of it. */
+  /**
+   * The stream to which updates are written. It is the response itself, or a compressor that writes to the response.
+   */
   readonly output: Writable;
   readonly release: () => void;
   readonly part: StreamPart;

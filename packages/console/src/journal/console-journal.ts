@@ -24,7 +24,7 @@ const ROSTER = "roster";
 const SPANS_LINE = /^\{"atMs":[^,]+,"kind":"spans",/;
 
 export interface ConsoleJournalOptions extends Pick<JournalOptions, "directory" | "wallMs"> {
-  /** The disk space for all three journals together. Default 200 MB. */
+  /** The disk space that the journals of spans, history and alerts may use together. Default: 200 MB. */
   readonly maxBytes?: number;
   /** Called when a journal cannot be written. `lost` names the data that is not stored. */
   readonly onFailure: (lost: string, error: unknown) => void;
@@ -72,7 +72,7 @@ export class ConsoleJournal {
    * first.
    */
   *history(): Generator<JournalEntry> {
-    // A history journal that an earlier version wrote also contains alerts.
+    // `#history` can yield alerts too, because earlier versions of meshwork stored alerts in that journal.
     yield* this.#history.read();
     yield* this.#alerts.read();
   }

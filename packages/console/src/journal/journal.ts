@@ -54,7 +54,7 @@ export class Journal {
   #fileBytes = 0;
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<void> = Promise.resolve();
-  /** The timer that pauses the journal between a failure and the next attempt. */
+  /** This timer runs from a failed write until the next attempt. While it runs, the journal stores no entries. */
   #pause: NodeJS.Timeout | undefined;
   #hasFailed = false;
   #isClosed = false;

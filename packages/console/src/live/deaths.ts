@@ -26,7 +26,7 @@ export interface DeathFacts {
   readonly by: readonly string[];
 }
 
-/** Returns the current deaths, newest first. */
+/** Describes the nodes that are currently dead. The most recent death comes first. */
 export function deathsOf(live: LiveState, node: MeshNode, nowMs: number): DeathFacts[] {
   // A member that was evicted from a full directory also has the state `expired`, although it may be alive. The
   // directory records no departure for an evicted member, so this set tells the two cases apart.

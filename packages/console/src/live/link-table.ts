@@ -84,8 +84,8 @@ export class LinkTable {
       for (const peer of peers) if (!before?.get(mesh)?.has(peer)) this.#changed(mesh, id, peer, nowMs);
     for (const [mesh, peers] of before ?? [])
       for (const peer of peers) if (!after.get(mesh)?.has(peer)) this.#changed(mesh, id, peer, nowMs);
-    // Each link shows whether this node lists the other end, or "unknown" if the node has no report. All of the node's
-    // links therefore change when its first report arrives or its report is removed.
+    // A link's row shows whether each end lists the other end as a neighbour, or "unknown" for an end that has no
+    // report. So all rows of the node `id` change when its first report arrives or its report is removed.
     if (before === undefined || !this.#reports.has(id))
       for (const row of this.#rows.values()) if (row.a === id || row.b === id) this.#renewed(row);
   }

@@ -32,7 +32,8 @@ const OWN_STATS_MS = 1_000;
 const CHANGE_SYNC_GAP_MS = 100;
 /**
  * The longest time between two reads of the directory while a dashboard is open. Polling is needed because the
- * directory does not announce every change, for example a refreshed record or a forgotten departure.
+ * directory does not announce every change. For example, it is silent when a record is refreshed, or when it stops
+ * listing a departed member.
  */
 const QUIET_SYNC_GAP_MS = 1_000;
 
@@ -43,7 +44,7 @@ export interface LiveStateOptions {
   readonly versions: VersionClock;
   readonly events: EventLog;
   readonly history: History;
-  /** The newest boot trace of a node, if the store has one. */
+  /** Returns the newest boot trace of a node, if the console has stored one. */
   readonly bootOf: (name: string) => BootTrace | undefined;
 }
 
@@ -92,7 +93,10 @@ export class LiveState {
     for (const wake of [...this.#statsWaiters]) wake();
   }
 
-  /** Updates the rows from the directory. Called on changes and before each read. */
+  /**
+   * Updates the console's table of nodes from the directory. Called when the directory changes, and before the table is
+   * read.
+   */
   sync(): void {
     if (this.#closed) return;
     clearTimeout(this.#syncTimer);
@@ -120,7 +124,10 @@ export class LiveState {
     if (this.#syncTimer !== undefined) this.sync();
   }
 
-  /** Syncs if a change is pending or the last sync is a second old. The stream calls this four times a second. */
+  /**
+   * Rereads the directory if a change is pending or the last read is a second old. The stream that sends updates to
+   * dashboards calls this four times a second.
+   */
   syncIfDue(): void {
     const isQuiet = this.#options.clock.nowMs() - this.#syncedAtMs < QUIET_SYNC_GAP_MS;
     if (!isQuiet || this.#syncTimer !== undefined) this.sync();
@@ -162,7 +169,7 @@ export class LiveState {
     this.#syncSoon();
   }
 
-  /** Syncs at once, or schedules a sync if the last one was less than `CHANGE_SYNC_GAP_MS` ago. */
+  /** Rereads the directory at once, or schedules the read if the last read was less than `CHANGE_SYNC_GAP_MS` ago. */
   #syncSoon(): void {
     if (this.#syncTimer !== undefined || this.#closed) return;
     const waitMs = this.#syncedAtMs + CHANGE_SYNC_GAP_MS - this.#options.clock.nowMs();
@@ -176,7 +183,7 @@ export class LiveState {
     this.observers.receiveDirectory(observerId, lines);
   }
 
-  /** Records a span in which one node reports the state of another. */
+  /** Records a telemetry span in which one node reports the membership state of another node. */
   receivePeerSpan(span: IntakeSpan): void {
     this.#syncPending();
     this.observers.receivePeerSpan(span);
@@ -195,8 +202,8 @@ export class LiveState {
     clearInterval(this.#timer);
     this.#timer = undefined;
     if (!on || this.#closed) {
-      // While no client watches, the history uses the neighbours in the nodes' records. Sync, so that it starts with
-      // current records.
+      // While no client watches, the console's history takes each node's neighbours from that node's record. Reread the
+      // directory now, so that the history starts with current records.
       this.sync();
       this.#options.history.watched(false);
       this.#watch.close();
@@ -240,7 +247,7 @@ export class LiveState {
     return this.#listing;
   }
 
-  /** A fresh list from the supervisor, or undefined if it does not answer. */
+  /** Asks the supervisor for its current list of processes. Returns undefined if the supervisor does not answer. */
   async processes(): Promise<{ list: readonly ManagedNode[]; atMs: number } | undefined> {
     await this.#listing;
     await this.#listProcesses();
@@ -253,8 +260,8 @@ export class LiveState {
   }
 
   /**
-   * Marks the console as watched, and waits up to `timeoutMs` until every live node has sent stats. Returns at once if
-   * a client was watching already.
+   * Records that a client is watching the console, which makes the console subscribe to the nodes' stats. Then waits up
+   * to `timeoutMs` until every live node has sent stats. Returns at once if a client was watching already.
    */
   async awaitStats(timeoutMs: number): Promise<void> {
     const was = this.attention.on;
@@ -316,7 +323,7 @@ export class LiveState {
       if (row.name === ref || row.id === ref || row.key === ref) return { row };
       if (row.name?.startsWith(ref) || row.id?.startsWith(ref)) fits.push(row);
     }
-    // Departed nodes do not make a prefix ambiguous.
+    // If the prefix matches several nodes, consider only the nodes that are live or starting.
     if (fits.length > 1) fits = fits.filter((row) => isLive(row.state) || row.state === "starting");
     if (fits.length === 1) return { row: fits[0]! };
     return fits.length === 0 ? {} : { ambiguous: fits.map((row) => row.name ?? row.key).slice(0, 20) };
@@ -343,8 +350,8 @@ export class LiveState {
   }
 
   /**
-   * The oldest version from which a stream client can catch up with a delta. Removals before this version are
-   * forgotten.
+   * The oldest version of the console's state from which a client can catch up by receiving only the changes. The
+   * console has forgotten which nodes and links were removed before this version.
    */
   get horizon(): number {
     return Math.max(this.table.removals.horizon, this.#links.removals.horizon);
@@ -362,7 +369,7 @@ export class LiveState {
     return { watched: this.#watch.size, fresh, intervalMs };
   }
 
-  /** Live rows whose stats are at most three intervals old. */
+  /** Yields the rows of live nodes whose stats are at most three reporting intervals old. */
   *freshRows(nowMs: number): Generator<NodeRow> {
     for (const row of this.table.rows())
       if (isLive(row.state) && row.stats !== undefined && nowMs - row.statsAtMs <= 3 * this.#watch.intervalMs)

@@ -123,7 +123,8 @@ export class ProcessEvents {
   }
 
   /**
-   * Logs the changes since the previous list. The first list causes no events, because its processes existed before.
+   * Logs how the supervisor's list of processes has changed since the previous call. The first call logs nothing,
+   * because the processes in the first list are not new.
    */
   listed(list: readonly ManagedNode[]): void {
     const before = this.#byKey;

@@ -33,14 +33,17 @@ export interface NodeRow {
   type: string;
   state: NodeState;
   stateSinceMs: number;
-  /** For a dead node: ids of the members that signed its obituary, issuer first. */
+  /**
+   * If the node is dead, this lists the ids of the members that signed its obituary. The member that created the
+   * obituary comes first.
+   */
   accusedBy: readonly string[];
   entry: DirectoryEntry | undefined;
   stats: NodeStats | undefined;
   statsAtMs: number;
   /** The mean CPU use over about a minute. */
   cpuMeanCores?: number | undefined;
-  /** When the node last sent a report or said how it sees another node. */
+  /** When the node last sent the console a report, either about itself or about another node's state. */
   heardAtMs: number;
   process: ManagedNode | undefined;
   /**
@@ -60,7 +63,10 @@ export interface NodeRow {
 export interface ViewContext {
   readonly nowMs: number;
   readonly nameOf: (id: string) => string | null;
-  /** The id of the console's own node. If a row's state is `suspected`, it is always this node that suspects it. */
+  /**
+   * The id of the console's own node. The state `suspected` in a `NodeRow` always means that the console's own node
+   * suspects the member.
+   */
   readonly selfId: string;
   readonly watched: Watched;
   readonly pathTo: (id: string) => PathView | null;
@@ -69,7 +75,7 @@ export interface ViewContext {
   readonly observationsOf: (id: string) => readonly Observation[];
 }
 
-/** What the console watches: the mesh of its own node, and those that the node observes. */
+/** The meshes that the console watches: the mesh of the console's own node, and the meshes that this node observes. */
 export type Watched = Pick<MeshNode, "mesh" | "observes">;
 
 /**
@@ -198,7 +204,10 @@ export function viewOf(row: NodeRow, context: ViewContext): NodeView {
   };
 }
 
-/** `own` holds the sizes of the console's own collections. */
+/**
+ * Returns a node's runtime statistics for the API. `own` holds the sizes of the console's internal data structures,
+ * which are listed next to the sizes that the node reports.
+ */
 export function runtimeOf(row: NodeRow, nowMs: number, own: Readonly<Record<string, number>> = {}): RuntimeView {
   const { key, name, mesh, type, state, stats, statsAtMs } = row;
   const ours = Object.entries(own).map(([collection, size]) => [`console.${collection}`, size] as const);

@@ -18,7 +18,7 @@ import { type NodeRow, type ViewContext, viewOf } from "./node-row.js";
 
 const DEPARTED_KEPT_MS = 86_400_000;
 const EXITED_KEPT_MS = 60_000;
-/** How long a departed node keeps its last figures. */
+/** How long the console keeps the last stats of a departed node. */
 const FIGURES_KEPT_MS = 60_000;
 const MAX_GONE = 256;
 
@@ -30,7 +30,10 @@ function meanOf(mean: number | undefined, value: number | undefined, elapsedMs: 
   return value + (mean - value) * Math.exp(-Math.max(0, elapsedMs) / MEAN_MS);
 }
 
-/** A death that is known from an alert of the console's previous run. */
+/**
+ * A node that died before the console restarted. The console knows of the death from an alert that it raised in its
+ * previous run.
+ */
 export interface KnownDeath {
   readonly id: string;
   readonly name: string;
@@ -95,8 +98,8 @@ export class NodeTable {
       if (!isLive(row.state) || row.id === null || row.id === selfId || present.has(row.id)) continue;
       gone.push(row);
       row.entry = undefined;
-      // If the directory lists no departure for the missing member, it was full and evicted the member. Show that
-      // member as expired.
+      // A member that disappears from the directory is normally listed as departed. If it is not, the directory was
+      // full and evicted the member. Show that member as expired.
       if (!departures.has(row.id)) this.#setState(row, "expired", nowMs);
     }
     for (const departure of departures.values()) this.#depart(departure, selfId);
@@ -130,7 +133,10 @@ export class NodeTable {
     this.#setState(row, state, sinceMs, by);
   }
 
-  /** Adds rows for deaths from before the console's restart, which the new directory does not know. */
+  /**
+   * Adds rows for nodes that died before the console restarted. After the restart, the console's directory no longer
+   * lists these nodes.
+   */
   restoreDeaths(deaths: readonly KnownDeath[]): void {
     for (const { id, name, mesh, sinceMs, by } of deaths) {
       if (this.#rows.has(id)) continue;
@@ -140,7 +146,7 @@ export class NodeTable {
     }
   }
 
-  /** Adds the console's own node, because a directory lists only other nodes. */
+  /** Makes sure that the console's own node has a row, and marks that row as alive. */
   ensureSelf(self: MeshNode, nowMs: number): void {
     const row = this.#ensure(self.id, self.id, self.mesh, self.type, "alive", nowMs);
     row.name = self.name;
@@ -154,7 +160,7 @@ export class NodeTable {
     if (row?.state === "alive") row.stateSinceMs = sinceMs;
   }
 
-  /** Stores a node's figures. Returns false if the node has left the table meanwhile. */
+  /** Stores a node's stats in its row. Returns false if the node no longer has a row. */
   setStats(id: string, stats: NodeStats, nowMs: number): boolean {
     const row = this.#rows.get(id);
     if (row === undefined) return false;
@@ -214,7 +220,10 @@ export class NodeTable {
     }
   }
 
-  /** When a process reports its id, its row is replaced by the row of its node. */
+  /**
+   * A starting process has a temporary row. Once the process reports its node's id, this method replaces that row with
+   * the node's row.
+   */
   #adopt(oldKey: string, row: NodeRow): void {
     const old = this.#rows.get(oldKey);
     if (old === undefined || old === row) return;
@@ -280,8 +289,8 @@ export class NodeTable {
   }
 
   /**
-   * Removes the rows of nodes that have been gone for `DEPARTED_KEPT_MS` or `EXITED_KEPT_MS`. The row of an exited
-   * process stays as long as the supervisor lists the process.
+   * Removes a row 24 hours after its node departed, or a minute after its process exited without joining the mesh. The
+   * row of an exited process stays as long as the supervisor lists the process.
    */
   sweep(nowMs: number): void {
     const gone = [...this.#rows.values()].filter((row) => !isLive(row.state) && row.state !== "starting");

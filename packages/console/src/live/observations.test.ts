@@ -10,7 +10,7 @@ const told = (observerId: string, state: string, nowMs: number, sinceMs = nowMs)
   reportedMs: nowMs,
 });
 
-/** States in the console's own directory. Default `alive`. */
+/** The state of each member in the console's own directory. A member that is not in this map counts as `alive`. */
 let states: Map<string, NodeState | undefined>;
 let silent: Set<string>;
 let views: Observations;
@@ -44,7 +44,7 @@ test("a view that differs from the console's stays, and one that agrees leaves a
   states.set("m", "alive");
   expect(views.sweep(7_200_000)).toEqual([]);
   expect([...views.dissenters()]).toEqual([["a", 0]]);
-  // `dead` and `expired` count as the same view.
+  // Node `a` reports the member as `dead`, and the console sees it as `expired`. That does not count as a disagreement.
   views.store("m", told("a", "dead", 7_200_000));
   states.set("m", "expired");
   expect(views.dissenters().size).toBe(0);

@@ -18,12 +18,12 @@ const MAX_MEMBERS = 2_048;
 export interface Observation {
   readonly observerId: string;
   readonly state: string;
-  /** When the observer began to see the member in this state, by the console's clock. */
+  /** When the reporting node (`observerId`) began to see the member in this state, by the console's clock. */
   readonly sinceMs: number;
   readonly reportedMs: number;
 }
 
-/** What the console knows about members and observers. */
+/** What the console knows about the members, and about the nodes that report on these members. */
 export interface NodeLookup {
   /** Returns undefined if the member is no longer listed. */
   stateOf(memberId: string): NodeState | undefined;
@@ -125,9 +125,9 @@ export class Observations {
   }
 
   /**
-   * Whether another node sees the member in the same state as the console does. Observations that agree are dropped
-   * after a minute. As an exception, this returns false while the console suspects the member. The other node's
-   * suspicion must be kept, because it may last longer than the console's suspicion.
+   * Whether another node sees the member in the same state as the console does. If so, that node's observation is
+   * dropped after a minute. As an exception, this returns false if both suspect the member. That observation must be
+   * kept, because the other node may suspect the member for longer than the console does.
    */
   #agreesWithConsole(memberId: string, state: string): boolean {
     const own = this.#nodes.stateOf(memberId);

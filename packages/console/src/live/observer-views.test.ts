@@ -69,7 +69,8 @@ test("a view that differs stays while its observer reports, and ends when the ob
   says(a, "refuted", c);
   expect(viewsOf(c)).toEqual([`suspected for ${b.name}`]);
   expect(doubted()).toEqual([]);
-  // The span that ended b's suspicion was lost, but b's report says that it suspects nobody.
+  // Node `b` no longer suspects `c`, but the span that said so was lost. The console learns of the change from the next
+  // report of `b`, which counts 0 suspected members.
   await pass(1, [b], 0);
   expect(viewsOf(c)).toEqual([]);
   expect(asked).toEqual([]);

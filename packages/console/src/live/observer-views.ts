@@ -95,8 +95,8 @@ export class ObserverViews {
   }
 
   /**
-   * Records that a node has sent its report. `suspected` is the number of members that it suspects, if the report has
-   * it.
+   * Records that a node has sent its periodic metrics. `suspected` is the number of members that the node suspects, or
+   * undefined if the metrics lack this number.
    */
   receiveReport(id: string, suspected: number | undefined): void {
     const row = this.#nodes.get(id);
@@ -134,7 +134,8 @@ export class ObserverViews {
     try {
       this.receiveDirectory(id, await this.#node.directoryOf(id, { timeoutMs: ASK_TIMEOUT_MS }));
     } catch {
-      // Ignore the failure. The node's earlier observations stay valid as long as it still sends reports.
+      // Ignore the failure. The member states that the queried node reported earlier stay valid as long as that node
+      // still sends metrics.
     } finally {
       this.#isAsking = false;
     }
@@ -142,7 +143,8 @@ export class ObserverViews {
 
   /**
    * Stores the state in which one node sees a member, and returns whether that state is new. Stores nothing if the
-   * reporting node is the console's own node, or if either node is not listed.
+   * reporting node is the console's own node. It also stores nothing unless the console lists both the reporting node
+   * and the member.
    */
   #store(observerId: string, memberId: string, state: string, sinceMs: number, nowMs: number): boolean {
     const [observer, member] = [this.#nodes.get(observerId), this.#nodes.get(memberId)];

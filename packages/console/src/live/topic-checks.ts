@@ -27,9 +27,12 @@ const WATCHED_MS = 15_000;
  */
 const FRESH_MS = 1_000;
 const RARELY_MS = 600_000;
-/** An answer stays valid for this long after the next answer was due. */
+/** When a node's next answer about its topics is overdue, the console still uses the previous answer for this long. */
 const OVERDUE_MS = 90_000;
-/** A keeper that has never answered counts as unchecked once this time has passed since the first query. */
+/**
+ * If a keeper has not answered any query this long after the console first saw it, the console reports that it could
+ * not check the keeper's topics.
+ */
 const FIRST_ANSWER_MS = FRESH_MS;
 /** A node that has not answered is asked again after this time. */
 const AGAIN_MS = 15_000;
@@ -71,19 +74,19 @@ const intervalMsOf = (check: Check): number => (isOften(check) ? OFTEN_MS : RARE
 
 function dueAtMsOf(check: Check, isWatched: boolean): number {
   const { askedAtMs, answer, firstSeenAtMs } = check;
-  // Most nodes that are not keepers are queried rarely, and their first query is delayed unless a client watches.
-  // Without that delay, a console that runs for one short command would query every member of a large mesh.
+  // Most nodes that are not keepers are queried rarely. Their first query is delayed, unless a client is watching the
+  // console. Without that delay, a console that runs for one short command would query every member of a large mesh.
   if (!isOften(check)) return Math.max(askedAtMs + RARELY_MS, firstSeenAtMs + (isWatched ? 0 : OFTEN_MS));
   const oftenMs = isWatched ? WATCHED_MS : OFTEN_MS;
   return askedAtMs + (answer !== undefined && answer.atMs >= askedAtMs ? oftenMs : AGAIN_MS);
 }
 
 export class TopicChecks {
-  /** Called when a node's answer lists at least one topic. */
+  /** Called when a node answers the console's query with the figures of at least one topic. */
   onAnswer: () => void = () => {};
   /**
-   * Resolves once the alert rules have been evaluated on all answers that have arrived so far, and on the current list
-   * of keepers.
+   * Resolves once the alert rules have been evaluated with the current list of keepers, and with all topic figures that
+   * nodes have returned so far.
    */
   judged: () => Promise<void> = async () => {};
   readonly #options: TopicChecksOptions;

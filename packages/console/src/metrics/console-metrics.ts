@@ -24,7 +24,7 @@ export interface ConsoleMetricsOptions {
   readonly version: string;
   /** Requests to the telemetry intake, by result. Read at each scrape. */
   readonly intakeCounts: Readonly<Record<string, number>>;
-  /** How many nodes get their own series, about 60 each. Default 250. */
+  /** How many nodes get their own series. Default 250. Each node has about 60 series. */
   readonly maxNodes: number | undefined;
 }
 
@@ -94,8 +94,8 @@ export class ConsoleMetrics {
   }
 
   /**
-   * Returns the live nodes first, in the order in which they became known. After them come the nodes that departed
-   * recently, and non-members that send reports.
+   * Returns the live nodes first, in the order in which the console learned of them. After them come the nodes that
+   * departed recently, and non-members that send reports.
    */
   #nodes(): KnownNode[] {
     const { model } = this.#options;

@@ -8,8 +8,8 @@ import { METRIC_FAMILIES, type MetricFamily, type MetricName } from "./catalogue
 export type Labels = Readonly<Record<string, string>>;
 
 /**
- * A histogram with one count per bound, and one count above the last bound. Counts accumulate over time, but a bucket
- * does not include the lower buckets.
+ * A histogram. `bucketCounts` has one bucket for each upper bound in `bounds`, and a last bucket for larger values. The
+ * counts are never reset. Unlike in Prometheus's format, a bucket's count does not include the lower buckets.
  */
 export interface HistogramValue {
   readonly bounds: readonly number[];

@@ -6,7 +6,10 @@
 import type { Exposition } from "./exposition.js";
 
 const METHODS = new Set(["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]);
-/** The most series that are counted. The API's routes, methods and statuses stay below this limit. */
+/**
+ * The maximum number of request counters. Each counter is one Prometheus series. The API has fewer combinations of
+ * route, method and status than this.
+ */
 const MAX_SERIES = 1_000;
 const STREAM = "/api/stream";
 

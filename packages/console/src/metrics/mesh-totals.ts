@@ -14,7 +14,10 @@ import type { Exposition, HistogramValue, Labels } from "./exposition.js";
 import { added, type NodeReport, sameBounds } from "./report.js";
 
 const MAX_MESHES = 64;
-/** The most series per mesh. A limit is needed because nodes choose the names of kinds and outcomes. */
+/**
+ * The most series per mesh. A limit is needed because nodes can report any names for frame kinds and request outcomes,
+ * and each name creates new series.
+ */
 const MAX_SERIES = 512;
 
 type Total = number | HistogramValue;

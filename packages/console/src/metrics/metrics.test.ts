@@ -150,7 +150,7 @@ test("counters of a mesh only grow, even when nodes restart or leave", async () 
   expect(await sent()).toBe(15);
   harness.node.depart(gateway.id, "left");
   expect(await sent()).toBe(15);
-  // The node has restarted, so the counters of its new process are added in full.
+  // The node has restarted, and its counters began again at 0. So all 7 frames are added to the total.
   const again = reporterOf(broker);
   await again.report({ frames: { gossip: [7, 0, 0, 0] } });
   expect(await sent()).toBe(22);

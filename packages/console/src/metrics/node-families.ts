@@ -26,7 +26,10 @@ export interface Aged<T> {
   readonly ageMs: number;
 }
 
-/** A node's CPU and memory use, from its record, its report or its stats. */
+/**
+ * A node's CPU and memory use. Each figure comes from the newest of three sources: the node's gossip record, its
+ * telemetry report and its live stats.
+ */
 export interface NodeLoad {
   readonly cpuUsedCores: number | undefined;
   readonly cpuBudgetCores: number | undefined;

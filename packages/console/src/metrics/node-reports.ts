@@ -1,6 +1,6 @@
 /**
- * Stores the newest report of each node, with its time of arrival. `ConsoleMetrics` owns this store. A report is
- * replaced by its node's next report, or removed after ten minutes if the node is not live. Above `MAX_REPORTS`, the
+ * Stores the newest metrics report of each node, with its time of arrival. `ConsoleMetrics` owns this store. A report
+ * is replaced by its node's next report, or removed after ten minutes if the node is not live. Above `MAX_REPORTS`, the
  * oldest reports are dropped.
  */
 import { dropOldest } from "@meshwork/protocol";
@@ -8,7 +8,7 @@ import type { IntakePoint } from "@meshwork/telemetry/intake";
 import { MeshTotals } from "./mesh-totals.js";
 import { type NodeReport, reportsOf } from "./report.js";
 
-/** The most reports that are stored. Each takes about 5 kB. */
+/** The console stores at most this many node reports. Each takes about 5 kB. */
 const MAX_REPORTS = 2_048;
 const KEPT_MS = 600_000;
 /**

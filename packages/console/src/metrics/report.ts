@@ -24,7 +24,10 @@ interface NodeFigures {
   memoryBudgetBytes?: number;
   activePeers?: number;
   connections?: number;
-  /** How many of the connections have been replaced, and stay open only for their last streams. */
+  /**
+   * How many of the node's connections have been replaced by another connection to the same peer. They stay open only
+   * until their streams have finished.
+   */
   replacedConnections?: number;
   /** The number of connected nodes. */
   peers?: number;
@@ -54,7 +57,10 @@ export interface NodeReport extends NodeFigures {
   startedAtMs: number;
   /** When the node made the report, by its own clock. */
   madeAtMs: number;
-  /** Why the event loop was late. The values are those of `eventLoopLateBecause` in the stats. */
+  /**
+   * Why the event loop was late: `computing`, `no-processor` or `stopped`. The type `LateBecause` explains these
+   * values.
+   */
   loopReason?: string | undefined;
   peerRtt?: HistogramValue;
   readonly frames: Map<string, FrameTotals>;
@@ -81,7 +87,10 @@ const NODE_ID = /^[0-9a-f]{64}$/;
 const ACTIVE_VIEWS = "active";
 const SUSPECTED = "directorySuspected";
 
-/** Returns one report per node in the request. `refused` counts resources without a valid identity, and `refusedPoints` their points. */
+/**
+ * Returns one report per node in the request. `refused` counts the senders (OTLP resources) that have no valid node
+ * identity. `refusedPoints` counts the points of these senders.
+ */
 export function reportsOf(points: readonly IntakePoint[]): {
   readonly reports: NodeReport[];
   readonly refused: number;

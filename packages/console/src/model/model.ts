@@ -88,7 +88,10 @@ export interface ModelOptions {
   readonly jaegerUrl?: string | undefined;
   /** The webhook that receives each alert when it is raised and when it is resolved. Its URL is a secret. */
   readonly alertWebhook?: AlertWebhookOptions | undefined;
-  /** Refuses every request that changes something (MESH_E_READ_ONLY). The telemetry intake stays open. Default false. */
+  /**
+   * If true, the console refuses every request that changes something (MESH_E_READ_ONLY). It still accepts telemetry.
+   * Default false.
+   */
   readonly readOnly?: boolean | undefined;
   /**
    * Set if the members are simulated (`mesh up --synthetic`). The dashboard, the API and the commands then label them
@@ -101,7 +104,10 @@ export interface ModelOptions {
    * Default 1.
    */
   readonly keep?: number | undefined;
-  /** Changes of the node's directory before this console started, oldest first. They become events. */
+  /**
+   * The changes of the node's directory before this console started, oldest first. The console adds them to its event
+   * log.
+   */
   readonly past?: readonly PastChange[] | undefined;
   /** The journal, which holds what the console's previous run saw. The caller must close it. */
   readonly journal?: ConsoleJournal | undefined;
@@ -367,14 +373,17 @@ export class ConsoleModel {
 
   /** Builds the full state, which is the first message to a new client of the live stream. */
   snapshot(part: StreamPart): Snapshot | EventSnapshot | RuntimeSnapshot {
-    // Build the summary before the rows, because building it applies pending changes.
+    // Build the cluster summary first. Doing so applies the model's pending changes, which the rest of the snapshot
+    // must include.
     const cluster = part === "all" && { cluster: this.versionedCluster().cluster };
     const services = part === "all" && { services: this.services.view(this.clock.nowMs()) };
     const rows = this.#rows(part, 0) as Snapshot;
     return { ...cluster, ...services, ...rows, seq: this.versions.value, atMs: this.clock.wallMs() };
   }
 
-  /** Rows that changed after `from`. */
+  /**
+   * Returns the entries of this part of the live stream, such as nodes and alerts, that changed after version `from`.
+   */
   #rows(part: StreamPart, from: number): Partial<Delta> {
     const nowMs = this.clock.nowMs();
     const events = () => this.events.newestFirst(STREAM_EVENTS, from);

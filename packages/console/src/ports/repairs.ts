@@ -51,8 +51,8 @@ export interface Repairs {
   /** Resolves with false if the MQTT topic has no retained message. */
   deleteRetained(topic: TopicRef, name: string): Promise<boolean>;
   /**
-   * Lists the clients of the console's own node. Other nodes are not covered, because only a node itself can change its
-   * client file.
+   * Lists the clients of the console's own node. The console cannot manage the clients of other nodes, because only a
+   * node itself can change the file that lists its clients.
    */
   clients(): Promise<NodeClients>;
   /** Adds a client to the console's node, and resolves with the client's token. */

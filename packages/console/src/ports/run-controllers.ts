@@ -7,7 +7,7 @@ import type { z } from "@hono/zod-openapi";
 import type * as chaos from "../schemas/chaos-schemas.js";
 import type * as tests from "../schemas/test-schemas.js";
 
-/** Controls runs, of which only one can be active at a time. */
+/** Controls chaos runs or test runs. A controller has at most one active run at a time. */
 interface RunController<Run> {
   /**
    * Returns a counter that grows whenever a run changes. The mere passing of time, which changes fields such as
@@ -37,7 +37,7 @@ export interface ChaosRequest {
   readonly specs: readonly {
     readonly action: string;
     readonly selector?: string;
-    /** The duration in milliseconds. */
+    /** The duration of the fault in milliseconds. */
     readonly duration: number;
     readonly schedule?: { readonly every: number; readonly rounds: number };
   }[];

@@ -25,14 +25,17 @@ export type ProcessAction = "stop" | "kill" | "restart" | "freeze" | "thaw" | "d
 
 export interface SupervisorClient {
   list(): Promise<readonly ManagedNode[]>;
-  /** Throws MESH_E_POOL_FULL if the spawn would exceed the process limit. Parallel calls cannot exceed it together. */
+  /**
+   * Starts nodes. Throws MESH_E_POOL_FULL if they would exceed the supervisor's limit on processes. The limit also
+   * holds when several calls run in parallel.
+   */
   spawn(order: SpawnOrder): Promise<SpawnOutcome>;
   act(key: string, action: ProcessAction): Promise<ActionOutcome>;
   /** Calls the listener when a process has changed; `list` then returns the new state. Returns the unsubscribe function. */
   onChange(listener: () => void): () => void;
 }
 
-/** Switches the demo traffic, which the nodes themselves generate. */
+/** Turns the demo traffic on and off. The nodes themselves generate this traffic. */
 export interface DemoSwitch {
   start(): Promise<void>;
   stop(): Promise<void>;

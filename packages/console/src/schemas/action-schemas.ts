@@ -55,7 +55,7 @@ export const NodeData = z
           mesh: z.string(),
           topic: z.string(),
           events: count,
-          /** Other keepers that have all of these events. */
+          /** The other keepers that have every event that this node stores for the topic. */
           keepers: z.array(z.string()).readonly(),
         }),
       )
@@ -87,7 +87,9 @@ export const SendResult = z
   .object({
     /** The sender, which is always the console's own node. */
     from: z.string(),
-    /** The node that received the message. Null for a one-way message to a selector. */
+    /**
+     * The node that received the message. Null for a one-way message that was addressed to any node of a given type.
+     */
     to: unknownOr(z.string()),
     operation: z.string(),
     oneWay: z.boolean(),

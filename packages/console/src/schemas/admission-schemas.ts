@@ -40,7 +40,10 @@ export const MeshRules = z
   .openapi("MeshRules");
 
 const MeshAdmission = MeshRules.extend({
-  /** The public key of the mesh's authority. Null if the mesh has none, or if the console has not received its rules yet. */
+  /**
+   * The public key of the mesh's authority. Null if the mesh has none, or if the console has not received the mesh's
+   * charter yet.
+   */
   authority: unknownOr(z.string()),
   /** The nodes that may issue passes. */
   issuers: z.array(z.object({ id: z.string(), name: unknownOr(z.string()) })),

@@ -33,7 +33,10 @@ export const AlertView = z
     /** What the operator should do. */
     advice: z.string(),
     unit: z.string(),
-    /** The current figure. Null if it is unknown or too old to judge. The alert then keeps its state. */
+    /**
+     * The current value of the measurement that the alert's rule checks. Null if the value is unknown or too old. While
+     * the value is null, the alert's state does not change.
+     */
     value: unknownOr(z.number()),
     limit: z.number(),
     figureAgeMs: unknownOr(ageMs),
@@ -82,7 +85,8 @@ export const AlertRuleView = AlertView.pick({
     raiseAfterMs: ageMs,
     clearAfterMs: ageMs,
     /**
-     * `judged` counts the subjects for which the rule has a current figure, and `unknown` counts the other subjects.
+     * `judged` counts the subjects (such as nodes or topics) for which the rule has a current measurement. `unknown`
+     * counts the subjects without a current measurement.
      */
     judged: count,
     unknown: count,

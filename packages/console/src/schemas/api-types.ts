@@ -55,7 +55,7 @@ export type ClusterHealth = z.infer<typeof schemas.ClusterHealth>;
 export type ClusterSummary = z.infer<typeof schemas.ClusterSummary>;
 export type DefaultBudgets = z.infer<typeof schemas.DefaultBudgets>;
 export type Convergence = z.infer<typeof schemas.Convergence>;
-/** Data of the stream's `snapshot`, `delta` and `ping` events. */
+/** The data of the `snapshot`, `delta` and `ping` events that the console streams to its clients. */
 export type Snapshot = z.infer<typeof schemas.Snapshot>;
 export type EventSnapshot = z.infer<typeof schemas.EventSnapshot>;
 export type RuntimeSnapshot = z.infer<typeof schemas.RuntimeSnapshot>;

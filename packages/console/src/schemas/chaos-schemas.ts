@@ -27,7 +27,7 @@ export const ChaosFault = z
      * or surplus members.
      */
     healedWithinMs: ageMs,
-    /** Capabilities that the environment must have. */
+    /** The capabilities that the environment needs in order to inject this fault, such as `namespaces`. */
     needs: z.array(z.string()).readonly(),
     /** Why the fault is impossible in this cluster. Null if it is possible. */
     obstacle: unknownOr(z.string()),
@@ -142,7 +142,7 @@ export const ChaosRun = z
       .array(
         z.object({
           action: z.string(),
-          /** Null if the seed picks the target. */
+          /** Selects the fault's target node. Null if the run picks the target at random. */
           selector: unknownOr(z.string()),
           durationMs: ageMs,
           everyMs: ageMs,

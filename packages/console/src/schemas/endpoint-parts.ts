@@ -26,7 +26,10 @@ export const del = endpointOf("delete", 200);
 
 /** The field in which a route's definition lists its error codes. The OpenAPI document makes responses from it. */
 export const ERROR_CODES = "x-error-codes";
-/** A wildcard for error codes of other components, which cannot all be listed. The API answers them with status 409. */
+/**
+ * A wildcard for error codes of other components, because these codes cannot all be listed. The API returns such errors
+ * with status 409.
+ */
 export const ANY_CONFLICT = "*";
 
 /** Declares the errors of a route, besides those that every request can get. */

@@ -16,12 +16,18 @@ export const HistoryMark = z
     id: count,
     atMs: moment,
     ageMs,
-    /** The kind of an event, or `link.up` (one end reports the link) or `link.down` (no end reports it any more). */
+    /**
+     * For a console event, this is the event's kind. For a gossip link, it is `link.up` (one end reports the link) or
+     * `link.down` (no end reports it any more).
+     */
     kind: z.string(),
     severity: z.enum(["info", "warn", "error"]),
     node: unknownOr(z.string()),
     mesh: unknownOr(z.string()),
-    /** For an annotation about a gossip link, the node at the link's other end. */
+    /**
+     * If this annotation on the timeline is about a gossip link between two neighbours, `node` names one neighbour, and
+     * `peer` names the other.
+     */
     peer: unknownOr(z.string()),
     message: z.string(),
   })
@@ -33,7 +39,10 @@ export const HistoryStore = z
     bytes: count,
     maxEntries: count,
     maxBytes: count,
-    /** Entries that were removed before they were 24 hours old, to stay within the bounds. */
+    /**
+     * The number of entries that were removed before they were 24 hours old, to stay within `maxEntries` and
+     * `maxBytes`.
+     */
     evictedEntries: count,
   })
   .openapi("HistoryStore");
@@ -43,8 +52,8 @@ export const HistoryView = z
     atMs: moment,
     windowMs: ageMs,
     /**
-     * The oldest moment for which the history can rebuild the state. It depends on when the console started, on
-     * `windowMs`, and on the size limits.
+     * The oldest moment for which the history can show the mesh's members and gossip links. It depends on when the
+     * console started, and on the history's limits for age (`windowMs`) and size.
      */
     reachesAtMs: moment,
     store: HistoryStore,
@@ -53,7 +62,7 @@ export const HistoryView = z
   })
   .openapi("History");
 
-/** Members and links at a moment in the past. */
+/** The members, and the gossip links between them, at a moment in the past. */
 export const HistoryState = z
   .object({
     atMs: moment,
@@ -76,9 +85,9 @@ export const HistoryState = z
       }),
     ),
     /**
-     * The source of the links. `reports` means that a client was watching the console, so the nodes reported their
-     * neighbours every second. `records` means that no client was watching. The links then come from the nodes'
-     * records, and are as old as those records.
+     * How the console learned the gossip links between neighbours. `reports` means that a client was watching the
+     * console, so the nodes reported their neighbours every second. `records` means that no client was watching. The
+     * links then come from the nodes' records, and are as old as those records.
      */
     linksFrom: z.enum(["reports", "records"]),
   })
@@ -103,7 +112,10 @@ export const FigurePoint = z
 export const NodeFigures = z
   .object({
     atMs: moment,
-    /** The points of up to a day, oldest first. Nodes report once a minute, whether or not anybody watches. */
+    /**
+     * The node's measurements over the last day at most, oldest first. Nodes report once a minute, whether or not
+     * anybody has the console open.
+     */
     points: z.array(FigurePoint),
     /** Deaths and faults of the last day that concern the node, oldest first. */
     marks: z.array(HistoryMark),
@@ -141,8 +153,8 @@ export const historyState = get("/api/history/state", HistoryState, "Members and
   request: {
     query: z.strictObject({
       /**
-       * The time for which to return the state, on the same clock as the history's `atMs` values. A future time returns
-       * the current state.
+       * The moment for which to return the members and gossip links. It uses the same clock as the history's `atMs`
+       * values. A future time returns the current members and links.
        */
       at: z.coerce.number().min(0).max(Number.MAX_SAFE_INTEGER).openapi(REQUIRED),
     }),

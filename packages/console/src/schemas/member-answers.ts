@@ -13,7 +13,7 @@ import {
 } from "@meshwork/protocol";
 import { ByteStream, FrameCounts, TopicTraffic } from "./node-schemas.js";
 
-/** The most topics that are read from one answer. A well-behaved node reports fewer. */
+/** The console reads at most this many topics from one node's answer. A well-behaved node reports fewer. */
 const MAX_TOPICS = 2_000;
 const MAX_LISTED = 100;
 

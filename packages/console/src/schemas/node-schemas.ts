@@ -90,21 +90,27 @@ export const BootView = z
  */
 export const NodeState = z.enum(["starting", "alive", "suspected", "left", "dead", "expired", "exited"]);
 
-/** The state in which another node sees a member, according to that node's directory or spans. */
+/**
+ * The state in which another node (`observer`) sees a member. The console learns it from that node's directory or
+ * telemetry spans.
+ */
 export const ObserverView = z
   .object({
     observer: z.string(),
     state: z.string(),
-    /** How long the observer has seen the member in this state, as far as the console knows. */
+    /** How long the node `observer` has seen the member in this state, as far as the console knows. */
     stateAgeMs: ageMs,
-    /** The time since the observer last reported this state. */
+    /** The time since the node `observer` last reported this state to the console. */
     toldAgeMs: ageMs,
   })
   .openapi("ObserverView");
 
 export const NodeView = z
   .object({
-    /** Stable key of the row: the node's id, or the supervisor's key of the process while the id is unknown. */
+    /**
+     * Identifies this entry in the list of nodes. It is the node's id. Until the console knows the id, it is the key
+     * under which the supervisor lists the node's process.
+     */
     key: z.string(),
     id: unknownOr(z.string()),
     /** `<mesh>.<type>.<6 hex>`. Null until a new process has reported its name. */
@@ -112,18 +118,19 @@ export const NodeView = z
     mesh: z.string(),
     type: z.string(),
     state: NodeState,
-    /** Time since the state began. */
+    /** The time since the node entered its current `state`. */
     stateAgeMs: ageMs,
     /** True if the console's directory lists the node as `alive` or `suspected`. */
     live: z.boolean(),
     /**
-     * Names of the nodes that reported the state, or ids if no name is known. For a dead node these are the members that signed its obituary, issuer
-     * first. For a suspected node it is this console.
+     * The names of the nodes that reported this node's state, or their ids if the console does not know their names.
+     * For a dead node these are the members that signed its obituary, beginning with the member that created it. For a
+     * suspected node, the only entry is this console.
      */
     accusedBy: z.array(z.string()),
     /** Up to 8 nodes that report a different state for this node than `state`. */
     observers: z.array(ObserverView),
-    /** How many other nodes recently reported the same state. */
+    /** How many other nodes recently reported the same state for this node as the field `state`. */
     agreeing: count,
     /** Null if the node has no valid pass, and for nodes that are not live. Only meshes with an authority (`Cluster.admission`) have passes. */
     pass: unknownOr(PassView),
@@ -145,7 +152,10 @@ export const NodeView = z
      * record lists no relay.
      */
     homeRelay: unknownOr(z.string()),
-    /** The current path from the console's node to this node. Null without a connection. */
+    /**
+     * The network path, direct or relayed, that the console currently uses to reach this node. Null without a
+     * connection.
+     */
     path: unknownOr(PathView),
     loadClass: unknownOr(z.enum(["idle", "normal", "high", "full"])),
     version: unknownOr(z.string()),
@@ -189,7 +199,7 @@ export const NodeView = z
 
 /** Fields that only `GET /api/nodes/{name}` returns. */
 export const NodeDetail = NodeView.extend({
-  /** Sizes of the node's own bounded collections. */
+  /** The current sizes of the node's internal collections, such as maps and queues, by name. */
   sizes: unknownOr(z.record(z.string(), z.number())),
   /**
    * The gossip neighbours that are listed in the node's last record. They can differ from `activeViews`, which comes
@@ -240,7 +250,8 @@ export const DirectoryLine = z
      */
     stateAgeMs: unknownOr(ageMs),
     /**
-     * The nodes that signed a dead member's obituary, issuer first. A node whose name is unknown is listed by its id.
+     * The nodes that signed a dead member's obituary, beginning with the node that created it. If the console does not
+     * know a node's name, it lists the node's id.
      */
     accusedBy: z.array(z.string()),
     /** How long ago the node that owns this directory received the member's newest record. */
@@ -252,7 +263,7 @@ export const DirectoryView = z
   .object({
     /** The node that owns the directory. */
     as: z.string(),
-    /** True if the console just asked that node over the mesh. False for the console's own directory. */
+    /** True if the console has just fetched this directory from another node. False for the console's own directory. */
     asked: z.boolean(),
     /** Live members: alive or suspected. */
     entries: z.array(DirectoryLine),
@@ -272,9 +283,12 @@ export const SeenView = z
     by: z.array(
       z.object({
         observer: z.string(),
-        /** The node's state in that directory, or `absent` if it is not listed. */
+        /**
+         * The node's state in the directory of the asked member (`observer`), or `absent` if that directory does not
+         * list the node.
+         */
         state: z.string(),
-        /** How long the observer has seen the node in this state, by the observer's clock. */
+        /** How long the asked member (`observer`) has seen the node in this state, by that member's clock. */
         stateAgeMs: unknownOr(ageMs),
       }),
     ),

@@ -8,8 +8,8 @@ const amount = z.number().nonnegative();
 export const ProfileRequest = z
   .strictObject({
     /**
-     * How long the node samples. The answer takes up to 20 s longer, because the node first measures a baseline without
-     * the sampler.
+     * How long the node's CPU profiler runs. The answer takes up to 20 s longer, because the node first measures a
+     * baseline without the profiler.
      */
     durationMs: z.number().int().min(100).max(60_000).default(10_000),
   })

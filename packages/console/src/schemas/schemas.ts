@@ -26,7 +26,7 @@ export const Health = z.object({ status: z.literal("ok") }).openapi("Health");
 /** A gossip link between two neighbours. It is listed once per mesh, and `a` is the smaller of the two node ids. */
 export const LinkView = z
   .object({
-    /** `<mesh>|<a>|<b>` */
+    /** Identifies the gossip link, in the form `<mesh>|<a>|<b>`. */
     key: z.string(),
     mesh: z.string(),
     a: z.string(),
@@ -44,8 +44,8 @@ export const LinkView = z
     /** The time since one of the two nodes first reported the link. */
     sinceMs: ageMs,
     /**
-     * Age of the newest report. The stream resends a link only when it changes, so stream clients should use
-     * `statsAgeMs` of the two nodes instead.
+     * The time since either node last reported this gossip link. `/api/stream` resends a link only when the link
+     * changes, so this field goes out of date there. Stream clients should use `statsAgeMs` of the two nodes instead.
      */
     ageMs: ageMs,
   })
@@ -83,7 +83,7 @@ export const TraceSummary = z
     /** Name of the root span. Null until the root arrives. */
     rootName: unknownOr(z.string()),
     rootNode: unknownOr(z.string()),
-    /** The root's operation, if the root is a message. */
+    /** The operation of the trace's root span, if that span belongs to a request or a one-way message. */
     operation: unknownOr(z.string()),
     /** Operations of all messages in the trace, in order of their first span. */
     operations: z.array(z.string()),
@@ -120,7 +120,10 @@ export const SlowReason = z
      */
     kind: z.enum(["event_loop", "other_node", "queue", "handler", "on_the_way", "unknown"]),
     text: z.string(),
-    /** The node in which the time was spent. Null if the node is unknown, or the time was spent between nodes. */
+    /**
+     * The node in which the delay occurred. Null if the console cannot identify the node, or if the delay occurred
+     * between nodes.
+     */
     node: unknownOr(z.string()),
     /**
      * The span that caused the delay, possibly in another trace. Its `slow` field continues the explanation. Null if
@@ -143,7 +146,7 @@ export const SpanView = z
     depth: count,
     name: z.string(),
     kind: z.enum(["unspecified", "internal", "server", "client", "producer", "consumer"]),
-    /** `service.name`: the node's type. */
+    /** The OpenTelemetry attribute `service.name`, which holds the node's type. */
     service: unknownOr(z.string()),
     node: unknownOr(z.string()),
     mesh: unknownOr(z.string()),
@@ -170,7 +173,10 @@ const BootStep = SpanView.pick({
   attributes: true,
 }).openapi("BootStep");
 
-/** A node's boot, from the span `mesh.node.ready` and its children in order. */
+/**
+ * Describes a node's boot. It is built from the span `mesh.node.ready`, whose child spans are the boot's steps, in
+ * order.
+ */
 export const BootTrace = z
   .object({
     name: z.string(),
@@ -178,7 +184,10 @@ export const BootTrace = z
     state: BootState,
     startedAtMs: z.number(),
     durationMs: z.number().nonnegative(),
-    /** The stalled or failed step, or the last finished step of a running boot. */
+    /**
+     * The step at which the boot has stalled or failed. If the boot is still running normally, this is the last step
+     * that has finished.
+     */
     step: unknownOr(z.string()),
     message: unknownOr(z.string()),
     steps: z.array(BootStep),
@@ -240,7 +249,7 @@ export const NodeEdge = z
 
 export const ServiceGraph = z
   .object({
-    /** How long the console has been counting. */
+    /** How long the console has been counting calls between services. */
     windowMs: ageMs,
     services: z.array(ServiceRef),
     edges: z.array(ServiceEdge),
@@ -248,7 +257,7 @@ export const ServiceGraph = z
     nodeEdges: z.array(NodeEdge),
     /** Client spans whose server span has not arrived. */
     unpaired: count,
-    /** Calls that were not counted because the edge table was full. */
+    /** The number of calls that are missing from `edges` because the graph had reached its maximum number of edges. */
     uncounted: count,
   })
   .openapi("ServiceGraph");
@@ -277,13 +286,15 @@ export const StoreView = z
     maxSpans: count,
     maxBytes: count,
     receivedSpans: count,
-    /** Spans that were evicted with their traces to stay within the bounds. */
+    /**
+     * The number of spans that the trace store has evicted, together with their traces, to stay within its size limits.
+     */
     evictedSpans: count,
     /** Spans that were refused because they were malformed or above a limit. */
     rejectedSpans: count,
     /**
-     * The share of rejected spans among all offered spans, from 0 to 1. Null before the first span. Evicted spans do
-     * not count as dropped.
+     * The fraction of incoming spans that the trace store has rejected, from 0 to 1. Null before the first span. A span
+     * that was stored and later evicted does not count as rejected.
      */
     droppedShare: unknownOr(z.number()),
   })
@@ -305,7 +316,7 @@ export const MeshSummary = z
  */
 export const SyntheticView = z
   .object({
-    /** Number of synthetic members, including the nodes that carry their gossip. */
+    /** The number of simulated members, including the few real nodes that gossip on their behalf. */
     nodes: count,
     /** True once the console lists all simulated members, and the simulation has begun to change them. */
     populated: z.boolean(),
@@ -330,16 +341,16 @@ export const ClusterHealth = z
     /** `known` means that something is wrong, but a user has acknowledged it or a chaos run causes it. */
     state: z.enum(["good", "known", "warn", "bad"]),
     text: z.string(),
-    /** The nodes or the mesh that the text is about. */
+    /** The names of the nodes or of the mesh that the field `text` is about. */
     names: z.array(z.string()),
     forMs: unknownOr(ageMs),
     /** What to do next. Null if all is well. */
     advice: unknownOr(z.string()),
     /** The labels of the nodes in `names`, by name. Absent if none of these nodes has a label. */
     labels: z.record(z.string(), z.string()).optional(),
-    /** The tab of the dashboard that shows the cause. */
+    /** The tab of the dashboard that shows the cause of the problem in `text`. */
     view: z.literal("sites").optional(),
-    /** The number of other, less urgent findings. */
+    /** The number of other problems, which are less urgent than the problem in `text`. */
     further: count,
     /** The last failed or slow call, as `<trace id>/<span id>`. Absent if `text` is not about calls. */
     call: z.string().optional(),
@@ -373,7 +384,10 @@ export const ClusterSummary = z
     launcher: z.boolean(),
     /** The default CPU and memory budgets of new nodes. Null without a launcher. */
     defaultBudgets: unknownOr(DefaultBudgets),
-    /** Processes of the supervisor. Null if there is none, or if it does not answer. */
+    /**
+     * Counts the processes that the supervisor manages. Null if there is no supervisor, or if the supervisor does not
+     * answer.
+     */
     supervised: unknownOr(z.object({ processes: count, running: count, ageMs })),
     demo: unknownOr(z.object({ running: z.boolean() })),
     /** `running` is the number of active faults. `changes` grows whenever a chaos run changes. Null if chaos runs are disabled. */
@@ -390,16 +404,25 @@ export const ClusterSummary = z
     /** The number of cores of the console's machine, and its load average over the last minute. */
     host: z.object({ cores: count, load: z.number().nonnegative() }),
     alerts: AlertCounts,
-    /** The numbers of sites in all rosters. Null if no mesh has a roster. */
+    /** The site counts, added up over the rosters of all meshes. Null if no mesh has a roster. */
     sites: unknownOr(SiteTotals),
-    /** Sums over all kept topics, from the last answer of each live node. */
+    /**
+     * Totals over all topics that have a keeper. They are computed from the topic figures that each live node has last
+     * returned.
+     */
     topics: z.object({
       /** The rate over the last five minutes. Null if no keeper knows the rate yet. */
       eventsPerMinute: unknownOr(z.number()),
-      /** Events that have waited for a keeper for more than five seconds. Null if no node has answered yet. */
+      /**
+       * The number of events that have been waiting for more than five seconds to reach a keeper. Null if no node has
+       * answered the console's query yet.
+       */
       withoutCopy: unknownOr(count),
     }),
-    /** Sums over the nodes with fresh stats. Null if there are none. */
+    /**
+     * This field and the next two are totals over the nodes that have sent stats recently. They are null if no node
+     * has.
+     */
     framesSentPerMinute: unknownOr(z.number()),
     framesReceivedPerMinute: unknownOr(z.number()),
     telemetryDropped: unknownOr(count),
@@ -429,7 +452,8 @@ export const Convergence = z
   })
   .openapi("Convergence");
 
-// The stream's events are named `snapshot`, `delta` and `ping`. The SSE id is `<run>-<seq>`.
+// The server-sent events of `/api/stream` are named `snapshot`, `delta` and `ping`. Each has the id `<run>-<seq>`.
+// `run` is a random string that changes when the console restarts, and `seq` is a sequence number.
 
 export const Snapshot = z
   .object({
@@ -449,8 +473,8 @@ export const Snapshot = z
   .openapi("Snapshot");
 
 /**
- * The first message of `/api/stream?only=events`. The later deltas also contain only events, so this stream does not
- * make the nodes send stats.
+ * The first message of `/api/stream?only=events`. The later messages also contain only events. This stream needs no
+ * stats, so opening it does not make the console request stats from the nodes.
  */
 export const EventSnapshot = Snapshot.pick({ seq: true, atMs: true, events: true }).openapi("EventSnapshot");
 
@@ -461,8 +485,9 @@ export const RuntimeSnapshot = z
 
 /**
  * The changes since the sequence number `from`. That number is the `seq` of the stream's previous message, or comes
- * from Last-Event-ID after a reconnect. Each node, link and message replaces the client's row with the same key.
- * `services` and `cluster` replace the whole object. An absent field has not changed.
+ * from the header Last-Event-ID after a reconnect. Each item in `nodes`, `links` and `messages` replaces the client's
+ * item with the same key. `services` and `cluster` replace the client's previous values completely. An absent field has
+ * not changed.
  */
 export const Delta = z
   .object({
@@ -490,7 +515,7 @@ export const Delta = z
 /** Sent after 2 s without another message. A stream that is silent for more than 5 s is stale. */
 export const Ping = z.object({ seq: count, atMs: z.number() }).openapi("Ping");
 
-// Lists are wrapped in objects so that they can gain fields.
+// Each list is wrapped in an object, so that fields can be added to the response later.
 
 export const NodeList = z.object({ atMs: z.number(), nodes: z.array(NodeView) }).openapi("NodeList");
 export const LinkList = z.object({ atMs: z.number(), links: z.array(LinkView) }).openapi("LinkList");

@@ -32,7 +32,10 @@ export const SiteView = z
      * The number of events that wait at the site for a keeper. Null if the site has not reported this number recently.
      */
     waiting: unknownOr(count),
-    /** True for a leaf. A leaf is not among the console's nodes, and the console never asks it for figures. */
+    /**
+     * True for a leaf. A leaf does not appear in the console's list of nodes, and the console never asks it for
+     * metrics.
+     */
     isLeaf: z.boolean().optional(),
     /** The name of a leaf's home. Absent unless the leaf is present. */
     home: z.string().optional(),
@@ -47,7 +50,7 @@ export const RosterView = z
      * of no roster.
      */
     state: z.enum(["known", "unknown", "none"]),
-    /** Says why the roster is unknown. */
+    /** If `state` is `unknown`, this says why the console could not get the roster. */
     why: unknownOr(z.string()),
     /** The keeper that has answered last, and the age of its answer. */
     keeper: unknownOr(z.string()),
@@ -67,7 +70,9 @@ export const SiteList = z
 export const SiteTotals = z
   .object({
     listed: count,
-    /** The sites that are not present. Null while a roster is unknown. */
+    /**
+     * The number of sites that are not present. Null while the console cannot get one of the rosters from its keepers.
+     */
     missing: unknownOr(count),
     silent: count,
     /** Changes whenever the list of sites has changed. */

@@ -27,7 +27,7 @@ export const TestOrder = z
      * tests.
      */
     tests: z.array(slug).max(MAX_TESTS).default([]),
-    /** Seed of everything random in the run. Without it the run picks one. */
+    /** The seed for all random choices of the test run. If it is omitted, the run picks a seed. */
     seed: seed.optional(),
   })
   .openapi("TestOrder");

@@ -10,9 +10,9 @@ const TopicArchive = z
     bytes: count,
     /** The number of the keeper's events that are not archived yet. */
     waiting: count,
-    /** The objects that the keeper has found damaged or missing. */
+    /** The number of the archive's objects that the keeper has found damaged or missing. */
     damagedObjects: count,
-    /** Why the keeper's last request failed. Null if it succeeded. */
+    /** Why the keeper's last request to the archive failed. Null if the request succeeded. */
     error: z.string().nullable(),
   })
   .openapi("TopicArchive");
@@ -50,7 +50,7 @@ const TopicGroup = z
     programs: count,
     /** How long the oldest unfinished event has waited. Null if all events are done. */
     oldestMs: unknownOr(count),
-    /** The time since an event was last finished, or a program joined or left. */
+    /** The time since the group last finished an event, or since a program last joined or left the group. */
     idleMs: count,
     /** How long events have been waiting without the group finishing any. It is 0 for a named reader. */
     standstillMs: count,
@@ -111,14 +111,17 @@ export const TopicView = z
     /** The writers that have events which have not reached a keeper yet. */
     waiting: z.array(z.object({ name: z.string(), events: count, forMs: count })).readonly(),
     /**
-     * The nodes that have read within the last week, with the largest backlog first. Reads with the option `looks` are
-     * not listed.
+     * The nodes that have read within the last week, with the largest backlog first. A read is not listed if it has the
+     * option `looks`, which tells keepers not to track it.
      */
     readers: z
       .array(
         z.object({
           name: z.string(),
-          /** The HTTP client that reads, and the node through which it reads. Null if the node itself reads. */
+          /**
+           * If the reader is an HTTP client, this field names the client and the node that serves it. Null if the
+           * reader is a node.
+           */
           client: unknownOr(z.object({ name: z.string(), node: z.string() })),
           keeper: z.string(),
           /** The number of events that the reader has not consumed yet. */
@@ -128,8 +131,9 @@ export const TopicView = z
           /** How long the reader has been disconnected. Null while it is connected. */
           awayMs: unknownOr(count),
           /**
-           * True if the reader is expected to keep up with the topic, because it is connected or stayed connected for
-           * a minute. Other readers, such as a nightly script, are expected to fall behind.
+           * True if the reader is expected to keep up with the topic. That is the case if it is reading live now, or
+           * has once read live for at least a minute. Other readers, such as a nightly script, are expected to fall
+           * behind.
            */
           isConstant: z.boolean(),
           /** True if the keeper will soon delete events that the reader has not read. */
@@ -146,13 +150,16 @@ export const TopicView = z
     areGroupsCut: z.boolean().optional(),
     /** The HTTP clients that have appended since their node started, with the most recently active client first. */
     clients: z.array(z.object({ name: z.string(), node: z.string(), events: count, idleMs: count })).readonly(),
-    /** Null if no node serves MQTT clients on the topic. */
+    /** The MQTT clients of the hubs that store their messages in this topic. Null if there is no such hub. */
     mqtt: unknownOr(
       z.object({
         connected: count,
         /** The number of persistent sessions whose client is not connected. */
         away: count,
-        /** Up to 20 clients per node. A node lists the clients that need attention first. */
+        /**
+         * Each node lists up to 20 clients. Clients that are behind come first, followed by clients with lost or
+         * unconfirmed messages.
+         */
         clients: z.array(MqttClient).readonly(),
       }),
     ),
@@ -186,7 +193,7 @@ export const TopicActivity = z
   .object({
     /** How the topic grew within the last week. */
     events: counts,
-    /** How many of the topic's events each reader had consumed over time. */
+    /** Each reader has a time series, `taken`, which shows how many of the topic's events the reader had consumed. */
     readers: z.array(z.object({ name: z.string(), taken: counts })).readonly(),
     /** The writers, with the most recently active writer first. */
     writers: z
@@ -207,7 +214,7 @@ const TopicEvent = z
     id: z.string(),
     /** When the event was appended, by the writer's clock. */
     atMs: z.number(),
-    /** The writer's name. Null if the writer is no longer a known member. */
+    /** The writer's name. Null if the console no longer knows the writer as a member. */
     writer: unknownOr(z.string()),
     writerId: z.string(),
     /** Null if the event was appended without a key. */
@@ -248,7 +255,7 @@ export const TopicTable = z
   .object({
     /** The number of keys that have a value. */
     keys: count,
-    /** The number of keys that match `contains`. */
+    /** The number of keys that match the request's search string, `contains`. */
     matching: count,
     /** Up to `limit` rows, in the order of their keys. `text` is JSON, and is cut after 2,000 characters. */
     rows: z.array(z.object({ key: z.string(), text: z.string(), isCut: z.boolean().optional() })).readonly(),

@@ -36,15 +36,18 @@ export interface RosterAnswer {
 export class RosterCopy {
   readonly mesh: string;
   answer: RosterAnswer | undefined;
-  /** Says why the roster is currently unknown. Undefined while the last answer is valid. */
+  /** Says why the console has no current copy of the roster. Undefined while the last answer from a keeper is valid. */
   why: string | undefined = "no keeper has answered yet";
-  /** When the roster became unknown. */
+  /** The time since which the console has had no current copy of the roster. */
   unknownSinceMs: number;
   /** The last time at which the mesh is known to have had a roster. */
   existedAtMs = Number.NEGATIVE_INFINITY;
   membersChangedAtMs = Number.NEGATIVE_INFINITY;
   #askedAtMs = Number.NEGATIVE_INFINITY;
-  /** The time at which the next site that is away becomes overdue. */
+  /**
+   * The next time at which an offline site becomes overdue, which means that it has been out of contact for longer than
+   * allowed.
+   */
   #deadlineMs = Number.POSITIVE_INFINITY;
   /** The sites that were changed since the last query began. That query's answer may lack these changes. */
   readonly #changed = new Map<string, Site>();

@@ -14,8 +14,8 @@ export interface OverdueSite {
 export interface RosterFacts {
   readonly mesh: string;
   /**
-   * How long no keeper has answered, or undefined if a keeper answers. While no keeper answers, the lists come from the
-   * last answer.
+   * How long the console has gone without an answer from a keeper of the roster. Undefined while a keeper answers.
+   * While no keeper answers, the lists of sites below come from the last answer.
    */
   readonly unknownForMs: number | undefined;
   readonly ageMs: number;
@@ -28,7 +28,7 @@ export interface RosterFacts {
   readonly unchecked: readonly OverdueSite[];
 }
 
-/** Returns the figures of each mesh that has a roster. */
+/** Returns a summary of each mesh's roster. Meshes without a roster are left out. */
 export function rosterFactsOf(copies: readonly RosterCopy[], nowMs: number): RosterFacts[] {
   return copies.filter((copy) => copy.stateAt(nowMs) !== "none").map((copy) => factsOf(copy, nowMs));
 }

@@ -17,7 +17,7 @@ import { stateOf } from "./site-views.js";
 
 /** If the console has no copy of a roster yet, an API request waits up to this long for a keeper to send it. */
 const FIRST_ANSWER_MS = 3_000;
-/** How often the journal records that a mesh has a roster. */
+/** How often the console records on disk that a mesh has a roster. */
 const RECORD_MS = 3_600_000;
 /**
  * Matches the error from a node whose version is too old to support rosters. The console may query an old node because
@@ -34,9 +34,11 @@ interface Watched {
 }
 
 export class Rosters {
-  /** Called when a copy has changed. */
+  /** Called when the console's copy of a roster has changed. */
   onChange: () => void = () => {};
-  /** Called once an hour with each mesh that has a roster, so that the journal can record it. */
+  /**
+   * Called once an hour for each mesh that has a roster, so that the console can record on disk that the roster exists.
+   */
   onExists: (mesh: string) => void = () => {};
   readonly #node: MeshNode;
   readonly #live: LiveState;
@@ -71,8 +73,8 @@ export class Rosters {
   }
 
   /**
-   * Returns the name of the leaf with this node id or writer id. Only the roster knows it, because directories do not
-   * list leaves.
+   * Returns the name of the leaf with this node id or writer id (a prefix of the node id). The name comes from the
+   * roster, because directories do not list leaves.
    */
   leafNameOf(id: string): string | undefined {
     return this.#leaves.get(writerOf(id));
@@ -113,7 +115,7 @@ export class Rosters {
       if (change.kind === "lagged" || change.entry.mesh === copy.mesh) copy.membersChangedAtMs = this.#clock.nowMs();
   }
 
-  /** Queries the rosters that are due. Call this every few seconds. */
+  /** Asks the keepers for each roster whose copy in the console is due for a refresh. Call this every few seconds. */
   askDue(): void {
     const nowMs = this.#clock.nowMs();
     const keepers = [...this.#live.rows()].filter(
@@ -165,7 +167,7 @@ export class Rosters {
     if (isNews && copy.stateAt(this.#clock.nowMs()) === "unknown") this.#changed();
   }
 
-  /** Waits up to `FIRST_ANSWER_MS` for the rosters that have no answer yet. */
+  /** Waits up to `FIRST_ANSWER_MS` for the keepers to send the rosters that the console has never received. */
   async firstAnswers(): Promise<void> {
     this.#live.syncIfDue();
     this.askDue();
@@ -174,7 +176,10 @@ export class Rosters {
     if (awaited.length > 0) await Promise.race([Promise.all(awaited), sleep(FIRST_ANSWER_MS, 0, { ref: false })]);
   }
 
-  /** Updates the copy with a site that a keeper has changed at the console's request. */
+  /**
+   * Stores `site` in the console's copy of the roster. Call this after a keeper has changed the site at the console's
+   * request.
+   */
   change(copy: RosterCopy, site: Site): void {
     copy.change(site);
     this.#changed();
@@ -222,7 +227,10 @@ export class Rosters {
 const differ = (one: ReadonlyMap<string, string>, other: ReadonlyMap<string, string>): boolean =>
   one.size !== other.size || [...one].some(([key, value]) => other.get(key) !== value);
 
-/** Compares two lists of sites. The last contact of a present site is ignored, because it changes with every answer. */
+/**
+ * Compares two lists of sites. `lastContactMs` is ignored for sites in the state `present`, because it changes each
+ * time the console fetches the roster.
+ */
 function areSame(before: readonly Site[], after: readonly Site[]): boolean {
   const textOf = (site: Site) => JSON.stringify(site.state === "present" ? { ...site, lastContactMs: 0 } : site);
   return before.length === after.length && before.every((site, at) => textOf(site) === textOf(after[at]!));

@@ -8,9 +8,9 @@ import type { RosterCopy } from "./roster-copy.js";
 export const SITE_STATES = SiteSchema.shape.state.options;
 
 /**
- * Returns the state to show for a site. The state is unknown if the console's copy of the roster is outdated. An
- * overdue site is also unknown just after the roster's keeper has started, because the site may not have found the
- * keeper yet.
+ * Returns the state to show for a site. The state is unknown if the console's copy of the roster is outdated. A site
+ * that has been out of contact for too long is normally silent. Just after the roster's keeper has started, such a site
+ * is shown as unknown, because it may not have found the keeper yet.
  */
 export function stateOf({ state, isOverdue, isSilent }: Site, { why }: Pick<RosterCopy, "why">): SiteView["state"] {
   if (state === "retired") return state;

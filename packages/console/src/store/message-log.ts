@@ -31,8 +31,8 @@ interface Row {
 }
 
 /**
- * The most rows in the log. The limit is small because a row keeps its spans in memory after the store has evicted
- * them.
+ * The maximum number of rows in the message log. The limit is small because a row keeps its spans in memory even after
+ * the trace store has evicted them.
  */
 const MAX_MESSAGES = 500;
 
@@ -57,7 +57,10 @@ function viewOf({ sent, received, sentMs }: Row, nowMs: number): MessageView {
   return messageOf(sent, received, nowMs - sentMs);
 }
 
-/** Builds a message's view from its two spans, of which at least one must be defined. */
+/**
+ * Builds the API's description of a message from the sender's span and the receiver's span. At least one span must be
+ * defined.
+ */
 function messageOf(sent: IntakeSpan | undefined, received: IntakeSpan | undefined, ageMs: number): MessageView {
   const span = (sent ?? received)!;
   // Prefer the handler's error, which is more detailed than the caller's.
@@ -133,7 +136,7 @@ export class MessageLog {
 }
 
 interface CallFilter {
-  /** Names of nodes, or `<mesh>.<service>`. */
+  /** `from` selects the caller, and `to` selects the receiver. Each is a node's name or `<mesh>.<service>`. */
   readonly from?: string | undefined;
   readonly to?: string | undefined;
   readonly operation?: string | undefined;

@@ -1,7 +1,8 @@
 /**
  * Stores the newest calls between two services, for the alert rules. The rules examine single calls instead of a
  * failure rate per minute. That rate would be meaningless for a rare operation, and would stay high for a minute after
- * a repair. Each edge of the service graph owns one list of at most `MOST` calls.
+ * a repair. Each pair of a calling and a called service (an edge of the service graph) owns one list of at most 100
+ * calls.
  */
 export interface RecentCall {
   /** When the call ended, by the console's clock. */
@@ -32,8 +33,8 @@ export class RecentCalls {
   }
 
   /**
-   * Returns the newest calls of several edges within five minutes, oldest first. Calls that ended before `fromMs` are
-   * left out.
+   * Merges the lists in `edges`, and returns the newest 100 calls, oldest first. Calls that ended before `fromMs` or
+   * more than five minutes ago are left out.
    */
   static newestOf(edges: readonly RecentCalls[], nowMs: number, fromMs: number): readonly RecentCall[] {
     const calls = edges.flatMap((edge) => edge.since(Math.max(fromMs, nowMs - KEPT_MS)));
@@ -83,8 +84,8 @@ export function slotOf(nowMs: number): number {
 }
 
 /**
- * Counts the calls of the last minute in 13 slots of 5 s, including the current slot. Each window belongs to one edge
- * of the service graph.
+ * Counts the calls of the last minute in 13 slots of 5 s, including the current slot. Each `RateWindow` counts the
+ * calls from one service to another.
  */
 export class RateWindow {
   readonly #counts = new Array<number>(SLOTS + 1).fill(0);

@@ -5,9 +5,10 @@
  * enough for a failed call, which may not have reached a handler. It is also enough if no node of the called mesh sends
  * its spans to this console.
  *
- * The number of edges is limited. At the limit, no edge between services is added, and calls without an edge are
- * counted in `uncounted`. Edges between nodes go out of use whenever a node is replaced, so a new one evicts the least
- * recently used one instead.
+ * An edge counts the calls from one service to another, or from one node to another. Both kinds of edge are limited in
+ * number. At the limit, no edge between services is added, and calls without an edge are counted in `uncounted`. A new
+ * edge between nodes instead evicts the least recently used edge, because such edges go out of use whenever a node is
+ * replaced.
  */
 import { parseName, setNewest } from "@meshwork/protocol";
 import type { IntakeSpan } from "@meshwork/telemetry";
@@ -73,13 +74,16 @@ export interface CallFacts {
   readonly service: string;
   readonly operation: string;
   readonly perMinute: number;
-  /** The newest calls of the last five minutes, oldest first. */
+  /** The calls are sorted oldest first. Only the most recent calls are listed, and none is older than five minutes. */
   readonly newest: readonly RecentCall[];
 }
 
 export const MAX_NODE_EDGES = 2_000;
 
-/** How many of the newest durations an edge keeps. */
+/**
+ * An edge of the graph keeps the durations of this many recent calls. The first limit is for edges between services,
+ * and the second is for edges between nodes.
+ */
 const SERVICE_DURATIONS = 256;
 const NODE_DURATIONS = 64;
 
@@ -89,8 +93,8 @@ const RATE_REACH_MS = 70_000;
 const endOf = (span: IntakeSpan): ServiceRef => ({ mesh: meshOf(span) ?? "?", service: serviceOf(span) ?? "?" });
 
 /**
- * Returns the service that a call was addressed to. It comes from the chosen node's name, or from the selector if no
- * node matched.
+ * Returns the service (mesh and node type) that a call was addressed to. The service is normally taken from the called
+ * node's name. If the caller's selector matched no node, the service is taken from the selector.
  */
 function calledBy(sent: IntakeSpan): ServiceRef | null {
   const chosen = parseName(peerNameOf(sent) ?? "");
@@ -133,8 +137,8 @@ export class ServiceGraphCounter {
   }
 
   /**
-   * Adds a message span from the trace store. `partner` is the span of the call's other end, and is passed only with
-   * whichever span arrives second. The store never passes the same span twice.
+   * Adds the caller's or the handler's span of a call. The trace store calls this method only once for each span.
+   * `partner` is the span of the call's other end, and is passed only with whichever span arrives second.
    */
   add(arrived: IntakeSpan, partner: IntakeSpan | undefined, nowMs: number, wallMs = Date.now()): void {
     const isClient = arrived.name === SPAN_MESSAGE_SENT;
@@ -164,8 +168,8 @@ export class ServiceGraphCounter {
     const failed = isError(sent) || (received !== undefined && isError(received));
     const [from, to] = [endOf(sent), called];
     const operation = operationOf(sent) ?? (received && operationOf(received)) ?? "?";
-    // The console's messages that switch the demo are not cluster traffic. Their traces are kept, but they create no
-    // edge.
+    // The console's messages that start or stop the demo are not cluster traffic. Their traces are kept, but they
+    // create no edge in the service graph.
     if (isDemoSwitch(operation)) return;
     const key = `${from.mesh}.${from.service}>${to.mesh}.${to.service}:${operation}`;
     let edge = this.#edges.get(key);

@@ -1,7 +1,7 @@
 /**
  * Pure functions that explain why a span was slow. They examine the span's children, its attribute `mesh.loop.busy_ms`,
- * and the other handlers on the same node. If the cause lies in another span, `next` refers to that span. Following
- * these references leads to the root cause.
+ * and the other handlers on the same node. If the cause lies in another span, the explanation's field `next` refers to
+ * that span. Following these references leads to the root cause.
  */
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { SlowReason } from "../schemas/api-types.js";
@@ -29,7 +29,7 @@ const SLOW_MS = 10;
  */
 export type FindBusy = (node: string, fromMs: number, toMs: number) => IntakeSpan | undefined;
 
-/** Returns the reason why each slow span of the trace was slow, by span id. */
+/** Returns the reason why each slow span of the trace was slow. The keys are span ids. */
 export function slowReasons(trace: StoredTrace, findBusy: FindBusy): ReadonlyMap<string, SlowReason> {
   const children = childrenOf(trace.spans.values());
   const below = ({ spanId }: IntakeSpan) => children.get(spanId) ?? [];

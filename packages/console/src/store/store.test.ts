@@ -11,7 +11,8 @@ const nowMs = () => 0;
 
 test("whole traces are evicted, oldest first, and nothing counts as dropped because of that", () => {
   const store = new TraceStore({ maxSpans: 40, nowMs });
-  // Normal traffic may take three quarters of the store: 30 spans, which are ten traces of three.
+  // A quarter of the store is reserved for boot traces. That leaves room for 30 spans, or ten traces of three spans
+  // each.
   const traces = Array.from({ length: 12 }, (_, i) => {
     const traceId = i.toString(16).padStart(32, "0");
     return [spanOf({ traceId }), spanOf({ traceId }), spanOf({ traceId })];

@@ -11,7 +11,10 @@ export interface StoredTrace {
   /** The cached summary, which is built on demand and discarded when a span is added. */
   summary?: TraceSummary | undefined;
   readonly spans: Map<string, IntakeSpan>;
-  /** The first server span of each message, by the span id of its client span. Made when the first message span arrives. */
+  /**
+   * Pairs the two ends of each call. It maps the id of the sender's span to the receiver's span, or to the first such
+   * span if there are several. The map is created when the trace gets its first span of a call.
+   */
   receivedOf?: Map<string, IntakeSpan>;
   bytes: number;
   readonly firstSeenMs: number;
@@ -27,7 +30,10 @@ export interface TraceBufferLimits {
   readonly maxSpansPerTrace: number;
 }
 
-/** Heap size of a decoded span without its strings: the object, ids, array slots and its share of the resource. Measured in a console under load. */
+/**
+ * The heap size of a decoded span without its strings. It includes the object, its ids, its array slots, and a part of
+ * the OpenTelemetry resource that several spans share. It was measured in a console under load.
+ */
 const SPAN_BASE_BYTES = 550;
 /**
  * The heap size of a trace without its spans: two maps and their tables. Measured in a console under load, where most
@@ -78,8 +84,8 @@ export class TraceBuffer {
   }
 
   /**
-   * Returns `duplicate` if an exporter has sent the span before. Returns `full` if the trace has reached its limit, or
-   * the span alone is too large.
+   * Returns `duplicate` if an exporter has sent the span before. Returns `full` if the span's trace already has the
+   * maximum number of spans, or if the span alone is too large for this buffer.
    */
   add(span: IntakeSpan, nowMs: number): "added" | "duplicate" | "full" {
     const bytes = spanBytes(span);

@@ -21,14 +21,14 @@ import {
 export interface TraceStoreOptions {
   /** The maximum number of spans in the store. Default 20,000. */
   readonly maxSpans?: number;
-  /** The limit for the estimated heap size. Default 16 MiB. */
+  /** The maximum estimated memory of all stored spans. Default 16 MiB. */
   readonly maxBytes?: number;
   /** The maximum number of spans in one trace. Default 2,000. */
   readonly maxSpansPerTrace?: number;
   readonly nowMs: () => number;
   /** Called for each message span. `partner` is the span of the other end, if it has arrived. */
   readonly onMessage?: (arrived: IntakeSpan, partner: IntakeSpan | undefined, agoMs: number) => void;
-  /** Called with all spans that arrive, but not with those from the journal. */
+  /** Called with all newly arrived spans, but not with spans that are reloaded from the console's disk. */
   readonly onArrived?: (spans: readonly IntakeSpan[]) => void;
   /** Called for each span in which a node records its own boot. */
   readonly onBoot?: (span: IntakeSpan) => void;
@@ -89,8 +89,8 @@ export class TraceStore {
   }
 
   /**
-   * Stores spans, and returns how many were rejected because their trace is full. For spans from the journal, `agoMs`
-   * is how long ago they arrived.
+   * Stores spans, and returns how many were rejected because their trace is full. For spans that are reloaded from the
+   * console's disk, `agoMs` is how long ago they first arrived.
    */
   add(spans: readonly IntakeSpan[], agoMs = 0): number {
     const before = this.#rejected;
@@ -99,7 +99,7 @@ export class TraceStore {
     return this.#rejected - before;
   }
 
-  /** Counts spans that the intake refused before they reached the store. */
+  /** Counts spans that the console's telemetry endpoint refused before they reached the store. */
   countRejected(spans: number): void {
     this.#rejected += spans;
   }
@@ -116,15 +116,16 @@ export class TraceStore {
     this.#received += 1;
     const trace = buffer.get(span.traceId);
     if (isBoot(span)) this.#indexBoot(span);
-    // Ignore peer states in spans from the journal, because they are out of date.
+    // Ignore the peer states in spans that were reloaded from the console's disk (`agoMs` > 0), because these states
+    // are out of date.
     if (agoMs === 0 && STATE_BY_SPAN.has(span.name)) this.#options.onPeerState?.(span);
     if (trace !== undefined && (span.name === SPAN_MESSAGE_SENT || span.name === SPAN_MESSAGE_RECEIVED))
       this.#options.onMessage?.(span, partnerOf(span, trace), agoMs);
   }
 
   /**
-   * Indexes a boot trace by its node's name. Only boot spans identify that node, because the trace can also have spans
-   * of peers that the node contacted.
+   * Indexes a boot trace by the name of the node that booted. The name must come from a span of the boot itself,
+   * because the trace can also have spans of peers that the node contacted.
    */
   #indexBoot(span: IntakeSpan): void {
     const name = nodeOf(span);
@@ -136,8 +137,8 @@ export class TraceStore {
   }
 
   /**
-   * Returns a trace, and searches the buffer of boot traces first. The traffic buffer can hold a fragment of a boot
-   * trace. That happens if a peer's span arrives before the first boot span.
+   * Returns a trace. `#boots` is searched first, because `#traffic` can hold a fragment of the same boot trace. That
+   * happens if a peer's span arrives before the first span of the booting node.
    */
   get(traceId: string): StoredTrace | undefined {
     return this.#boots.get(traceId) ?? this.#traffic.get(traceId);
@@ -149,7 +150,7 @@ export class TraceStore {
     return traceId === undefined ? undefined : this.#boots.get(traceId);
   }
 
-  /** Returns all traces, newest first. Boots come after traffic that arrived at the same time. */
+  /** Returns all traces, newest first. A boot trace comes after any other traces that arrived at the same time. */
   newestFirst(): StoredTrace[] {
     const all = [...this.#traffic.newestFirst(), ...this.#boots.newestFirst()];
     return all.sort((a, b) => b.firstSeenMs - a.firstSeenMs);

@@ -29,7 +29,10 @@ export class Removals {
    */
   horizon = 0;
 
-  /** `present` holds the rows that exist now. It is needed because a removed row can be added again. */
+  /**
+   * `present` holds the rows that exist now. A row that was removed and then added again must not be reported as
+   * removed.
+   */
   constructor(versions: VersionClock, present: ReadonlyMap<string, unknown> = new Map()) {
     this.#versions = versions;
     this.#present = present;

@@ -3,8 +3,8 @@
  * because it also reads spans from nodes of other versions. An unknown or missing attribute yields null, never an
  * error.
  *
- * Members control the names in their spans, and alerts forward these names to chat channels. To prevent injected text,
- * names that are not valid in a mesh are treated as missing.
+ * A member can put any text into an attribute such as its node name, and alerts forward such names to chat channels. To
+ * prevent injected text, names that are not valid in a mesh are treated as missing.
  */
 import { isMeshName, isOperationName, parseName } from "@meshwork/protocol";
 import type { AttributeValue, IntakeSpan } from "@meshwork/telemetry";

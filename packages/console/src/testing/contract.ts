@@ -44,7 +44,7 @@ export class ApiContract {
   readonly operations: readonly Operation[];
   readonly check: SchemaCheck;
 
-  /** `document` is the parsed JSON. Throws if it has no operation. */
+  /** `document` is the console's OpenAPI document as parsed JSON. Throws if the document describes no API operation. */
   constructor(document: unknown) {
     const { paths, components, security = [] } = document as Document;
     this.check = new SchemaCheck(components.schemas);
@@ -85,7 +85,8 @@ export class ApiContract {
     const operation = this.operationOf(method, path);
     if (operation === undefined) {
       if (!UNKNOWN_ENDPOINT_STATUSES.includes(status)) return [`${status} for an unknown endpoint`];
-      // Exporters that send protobuf get errors in the same format, also from a wrong path.
+      // A telemetry exporter that sends protobuf also gets its errors as protobuf, even if it has requested a path that
+      // does not exist.
       const isForExporter = path.startsWith("/v1/") && type === "application/x-protobuf";
       return method === "HEAD" || isForExporter ? [] : this.#jsonComplaints(ERROR, type, body);
     }

@@ -43,7 +43,10 @@ export class SchemaCheck {
     }
   }
 
-  /** Checks a part of the value under its own path. The functions in `KEYWORDS` call this. */
+  /**
+   * Checks a nested value, such as a field or an array item, and adds any complaints to `found`. `path` names the
+   * nested value in these complaints.
+   */
   checkPart(schema: Schema, value: unknown, path: string, found: string[]): void {
     this.#check(schema, value, path, found);
   }

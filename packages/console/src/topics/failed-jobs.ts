@@ -11,7 +11,10 @@ import { matcherOf, type PageQuery } from "./pages.js";
 
 const PAGE = 50;
 const MAX_TEXT = 500;
-/** The most distinct error messages that are counted. Messages that contain an id can all be different. */
+/**
+ * At most this many distinct error messages are counted. A limit is needed, because messages that contain an id can all
+ * be different.
+ */
 const MAX_ERRORS = 1_000;
 const SHOWN_ERRORS = 5;
 

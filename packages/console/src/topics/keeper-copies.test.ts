@@ -1,6 +1,6 @@
 /**
- * Before a node is deleted, the console looks for keepers that have a copy of all its events. This file tests that
- * search, with keepers that answer from real logs.
+ * Before a node is deleted, the console looks for keepers that have a copy of all the node's events. This file tests
+ * that search with fake keepers, which read their answers from real logs.
  */
 import { Duplex } from "node:stream";
 import { decodePosition, encodePosition, joined, type Log, Position } from "@meshwork/log";

@@ -75,8 +75,8 @@ const MAX_ASKED = 10;
 const TIMEOUT_MS = 5_000;
 
 /**
- * Returns the names of the keepers that have a copy of all the given events. `owner` is the id of the node that stores
- * these events, and is not asked. Keepers that do not answer in time are left out.
+ * Returns the names of the keepers that have a copy of all the given events. `owner` is the id of the node in whose
+ * data directory the events were found. That node is not asked. Keepers that do not answer in time are left out.
  */
 export async function keepersWith(
   node: MeshNode,

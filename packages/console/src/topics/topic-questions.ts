@@ -36,7 +36,9 @@ const TIMEOUT_MS = 1_500;
 export interface TopicAnswers {
   readonly answers: readonly TopicsOfNode[];
   readonly silent: readonly string[];
-  /** The number of live nodes beyond `MAX_ASKED`. */
+  /**
+   * The number of live nodes that were not queried, because the console queries at most `MAX_ASKED` nodes per round.
+   */
   readonly unasked: number;
 }
 
@@ -64,14 +66,17 @@ export class TopicQuestions {
     return this.#round.answers;
   }
 
-  /** Drops the cached answers. Call this after a repair, so that the next request shows the repair. */
+  /**
+   * Drops the nodes' cached answers. Call this after a user has changed something through the console, such as
+   * rewinding a group, so that the next request shows the change.
+   */
   forget(): void {
     this.#round = undefined;
   }
 
   /**
-   * Sums up the newest answer of each live node, without sending a query. The answers come from earlier rounds or from
-   * the alert checks.
+   * Adds up the topic figures that each live node has last returned, without sending a query. The figures come from
+   * earlier queries for the list of topics or for the alert rules.
    */
   totals(): api.ClusterSummary["topics"] {
     const { clock, live, topicChecks } = this.#model;

@@ -97,7 +97,8 @@ export class TopicSearches {
       if (search.isDone && this.#searches.get(key) === search) this.#searches.delete(key);
     }
     const { newest, others, isDone } = search;
-    // Remove duplicates, because both passes read the newest events.
+    // A search reads the newest events first, and then the whole topic. It can therefore find an event twice, so remove
+    // the duplicates.
     const found = new Map([...others.events, ...newest.events].map((event) => [event.id, event]));
     return {
       events: [...found.values()].slice(-MAX_EVENTS),

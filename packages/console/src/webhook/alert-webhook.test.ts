@@ -139,7 +139,8 @@ test("a console sends each alert when it is raised and when it is resolved, and 
     [`M012 Node died: ${broker.name}: resolved, back to normal`, "resolved"],
   ]);
 
-  // Make the server refuse every request. On a busy machine, an unrelated alert could use up a single refusal.
+  // Make the server refuse every request. If it refused only the next request, that request could be an unrelated
+  // alert, which a busy machine may raise.
   statuses = Array(1_000).fill(404);
   die();
   const causes = async () => (await get<AlertList>("/api/alerts")).alerts.map(({ code, cause }) => `${code} ${cause}`);

@@ -34,7 +34,7 @@ export class AlertWebhook {
   #failure: string | undefined;
   #lostSinceSuccess = 0;
 
-  /** Throws MESH_E_INVALID_INPUT. */
+  /** Throws MESH_E_INVALID_INPUT unless `url` is an HTTP or HTTPS URL without a user name or password. */
   constructor({ url, pausesMs = PAUSES_MS }: AlertWebhookOptions) {
     this.#url = checkedUrl(url);
     this.#pausesMs = pausesMs;

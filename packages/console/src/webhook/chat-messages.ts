@@ -86,7 +86,7 @@ export class ChatLimit {
   #sinceMs = Number.NEGATIVE_INFINITY;
   #count = 0;
 
-  /** Returns the text to send, or undefined if the limit is exceeded. */
+  /** Returns the text to send, or undefined if the chat's rate limit is exceeded. */
   pass(text: string, nowMs: number): string | undefined {
     if (nowMs - this.#sinceMs >= WINDOW_MS) [this.#sinceMs, this.#count] = [nowMs, 0];
     this.#count += 1;

@@ -15,7 +15,7 @@ export const traces = get("/api/traces", TraceList, "Trace summaries, newest fir
       service: z.string().max(64).optional(),
       /**
        * Selects traces in which a message's operation contains this string, ignoring case. If the root span is not a
-       * message, its name is searched too.
+       * message, the trace also matches if the root span's name contains the string.
        */
       operation: z.string().max(64).optional(),
       minDurationMs: z.coerce.number().min(0).max(86_400_000).optional(),
