@@ -48,8 +48,8 @@ export function App() {
   const { tab, item } = useRoute();
   const { phase, data, state } = useConnection();
   const View = VIEWS[tab];
-  // When the tab changes, remove the query parameters that belong to other views. Skip this on the first render. A URL
-  // with a token can link to a view that is not selected yet, and that view's parameters must be kept.
+  // When the tab changes, remove the query parameters that belong to other views. Skip this on the first render: if the
+  // URL contains a login token, the view that it links to may not be selected yet, and would lose its parameters.
   const before = useRef(tab);
   useEffect(() => {
     if (before.current !== tab) replaceSearch(queryOf(tab, window.location.search));
@@ -137,7 +137,9 @@ function soon(ms: number): string {
   return ms < 1_000 ? "now" : `in ${ageText(ms)}`;
 }
 
-/** The most node names in the health line. More names would push the view down. */
+/**
+ * The summary of the cluster's health names at most this many nodes. More names would push the rest of the page down.
+ */
 const MAX_NAMES = 3;
 
 /**

@@ -127,7 +127,7 @@ createRoot(root).render(
 );
 
 interface TokenGateProps {
-  /** The console's error message. Null if there was no token. */
+  /** The error message with which the console refused the token. Null if the page had no token. */
   readonly refusal: string | null;
   readonly onToken: (token: string) => void;
 }

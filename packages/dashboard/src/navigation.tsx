@@ -1,4 +1,7 @@
-/** The tab bar. The views of the mesh's internals share one tab, which opens a second row. */
+/**
+ * The tab bar. The views of the mesh's internals, such as Directory and Runtime, share one tab. Selecting that tab
+ * shows a second row with a tab for each of them.
+ */
 import { useEffect } from "react";
 import { capitalized } from "./format/texts.js";
 import { useSize } from "./hooks/use-size.js";

@@ -164,7 +164,7 @@ function ActionLayer() {
   );
 }
 
-/** Opens the wall view, as the key `w` does. */
+/** Opens the wall view, which shows the mesh's health in large type on the full screen. The key `w` does the same. */
 function WallButton() {
   return (
     <Button

@@ -21,7 +21,10 @@ export interface ShownAction {
   readonly request: ActionRequest;
 }
 
-/** The maximum number of actions on screen at once. A further action closes the oldest one. */
+/**
+ * The maximum number of user actions that have a dialog or a result on screen at once. A further action closes the
+ * oldest one.
+ */
 const MAX_SHOWN = 4;
 
 export class ActionController {

@@ -80,7 +80,7 @@ function DemoDialog({ on, live, onClose }: { on: boolean; live: number; onClose:
   );
 }
 
-/** The timeout of a deletion. It is long because the console reads all events of the node. */
+/** The timeout for deleting a node. It is long because the console first reads all events that the node stores. */
 const DELETION_MS = 30_000;
 
 /**

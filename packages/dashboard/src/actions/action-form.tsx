@@ -5,7 +5,7 @@ import { Modal, type ModalProps } from "../parts/dialogs.js";
 import { Button } from "../parts/fields.js";
 
 export interface ActionFormProps extends ModalProps {
-  /** The text of the button that confirms. */
+  /** The text of the confirm button. */
   readonly verb: ReactNode;
   readonly isHarmful?: boolean;
   readonly isBusy?: boolean;

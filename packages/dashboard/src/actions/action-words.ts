@@ -1,4 +1,4 @@
-/** Explanations of node actions. */
+/** The texts with which the dashboard explains actions on a node, such as stop and restart. */
 import type { NodeActionKind } from "./action-controller.js";
 
 /**
@@ -8,7 +8,7 @@ import type { NodeActionKind } from "./action-controller.js";
 export const NO_LAUNCHER =
   'This console was started with "mesh console". It joined a running mesh and cannot control its nodes: do that on the hosts where they run.';
 
-/** Explains each action before it is confirmed. */
+/** The explanation that the user sees before confirming each action on a node. */
 export const WHAT_IT_DOES: Readonly<Record<NodeActionKind, string>> = {
   start: "Starts the node again, with the same identity, name and events.",
   stop: "The node finishes its current work, leaves its mesh, and its process ends. Its identity and events stay on disk, and you can start it again.",

@@ -49,7 +49,8 @@ export async function runNodeAction(
   onProgress({ ...told, soFar: null, elapsedMs: answeredAfterMs, done: false });
   let soFar: SeenSoFar | null = null;
   for (;;) {
-    // Errors of these polls are not reported, because the action itself has already succeeded.
+    // Ask which nodes have noticed the action's effect. An error of this request is not reported, because the action
+    // itself has already succeeded.
     const view = await api.get(seen, signal).catch((error: unknown) => {
       signal.throwIfAborted();
       return failureOf(error).status === 404 ? { name, members: 0, asked: 0, by: [], unanswered: [] } : null;

@@ -24,7 +24,8 @@ export function allowedActions(node: NodeView): readonly (NodeActionKind | "dele
   // A node in a shared process cannot be killed or frozen, because the signal would hit all nodes of the process.
   if (process.shared === true) return revoked ? ["stop"] : ["stop", "restart"];
   if (process.state === "frozen") return ["thaw", "kill"];
-  // The process of a removed node still runs, but cannot rejoin the mesh, so it can only be ended.
+  // A revoked node's process still runs, but the node cannot rejoin the mesh. So offer only the actions that end the
+  // process.
   if (revoked) return ["stop", "kill"];
   // If the mesh considers a node gone although its process exists, the process hangs or was paused outside the console.
   // Offer `thaw`, which resumes a paused process.

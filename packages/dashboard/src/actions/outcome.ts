@@ -40,8 +40,8 @@ export interface SeenSoFar {
   readonly seen: number;
   readonly asked: number;
   /**
-   * The time from the action until the last member in `seen` saw the expected state. Null if no member has seen it, or
-   * if the answers contain no times.
+   * The longest time after the action that any member needed to see the expected state. Null if no member has seen that
+   * state, or if the members' answers contain no times.
    */
   readonly afterMs: number | null;
   /** The members that report a state other than the expected one. */

@@ -23,7 +23,8 @@ export function AlertsTab({ data }: TabProps) {
   const { lastEventAtMs } = useLive();
   const [seen, setSeen] = useState(true);
   const { alerts: counts } = data.cluster.value;
-  // Whenever the alert counts change, reload the older alerts and the number of nodes that each rule covers.
+  // Repeat this request whenever the alert counts change. The response has older, resolved alerts, and says how many
+  // nodes each alert rule covers.
   const rules = useApi(targetOf("GET /api/alerts"), JSON.stringify(counts));
   const all = [...data.alerts.values()];
   const active = all.filter(({ value }) => value.state !== "resolved").sort(worstFirst);
@@ -212,7 +213,8 @@ const RULE_HEADS = [
 ];
 
 /**
- * Lists all alert rules. Each row shows how many subjects, such as nodes, the rule currently has enough data to check.
+ * Lists all alert rules. Each row shows how many nodes or meshes the rule can check at the moment. A rule can check
+ * only those that have recent metrics.
  */
 function RuleTable({ rules }: { readonly rules: readonly AlertRuleView[] }) {
   return (

@@ -13,7 +13,7 @@ import type { Received, TabProps } from "../state/live-state.js";
 import { routeHash } from "../state/route.js";
 import { SaveButtons } from "../tables/save-buttons.js";
 
-/** The steps of a boot in their order, with their colours. */
+/** Maps each boot step to its colour. The steps are listed in the order in which they run. */
 const BOOT_STEPS: ReadonlyMap<string, string> = new Map([
   ["mesh.boot.identity_loaded", "#58a6ff"],
   ["mesh.boot.identity_minted", "#79c0c4"],
@@ -183,7 +183,7 @@ function absence(failed: boolean, boot: NodeView["boot"]): string {
  *
  * `bootMs` runs from the start of the process until the node is ready, and is the boot time that all views show. The
  * boot trace begins only with the first step. The difference between the two durations is therefore the loading time.
- * In a shared process, `bootMs` begins with the node's own start instead.
+ * If several nodes share a process, `bootMs` begins with the node's own start instead.
  */
 export function loadingMs(bootMs: number | null, trace: BootTrace): number {
   return bootMs === null || trace.state !== "ready" ? 0 : Math.max(0, bootMs - trace.durationMs);

@@ -171,7 +171,8 @@ function selectorsText({ specs }: ChaosRun): string {
 
 const BADGE = { passed: "state-alive", failed: "tone-bad", skipped: "state-left" } as const;
 /**
- * Above this load average per core, the machine is too busy to detect faults within their time limits of a few seconds.
+ * Above this load average per core, the machine is so busy that nodes may not detect a fault within the few seconds
+ * that are allowed.
  */
 const BUSY_PER_CORE = 3;
 

@@ -1,4 +1,7 @@
-/** The current chaos run: its fault and phase, which nodes have detected the fault, and buttons that end it. */
+/**
+ * Shows the current chaos run: its fault, its phase, and which nodes have detected the fault. Buttons revert the fault
+ * or stop the run.
+ */
 
 import type { ChaosRun, ChaosVerdict } from "@meshwork/console/api-types";
 import { durationText } from "../format/texts.js";

@@ -268,7 +268,7 @@ interface DirectoryDifference {
 
 interface Comparison {
   readonly differences: readonly DirectoryDifference[];
-  /** The number of members with equal entries. */
+  /** The number of members on which the two directories agree. */
   readonly same: number;
   /** Meshes that only one of the two directories contains. */
   readonly notCompared: readonly string[];

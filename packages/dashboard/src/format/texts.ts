@@ -1,4 +1,4 @@
-/** Formats numbers with their units. An unknown value is a dash, never 0. */
+/** The functions of this file format numbers with their units. They show an unknown value as this dash, never as 0. */
 export const UNKNOWN = "–";
 
 type Maybe = number | null | undefined;

@@ -1,4 +1,7 @@
-/** The session that main.tsx provides to all components: live data, API client and node positions. */
+/**
+ * The session that main.tsx provides to all components. It holds the live data, the API client and the nodes' places on
+ * the map.
+ */
 import type { Delta, Snapshot } from "@meshwork/console/api-types";
 import { createContext, useContext, useSyncExternalStore } from "react";
 import type { CellAllocator } from "../layout/cell-allocator.js";
@@ -35,7 +38,10 @@ export function useNow(): number {
   return useSyncExternalStore(ticker.subscribe, ticker.now);
 }
 
-/** The main stream with the state of its connection, and the page's monotonic time. */
+/**
+ * Returns the live data from the console's main event stream, the state of that stream's connection, and the page's
+ * monotonic time.
+ */
 export function useConnection() {
   const view = useLive();
   const nowMs = useNow();

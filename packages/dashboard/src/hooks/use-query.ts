@@ -1,6 +1,6 @@
 /**
- * The query parameters of the page's URL: filter, order, search. All components share one set of listeners, so they
- * always agree.
+ * Hooks for the query parameters of the page's URL, such as the filter, the sort order and the search text. Every
+ * component that uses these hooks is notified of each change, so all components see the same values.
  */
 import { useCallback, useMemo, useSyncExternalStore } from "react";
 import { valuesIn, withValues } from "../state/query.js";

@@ -20,14 +20,17 @@ const GROWTH = 1.1;
 
 export class CellAllocator {
   readonly #cells = new Map<string, { readonly mesh: string; readonly cell: number }>();
-  /** The number of cells for each mesh. It is the same for all meshes. */
+  /** The number of grid cells that each mesh has on the map. The number is the same for all meshes. */
   capacity = FIRST_CAPACITY;
 
   get size(): number {
     return this.#cells.size;
   }
 
-  /** Returns the cells of the given nodes by id, and frees the cells of all other nodes. */
+  /**
+   * Assigns a grid cell to each of the given nodes, and frees the cells of all other nodes. Returns a map from node id
+   * to cell number.
+   */
   arrange(nodes: readonly CellNode[]): ReadonlyMap<string, number> {
     const meshOf = new Map(nodes.map(({ id, mesh }) => [id, mesh]));
     for (const [id, { mesh }] of this.#cells) if (meshOf.get(id) !== mesh) this.#cells.delete(id);

@@ -10,7 +10,10 @@ export interface FieldLane extends Point, Size {
 
 export interface FieldGrid extends Size {
   readonly lanes: readonly FieldLane[];
-  /** The side of the largest square that fits into every cell. The remaining space is divided among the cells. */
+  /**
+   * The side length of the largest square that fits into every cell. A cell can be wider or taller than this, because
+   * the cells are stretched to fill the map's spare space.
+   */
   readonly cell: number;
   readonly cellWidth: number;
   readonly cellHeight: number;
@@ -78,7 +81,10 @@ export function cellPoint(grid: FieldGrid, lane: FieldLane, cell: number): Point
   };
 }
 
-/** The lane and cell at a point, whether or not the cell has a node. */
+/**
+ * Returns the grid cell at a point, and the mesh to which the cell belongs. The cell is returned even if it holds no
+ * node.
+ */
 export function cellAt(grid: FieldGrid, point: Point): { readonly mesh: string; readonly cell: number } | null {
   for (const lane of grid.lanes) {
     const column = Math.floor((point.x - lane.x - EDGE) / grid.cellWidth);

@@ -1,4 +1,4 @@
-/** Both maps and the traffic drawing describe positions and sizes with these types. */
+/** The types for positions and sizes in the dashboard's topology and traffic views. */
 
 export interface Point {
   readonly x: number;

@@ -15,7 +15,7 @@ export interface Lane extends FieldLane {
 export interface LaneGrid extends Size {
   readonly lanes: readonly Lane[];
   readonly cardWidth: number;
-  /** Columns on each side of a lane. */
+  /** The number of columns of node cards on each side of a lane, which is the rectangle of one mesh. */
   readonly columns: number;
   /** The distance from a card to the next card in its row (`columnStep`) and in its column (`rowStep`). */
   readonly columnStep: number;
@@ -30,8 +30,8 @@ export interface CardPlace extends Point {
   readonly inner: Point;
   readonly outer: Point;
   /**
-   * The x coordinate at which a line between two cards of the same column curves back. It is in the middle of the
-   * mesh's lane, or in the gap to the next column.
+   * A line between two node cards of the same column curves sideways, and turns back at this x coordinate. The turn is
+   * in the middle of the mesh's rectangle, or in the gap to the next column.
    */
   readonly turnX: number;
 }
@@ -54,7 +54,10 @@ const MAX_CARD_WIDTH = 210;
  */
 const MIDDLE = 120;
 const MOST_MIDDLE = 600;
-/** The minimum gap between two columns on one side of a lane. The gaps get about a quarter of the free space. */
+/**
+ * The minimum gap between two columns of cards on one side of a mesh's rectangle. If there is room, each gap grows to
+ * about a quarter of the width that the cards leave free, divided by the number of columns per side.
+ */
 const COLUMN_GAP = 56;
 const COLUMN_GAP_SHARE = 0.26;
 
@@ -71,8 +74,8 @@ export function innerSide(index: number, columns: number): Side {
 }
 
 /**
- * Lays out the lanes so that they fill `height` if possible. `rows` is the number of rows that a side would need with a
- * single column.
+ * Lays out the meshes' rectangles (lanes) so that they fill `height` if possible. `rows` is the number of rows of cards
+ * that one side of a lane would need with a single column.
  */
 export function laneGrid(meshes: readonly string[], rows: number, width: number, height: number): LaneGrid {
   const across = laneColumns(meshes.length, width);
@@ -130,8 +133,9 @@ export function laneCentre(lane: Lane): Point {
 }
 
 /**
- * Returns the pixel position of a node's card. If a side of the lane has several columns, slots fill them row by row,
- * from the middle of the lane outwards. Adding a slot therefore moves no other card.
+ * Returns the pixel position of a node's card inside its mesh's rectangle (the lane). If a side of the lane has several
+ * columns, cards fill them row by row, from the middle of the lane outwards. Adding a card therefore moves no other
+ * card.
  */
 export function cardPlace(lane: Lane, slot: Slot, grid: LaneGrid): CardPlace {
   const { cardWidth, columns, columnStep, rowStep } = grid;

@@ -1,9 +1,15 @@
-/** Computes the message flows between meshes. Their rates come from the calls per minute in the service graph. */
+/**
+ * Computes the flows of calls between meshes. The rates come from the console's service graph, which lists the calls
+ * per minute between nodes.
+ */
 import type { ServiceGraph } from "@meshwork/console/api-types";
 import { ageNow } from "../format/texts.js";
 import type { Received } from "../state/live-state.js";
 
-/** A flow is hidden once it has had no calls for this long, which is also the window over which rates are measured. */
+/**
+ * The line for a flow of calls is hidden once there has been no call for this long. Call rates are measured over the
+ * same period.
+ */
 const FLOWING_MS = 60_000;
 /** From this rate on, a flow's line has its full width. */
 const BROAD_PER_MINUTE = 1_000;

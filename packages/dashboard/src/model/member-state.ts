@@ -104,7 +104,7 @@ export function opinionsOf(node: NodeView, consoleName: string): readonly Opinio
 /**
  * Returns the names of the nodes that suspected the member or declared it dead. The page shows these names after the
  * member's state. For a suspected member, the only name is the console's. That name is omitted if other nodes disagree,
- * because the list from `opinionsOf` then shows it already.
+ * because the page then lists each node's opinion, including the console's.
  */
 export function ownAccusers({ state, accusedBy, observers }: NodeView): readonly string[] {
   return state === "suspected" && observers.length > 0 ? [] : accusedBy;

@@ -8,7 +8,10 @@ export interface NodeFilter {
   readonly q: string;
   readonly mesh: string;
   readonly type: string;
-  /** The state that a node must have: a value of `Ring` (member-state.ts), or `live`. */
+  /**
+   * The state that a node must have, such as `alive` or `dead`. `Ring` in member-state.ts lists the states. The
+   * additional value `live` matches every live node.
+   */
   readonly state: string;
 }
 

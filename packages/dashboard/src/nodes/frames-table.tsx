@@ -84,7 +84,7 @@ export function FramesTable({ rows }: { readonly rows: readonly Received<NodeVie
   );
 }
 
-/** A row for export, with one field for each count. */
+/** Returns a node's row for an export of the table. The row has one field for each frame counter. */
 export function framesOf({ value, receivedAtMs }: Received<NodeView>): Received<object> {
   const counts = Object.entries(value.frames ?? {}).flatMap(([kind, of]) =>
     Object.entries(of).map(([what, count]) => [`${kind} ${what}`, count]),

@@ -152,7 +152,7 @@ const [WIDTH, HEIGHT] = [240, 24];
 
 interface CpuLineProps {
   readonly line: CpuLines["nodes"][number];
-  /** The time of the last point. */
+  /** The time at the right end of the sparkline. */
   readonly untilMs: number;
   /** Whether to label both ends of the sparkline with their times. */
   readonly withTimes: boolean;

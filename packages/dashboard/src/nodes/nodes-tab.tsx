@@ -1,4 +1,7 @@
-/** The Nodes tab. It shows the state and load of all nodes, and below that their frame counts by kind. */
+/**
+ * The Nodes tab. It shows the state and load of all nodes. Below that, it shows how many network frames of each kind
+ * every node has sent and received.
+ */
 import { useMemo, useState } from "react";
 import { FilterBar } from "../filter/filter-bar.js";
 import { useLive, useNow } from "../hooks/use-live.js";

@@ -1,4 +1,7 @@
-/** The state of the connection and the age of the shown data. It is always visible. */
+/**
+ * A badge that shows the state of the dashboard's connection to the console, and the age of the displayed data. The
+ * badge is always visible.
+ */
 import { ageText } from "../format/texts.js";
 import { useConnection } from "../hooks/use-live.js";
 

@@ -1,4 +1,4 @@
-/** A value below its label, for the summary strip and reports. */
+/** Shows a value below its label. The dashboard uses it in its summary and in reports. */
 import type { ReactNode } from "react";
 
 export function Figure({ label, title, children }: { label: string; title?: string | undefined; children: ReactNode }) {

@@ -76,7 +76,7 @@ export function StopRun({ kind, run, onDone }: StopRunProps) {
   );
 }
 
-/** Separates the chaos or test run in progress from those that have ended. */
+/** Splits a list of chaos runs or test runs into the run that is in progress and the runs that have ended. */
 export function partedRuns<R extends { readonly id: number; readonly tookMs: number | null }>(runs: readonly R[] = []) {
   const current = runs.find(({ tookMs }) => tookMs === null) ?? null;
   return { current, past: runs.filter((run) => run !== current) };

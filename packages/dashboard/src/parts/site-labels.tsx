@@ -29,7 +29,7 @@ export function useIsLeaf(name: string): boolean {
   return useContext(Leaves).has(name);
 }
 
-/** Returns the labels by the names of their nodes. */
+/** Returns a map from each node's name to its label. */
 export function useLabels(): ReadonlyMap<string, string> {
   return useContext(Labels);
 }

@@ -1,4 +1,7 @@
-/** Displays an age, and updates it every second. */
+/**
+ * Small components that display ages, node names, member states and other short texts. A displayed age is updated every
+ * second.
+ */
 
 import type { NodeView } from "@meshwork/console/api-types";
 import { Fragment, type ReactNode } from "react";
@@ -15,7 +18,7 @@ import { NodeText, useIsLeaf } from "./site-labels.js";
 export interface AgeProps {
   readonly ageMs: number | null;
   readonly receivedAtMs: number;
-  /** Shows only the largest unit. */
+  /** If true, only the largest unit of the age is shown, such as the hours without the minutes. */
   readonly brief?: boolean;
 }
 
@@ -64,7 +67,7 @@ export function EventAge({ event, receivedAtMs }: EventAgeProps) {
 
 interface NodeNameProps {
   readonly name: string;
-  /** Shows only the type and the id. */
+  /** If true, the node's name is shortened to its type and id. */
   readonly brief?: boolean;
 }
 

@@ -17,7 +17,7 @@ import { routeHash } from "../state/route.js";
 import { ProfileReport } from "./profile-report.js";
 import "../styles/profile.css";
 
-/** How much longer than the recording the page waits for the console's answer. */
+/** The page waits for the console's answer for as long as the profile takes, plus this time. */
 const ANSWER_MS = 15_000;
 const DURATIONS = ["1", "5", "10", "30", "60"].map((seconds) => [seconds, `${seconds} s`] as const);
 

@@ -52,7 +52,10 @@ export function RepairDialog({ repair, onDone, isReady = true, children, ...form
   );
 }
 
-/** Like `useCall`, and calls `onDone` once for each repair that has succeeded. */
+/**
+ * Returns the state of a repair, such as rewinding a group, and a function that runs the repair. Calls `onDone` once
+ * for each repair that has succeeded.
+ */
 export function useRepair(onDone: (said: string) => void) {
   const [state, run] = useCall<string>();
   const done = useRef(onDone);

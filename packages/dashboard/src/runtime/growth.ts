@@ -56,7 +56,7 @@ export function growing(rows: Iterable<RuntimeRow>): Growth[] {
   return found.sort((a, b) => leak(b) - leak(a) || share(b) - share(a) || b.trend.change - a.trend.change);
 }
 
-/** Sums up each collection over the live nodes, ordered by name. */
+/** For each internal collection, adds up its sizes on all live nodes. The result is sorted by the collection's name. */
 export function collections(rows: readonly RuntimeRow[]) {
   const sizes = rows.flatMap((row) =>
     row.view.live ? [...row.trends].map(([collection, trend]) => ({ row, collection, trend })) : [],

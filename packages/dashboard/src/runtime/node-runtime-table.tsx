@@ -1,6 +1,6 @@
 /**
- * The Runtime tab's table of nodes. Each row shows a node's memory, handles, event-loop delay, and the number of items
- * in its collections.
+ * The Runtime tab's table of nodes. Each row shows a node's memory, its open handles such as sockets and timers, its
+ * event-loop delay, and the number of items in its internal collections and queues.
  */
 import { ageNow, ageText, bytesText, countText, durationText } from "../format/texts.js";
 import { useNow } from "../hooks/use-live.js";

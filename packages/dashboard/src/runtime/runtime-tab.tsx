@@ -1,6 +1,6 @@
 /**
- * The Runtime tab. It shows the memory, handles, event-loop delay and collection sizes of every node, and whether they
- * grow.
+ * The Runtime tab. It shows each node's memory, open handles and event-loop delay, and the sizes of its internal
+ * collections, such as maps and queues. It also shows whether these numbers grow.
  */
 
 import { useEffect, useState } from "react";
@@ -75,7 +75,10 @@ function useRuntime(): RuntimeData | null {
 const SHOWN = 30;
 const HEADS = ["Node", "Collection", num("Initially"), num("Now"), num("Change"), "Trend", "Assessment"];
 
-/** Collections that have grown since the tab was opened. Suspected leaks come first. */
+/**
+ * Lists the nodes' internal collections, such as maps and queues, that have grown since the tab was opened. Suspected
+ * leaks come first.
+ */
 function GrowthTable({ growths }: { readonly growths: readonly Growth[] }) {
   if (growths.length === 0) return <Empty title="No growth since you opened this tab" />;
   return (
@@ -103,7 +106,7 @@ const NAME = { by: "name", text: "Collection" };
 const CHANGE = { by: "change", ...num("Change", "Since you opened this tab") };
 const NODE_HEADS = [NAME, { by: "size", ...num("Size") }, CHANGE, "Trend"];
 
-/** Shows the sizes of one node's collections, with their trends. */
+/** Shows the sizes and trends of one node's internal collections, such as maps and queues. */
 function NodeCollections({ row }: { readonly row: RuntimeRow }) {
   const own = [...row.trends].filter(([name]) => name !== MEMORY && name !== HANDLES);
   const { filled, empty } = parted(own, ([, trend]) => trend.value !== 0 || trend.change !== 0);
@@ -173,7 +176,10 @@ function parted<T>(rows: readonly T[], isFilled: (row: T) => boolean): { readonl
   return { filled: rows.filter(isFilled), empty: rows.filter((row) => !isFilled(row)) };
 }
 
-/** Lists the empty collections, to show that they are monitored. */
+/**
+ * Lists the internal collections, such as maps and queues, that are empty. The user can then see that they are
+ * monitored too.
+ */
 function EmptyOnes({ names }: { readonly names: readonly string[] }) {
   if (names.length === 0) return null;
   return (

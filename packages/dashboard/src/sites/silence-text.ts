@@ -2,7 +2,10 @@
 
 const UNITS_MS = { d: 86_400_000, h: 3_600_000, min: 60_000, m: 60_000, s: 1_000 } as const;
 
-/** Returns null for "default", and undefined if the text is not a time. */
+/**
+ * Parses how long a site may be silent. Returns milliseconds for a duration such as "2h", "never" for "never", null for
+ * "default", and undefined for any other text.
+ */
 export function parseSilence(text: string): number | "never" | null | undefined {
   const word = text.trim().toLowerCase();
   if (word === "never") return word;

@@ -1,4 +1,7 @@
-/** The table of sites. It begins with one page of rows, so that a roster of thousands opens at once. */
+/**
+ * The table of sites. At first it renders only one page of rows, so that it appears without delay even for thousands of
+ * sites.
+ */
 import type { SiteView } from "@meshwork/console/api-types";
 import { useState } from "react";
 import { countText, minuteText, UNKNOWN } from "../format/texts.js";

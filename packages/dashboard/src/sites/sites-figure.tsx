@@ -1,4 +1,7 @@
-/** Shows the number of missing sites in the summary strip. Renders nothing if the console has no roster. */
+/**
+ * Shows how many sites of the roster are not present now, as one of the page's summary figures. Renders nothing if the
+ * console has no roster.
+ */
 import type { SiteTotals } from "@meshwork/console/api-types";
 import { countText } from "../format/texts.js";
 import { Figure } from "../parts/figure.js";

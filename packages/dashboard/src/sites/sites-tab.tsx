@@ -17,8 +17,8 @@ import { matchingSites, SITE_GROUPS } from "./site-filter.js";
 import { SiteTable } from "./site-table.js";
 
 /**
- * The list is reloaded at this interval to update each site's number of unsent events. Changes of the roster itself
- * need no polling, because the live stream announces them.
+ * The list of sites is reloaded at this interval to update each site's number of unsent events. Changes of the roster
+ * itself need no polling, because the console pushes a notice of them to the dashboard.
  */
 const RELOAD_MS = 10_000;
 const MIN_RELOAD_MS = 1_000;
@@ -82,7 +82,7 @@ export function SitesTab({ data, item }: TabProps) {
 interface GroupButtonsProps {
   readonly sites: readonly SiteView[];
   readonly chosen: string;
-  /** False while any roster is unknown. The missing sites cannot be counted then. */
+  /** False while the roster of any mesh is unavailable. The number of missing sites is not shown then. */
   readonly isKnown: boolean;
 }
 

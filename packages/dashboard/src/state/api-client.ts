@@ -34,7 +34,7 @@ export class ApiClient {
     return this.#api.get(target, { signal }).catch(withHint("the page retries automatically"));
   }
 
-  /** Calls an endpoint that changes something. Throws as `get` does. */
+  /** Calls an endpoint that changes something. Throws ApiFailure, or the abort reason if the call is aborted. */
   act<C extends Exclude<Call, GetCall>>(act: C, input: Input<C>, options: CallOptions = {}): Promise<Answer<C>> {
     const hint = "check the events before you retry, because the action may have been carried out";
     return this.#api.call(act, input, options).catch(withHint(hint));

@@ -1,5 +1,6 @@
 /**
- * Derives the state of the connection from the stream's phase and the age of the data. The code has no side effects.
+ * Derives the state of the page's connection to the console. The state depends on the live stream's phase, such as
+ * `open` or `waiting`, and on the age of the page's data. The code has no side effects.
  */
 
 /**

@@ -113,7 +113,10 @@ function changed<T>(
   return next;
 }
 
-/** Updates known rows in place, such as a message whose second span has arrived. New rows go to the front. */
+/**
+ * Merges `rows` into `held`. A row whose key is already in `held` replaces the old row in place. This happens, for
+ * example, when a further tracing span of a message arrives. New rows go to the front.
+ */
 function newest<T>(
   held: readonly Received<T>[],
   rows: readonly T[] | undefined,

@@ -21,7 +21,10 @@ export class OtherTabs {
     });
   }
 
-  /** Calls `onToken` with each answer, until the returned function is called. */
+  /**
+   * Asks the other tabs for the console's token. Calls `onToken` with each answer, until the returned function is
+   * called.
+   */
   ask(onToken: (token: string) => void): () => void {
     this.#onToken = onToken;
     this.#send({ kind: "ask" });

@@ -61,8 +61,8 @@ export function withValues(search: string, values: object): string {
 }
 
 /**
- * Parses the time in the URL (`?at=1797610689000`), which is in milliseconds by the clock of the console's history. If
- * the value is empty or invalid, returns null, which stands for the present.
+ * Parses the time in the URL (`?at=1797610689000`). The time is in milliseconds, by the clock with which the console
+ * timestamps the mesh's past states. If the value is empty or invalid, returns null, which stands for the present.
  */
 export function parseMoment(text: string): number | null {
   return /^\d{1,15}$/.test(text) ? Number(text) : null;

@@ -3,7 +3,7 @@
  * `#/directory/<name>`.
  */
 
-/** The views of the tab bar, in its order. */
+/** The views in the tab bar, in the order in which they are shown. */
 export const MAIN_TABS = [
   "sites",
   "topology",

@@ -13,7 +13,10 @@ export const HANDLES = "handles";
 export interface RuntimeRow {
   readonly view: RuntimeView;
   readonly receivedAtMs: number;
-  /** One trend per collection, plus `memory` and `handles`. Trends start anew when a node restarts. */
+  /**
+   * Holds the trends of the node's memory, its handles, and the size of each of its internal collections. Trends start
+   * anew when the node restarts.
+   */
   readonly trends: ReadonlyMap<string, Trend>;
 }
 
@@ -38,7 +41,10 @@ export function runtimeFrom(snapshot: RuntimeSnapshot, nowMs: number, before: Ru
   return { seq: snapshot.seq, sinceMs: before?.sinceMs ?? nowMs, rows };
 }
 
-/** Applies a delta, like `withDelta` of the main stream. Returns undefined if a message was lost. */
+/**
+ * Applies an update from the console's live stream to the runtime data. Returns undefined if an earlier update was
+ * lost.
+ */
 export function runtimeWith(data: RuntimeData, delta: Delta, nowMs: number): RuntimeData | undefined {
   if (delta.from > data.seq) return undefined;
   if (delta.seq <= data.seq) return data;

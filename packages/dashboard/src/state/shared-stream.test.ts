@@ -10,7 +10,9 @@ afterEach(() => {
   streams = [];
 });
 
-/** A console whose streams are open until the client closes them. */
+/**
+ * A fake `fetch` that stands in for the console. Each response is a stream that stays open until the client closes it.
+ */
 const answer = (async (_url: unknown, { headers, signal }: RequestInit) => {
   const body = new ReadableStream<Uint8Array>({
     start(controller) {
@@ -28,7 +30,10 @@ const answer = (async (_url: unknown, { headers, signal }: RequestInit) => {
   return new Response(body);
 }) as typeof fetch;
 
-/** Opens a tab. `accept` decides whether an event follows the previous one. */
+/**
+ * Opens a tab. A test can return false from `accept` to pretend that the tab has missed events before the event with
+ * this id.
+ */
 function openTab(age: number, accept: (id: string) => boolean = () => true) {
   const ids: string[] = [];
   const tab = new SharedStream({

@@ -34,8 +34,8 @@ export class SharedStream {
    */
   readonly #since: number;
   /**
-   * The `#since` value of the tab that supplies this tab's events. The supplier is the oldest tab that sends events,
-   * and may be this tab itself.
+   * Identifies the tab that supplies this tab's events. The value is the time at which the supplier opened its first
+   * stream. The supplier is the oldest tab that sends events, and may be this tab itself.
    */
   #source: number;
   /** This tab's own stream. Undefined while another tab's events are used. */

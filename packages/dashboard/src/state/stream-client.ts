@@ -19,7 +19,10 @@ export interface StreamClientOptions {
   /** The last event that the caller already has. The stream resumes after it. */
   readonly lastEventId?: string;
   readonly onPhase: (phase: StreamPhase) => void;
-  /** Returns false if the event does not follow the previous one. The client then reconnects for a new snapshot. */
+  /**
+   * Returns false if the event is not the direct successor of the previous event. The client then reconnects to get a
+   * new snapshot of the console's state.
+   */
   readonly onEvent: (event: StreamEvent) => boolean;
 }
 
@@ -36,7 +39,7 @@ export class StreamClient {
     this.#lastEventId = options.lastEventId ?? "";
   }
 
-  /** Resolves after `stop()` or a refusal; never rejects. */
+  /** Resolves after `stop()`, or when the console refuses access with status 401 or 403. Never rejects. */
   async run(): Promise<void> {
     while (!this.#stopped) {
       this.#options.onPhase({ phase: "connecting", attempt: this.#attempt });

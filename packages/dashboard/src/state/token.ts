@@ -14,7 +14,10 @@ const TOKEN = /^[!-~]{1,512}$/;
 
 export interface TokenFromHash {
   readonly token: string | null;
-  /** The fragment without the token, for the address bar. Null if it contained no token. */
+  /**
+   * The URL fragment with the token removed, to be shown in the address bar. Null if the original fragment contained no
+   * token.
+   */
   readonly hash: string | null;
 }
 

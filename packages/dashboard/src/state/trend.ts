@@ -26,7 +26,7 @@ export class Trend {
   #samples: Sample[];
   #spacingMs = FIRST_SPACING_MS;
   #last: Sample;
-  /** The sum of all decreases, including those between samples. */
+  /** The sum of all decreases of the tracked size. Values that were not kept as samples count too. */
   #fallen = 0;
   readonly first: Sample;
 

@@ -9,7 +9,7 @@ import { Button } from "../parts/fields.js";
 import type { Received } from "../state/live-state.js";
 
 type Field = string | number | boolean | null | object;
-/** One field per column. */
+/** A row of an exported table. The keys are the names of the columns. */
 type ExportRow = Readonly<Record<string, Field>>;
 
 /**

@@ -6,10 +6,10 @@ export interface Sorting {
   readonly descending: boolean;
 }
 
-/** What a table can sort a row by, for each column. Null means unknown. */
+/** One row's values for sorting, keyed by column name. Null means that the value is unknown. */
 export type SortValues = Readonly<Record<string, number | string | null>>;
 
-/** Unknown values come last in both directions. */
+/** Rows whose value is unknown (null) come last, in both ascending and descending order. */
 export function sorted<T>(rows: readonly T[], { by, descending }: Sorting, valuesOf: (row: T) => SortValues): T[] {
   const way = descending ? -1 : 1;
   return rows

@@ -30,7 +30,7 @@ export interface TableProps {
   readonly heads: readonly (string | Head)[];
   /** The current sort order and its setter. Only tables with sortable columns need it. */
   readonly order?: Order;
-  /** If set, the table scrolls on its own, and this string is its accessible name. */
+  /** If set, the table is placed in a scrollable region, and this string is the region's `aria-label`. */
   readonly scrolls?: string;
   readonly className?: string;
   readonly testId?: string;

@@ -57,7 +57,7 @@ export function isShown({ kind, mesh, node, peer }: HistoryMark, filter: MarkFil
 const MINUTE_MS = 60_000;
 const STEPS_MS = [10_000, 30_000, ...[1, 2, 5, 10, 30, 60, 180].map((minutes) => minutes * MINUTE_MS)];
 const MAX_TICKS = 9;
-/** The width that a tick needs for its widest label plus a space. */
+/** The minimum distance between two ticks of the time axis. It leaves room for the widest label and a gap. */
 const TICK_PX = 56;
 
 /**
@@ -102,7 +102,10 @@ export const LANES = Object.keys(LANE_COLOURS) as LaneName[];
 /** Sets the CSS variable `--type` to the lane's colour, for an element and its descendants. */
 export const laneStyle = (lane: LaneName) => ({ "--type": LANE_COLOURS[lane] }) as CSSProperties;
 
-/** The lane `other` is hidden by default, because it holds frequent minor changes, such as a node's load class. */
+/**
+ * The timeline's row `other` is hidden by default, because it holds frequent minor events, such as changes in a node's
+ * load.
+ */
 export const HIDDEN_BY_DEFAULT: readonly LaneName[] = ["other"];
 
 const BY_KIND: Readonly<Record<string, LaneName>> = {

@@ -105,7 +105,7 @@ export function MarkChart({ marks, fromMs, toMs, momentMs, onChoose, onSlide }: 
   );
 }
 
-/** The height of a bin. It grows with the logarithm of the count. */
+/** Returns the height of a bar that stands for `count` events. The height grows with the logarithm of the count. */
 function heightOf(count: number): number {
   return Math.min(LANE_HEIGHT - 2, 6 + 3 * Math.log2(count));
 }
@@ -118,7 +118,10 @@ interface MarkTableProps {
   readonly onChoose: (momentMs: number) => void;
 }
 
-/** The newest events up to the shown moment. Clicking a time shows the map of that moment. */
+/**
+ * Lists the newest timeline events up to the selected time, `momentMs`. Clicking an event's time shows the map of the
+ * mesh as it was then.
+ */
 export function MarkTable({ marks, momentMs, onChoose }: MarkTableProps) {
   const until = momentMs === null ? marks : marks.filter(({ atMs }) => atMs <= momentMs + 1);
   const shown = until.slice(-SHOWN).reverse();

@@ -12,7 +12,7 @@ export interface MarkFiltersProps {
   readonly meshes: readonly string[];
   readonly marks: readonly HistoryMark[];
   readonly onChange: (filter: MarkFilter) => void;
-  /** Further controls. */
+  /** Extra controls, which are shown after the filters in the same row. */
   readonly children?: ReactNode;
 }
 
@@ -60,7 +60,10 @@ export function MarkFilters({ filter, meshes, marks, onChange, children }: MarkF
 
 const KEYS = ["lanes", "markmesh", "marknode"] as const;
 
-/** The timeline's filter in the page's URL. It is separate from the filter of the map below. */
+/**
+ * Returns the timeline's filter, which is stored in the page's URL, and a function that sets it. The map below the
+ * timeline has a separate filter.
+ */
 export function useMarkFilter(): readonly [MarkFilter, (filter: MarkFilter) => void] {
   const { lanes, markmesh: mesh, marknode: node } = useParams(KEYS);
   const filter = useMemo(

@@ -103,8 +103,8 @@ export function TimelineTab({ data, item }: TabProps) {
 }
 
 /**
- * Tells the user where the connections on the past map come from. Nodes report their connections only while a console
- * page is open. For other times, the connections come from the nodes' gossip records.
+ * Tells the user how the console knows the connections that the map shows for a past moment. Nodes report their
+ * connections only while a console page is open. For other times, the connections come from the nodes' gossip records.
  */
 function LinksNote({ state }: { readonly state: HistoryState }) {
   return state.linksFrom === "reports" ? (
@@ -137,9 +137,9 @@ function SpanButtons({ span, onChoose }: { readonly span: Span; readonly onChoos
   );
 }
 
-/** How much of the past the timeline shows: `?span=day`. */
 const MINUTE_MS = 60_000;
 
+/** The user chooses one of these lengths for the timeline. The address names it, as in `?span=day`. */
 const SPANS = [
   { name: "", label: "30 min", ms: 30 * MINUTE_MS },
   { name: "hours", label: "4 h", ms: 240 * MINUTE_MS },
@@ -160,7 +160,7 @@ function spanOf(name: string, momentAgeMs: number): Span {
 const RESTS_MS = 250;
 
 interface MomentChoice {
-  /** The chosen time, by the history's clock. Null means now. */
+  /** The chosen time, by the console's clock. Null means now. */
   readonly momentMs: number | null;
   /** Chooses a time after a click, and updates the URL at once. */
   readonly choose: (momentMs: number | null) => void;
@@ -169,7 +169,7 @@ interface MomentChoice {
 }
 
 /**
- * Stores the moment that the timeline shows in the URL. A click updates the URL at once, so that a copied or reloaded
+ * Keeps the timeline's chosen moment in the page's URL. A click updates the URL at once, so that a copied or reloaded
  * URL shows the same moment. The slider updates the URL only when it stops moving, because browsers limit how often a
  * URL may change.
  */

@@ -22,7 +22,7 @@ const MOST_MARKS = 5_000;
 export interface HistoryNow {
   readonly view: HistoryView;
   readonly marks: readonly HistoryMark[];
-  /** The current time, by the history's clock. */
+  /** The current time by the console's clock, which may differ from the browser's clock. */
   readonly nowMs: number;
   readonly fromMs: number;
 }

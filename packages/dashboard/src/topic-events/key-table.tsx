@@ -14,8 +14,8 @@ import { ValueDialog } from "./value-dialog.js";
 /** The console needs some time to load a large table. Until it has finished, the page polls at this interval. */
 const LOADING_MS = 3_000;
 /**
- * Matches the topics that hold the mesh's own records. They cannot be edited here, because the mesh ignores keys that a
- * program sets in them.
+ * Matches meshwork's internal topics. The dashboard does not let users edit these topics, because meshwork ignores keys
+ * that a program sets in them.
  */
 const OF_MESH = /^mesh\.|\.(failed|retained|sessions)$/;
 

@@ -1,6 +1,6 @@
 /**
- * Adds a key to a table, or edits its value. The value is always handled as a string, because parsing would round its
- * large numbers. The console refuses the change if somebody else has changed the key meanwhile.
+ * A dialog that adds a key to a table, or edits a key's value. The value is always handled as a string, because parsing
+ * it as JSON would round large numbers. The console refuses the change if somebody else has changed the key meanwhile.
  */
 import { targetOf } from "@meshwork/console/client";
 import { useState } from "react";

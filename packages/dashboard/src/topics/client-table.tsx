@@ -16,7 +16,10 @@ export interface ClientRow {
   readonly reads: readonly { readonly topic: string; readonly reader: TopicView["readers"][number] }[];
 }
 
-/** Builds one row for each client of a node from the topics' reports. */
+/**
+ * Collects the clients that append to or read these topics. Returns one row for each combination of a client and the
+ * node that it uses.
+ */
 export function clientsOf(topics: readonly TopicView[]): readonly ClientRow[] {
   const rows = new Map<
     string,

@@ -55,7 +55,7 @@ export function GroupState({ group }: { readonly group: Group }) {
 
 interface GroupTableProps {
   readonly rows: readonly GroupRow[];
-  /** Formats a topic's name. If it is given, the table has a column for the topic. */
+  /** Formats a topic's name. If this function is given, the table has a column for the topic. */
   readonly nameOf?: (ref: TopicRef) => string;
   /** Called after the user has changed a group, for example by rewinding it. */
   readonly onChange: () => void;

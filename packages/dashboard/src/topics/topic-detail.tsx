@@ -28,7 +28,7 @@ const WRITERS = ["Writer", num("Events"), num("Newest", "How long ago its last e
 
 export interface TopicDetailProps {
   readonly topic: TopicView;
-  /** The topic's activity, or null until a keeper has reported it. */
+  /** The topic's growth, its readers' progress and its writers' event counts. Null until a keeper has reported them. */
   readonly activity: TopicActivity | null;
   /** The current time, by the clock of the user's machine. */
   readonly nowMs: number;
@@ -195,8 +195,8 @@ export function lagOf(events: Counts, taken: Counts): LagPoint[] {
 type Reader = TopicView["readers"][number];
 
 /**
- * A reader is shown as behind after this time. Alert M024 waits longer, but a user who is watching the page should see
- * the problem early.
+ * A reader that should keep up is shown as behind once its oldest unread event has waited this long. The console's
+ * alert for this problem (M024) comes later, but a user who is watching the page should see the problem early.
  */
 const BEHIND_MS = 60_000;
 

@@ -29,7 +29,7 @@ export function useTopics(): Topics {
   return result;
 }
 
-/** Shows the age of the list, with a button that loads it again. */
+/** Shows how long ago the list of topics was loaded, and a button that reloads the list. */
 export function TopicsAge({ topics }: { readonly topics: Topics }) {
   return (
     <>
@@ -41,7 +41,7 @@ export function TopicsAge({ topics }: { readonly topics: Topics }) {
   );
 }
 
-/** Says why the list is missing or incomplete. */
+/** Tells the user why the list of topics is missing or incomplete. */
 export function TopicsNotes({ topics: { data, failure } }: { readonly topics: Topics }) {
   return (
     <>

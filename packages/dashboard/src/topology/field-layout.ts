@@ -36,7 +36,7 @@ export interface FieldMap {
   readonly links: readonly FieldLink[];
   /** Number of nodes per mesh. */
   readonly counts: ReadonlyMap<string, { readonly all: number; readonly live: number }>;
-  /** Message rates per direction. */
+  /** The message rates between meshes, with a separate entry for each direction. */
   readonly sent: readonly MeshFlow[];
   readonly flows: readonly FieldFlow[];
   readonly at: (point: Point) => FieldNode | null;
@@ -86,7 +86,10 @@ interface LaneCurve {
   readonly middle: Point;
 }
 
-/** How far the curve bends, as a share of its length. It keeps the labels of two crossing curves apart. */
+/**
+ * How far a curve between two meshes bends, as a fraction of its length. The bend keeps the labels of two crossing
+ * curves apart.
+ */
 const ASIDE = 0.16;
 
 /**

@@ -16,7 +16,11 @@ import type { Palette } from "../styles/palette.js";
 import { type FieldLink, type FieldMap, type FieldNode, MAX_RADIUS } from "./field-layout.js";
 import { paintFlows, paintRates, paintRelayDots } from "./flow-painter.js";
 
-/** How the canvas map is drawn. `focus`, `near`, `chosen` and `matching` have the same meaning as in `MapView`. */
+/**
+ * How the canvas map is drawn. `chosen` is the id of the selected node, and `focus` is the id of the hovered or
+ * selected node. `near` holds the focused node and the nodes that are connected to it. `matching` holds the nodes that
+ * match the user's filter, and is null without a filter.
+ */
 export interface FieldLook {
   readonly focus: string | null;
   readonly near: ReadonlySet<string>;
@@ -27,7 +31,10 @@ export interface FieldLook {
   readonly palette: Palette;
 }
 
-/** Names appear when a cell is at least `NAMED_PX` wide on the screen. Frame rates also appear from `DETAILED_PX`. */
+/**
+ * A node's name appears when its grid cell is at least `NAMED_PX` wide on the screen. From a width of `DETAILED_PX`,
+ * the map also shows how many network frames the node sends and receives per minute.
+ */
 const NAMED_PX = 42;
 const DETAILED_PX = 100;
 /** Labels are cut to this length, because a longer label would be squeezed until it is unreadable. */

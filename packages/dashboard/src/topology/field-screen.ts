@@ -55,7 +55,8 @@ export class FieldScreen {
       this.#canvas.width = Math.round(frame.width * ratio);
       this.#canvas.height = Math.round(frame.height * ratio);
     }
-    // Fit the camera again after the grid has changed, because the old camera would show a different part of the map.
+    // Fit the whole map into view again after the grid of nodes has changed. With the old zoom and offset, the canvas
+    // would show a different part of the map.
     if (this.#camera === null || resized || outgrown) this.#camera = fitted(field.grid, frame);
     this.#paintSoon();
   }

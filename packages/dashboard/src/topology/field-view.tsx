@@ -117,7 +117,9 @@ interface TipProps {
   readonly oldAfterMs: number;
 }
 
-/** The tooltip of a node on the canvas map. It shows the details that the card map shows on the node's card. */
+/**
+ * The tooltip of a node on the canvas map. It shows the same details as the node's card on the map for small meshes.
+ */
 function Tip({ node: { name, ring, degree, role, node, receivedAtMs }, at, width, oldAfterMs }: TipProps) {
   const ageMs = ageNow(node?.statsAgeMs, receivedAtMs, performance.now());
   const fresh = ageMs !== null && ageMs <= oldAfterMs;

@@ -9,7 +9,10 @@ import { flowWidthPx } from "../model/flows.js";
 import type { Palette } from "../styles/palette.js";
 import type { FieldFlow, FieldLink } from "./field-layout.js";
 
-/** The same dashes as on the card map (topology.css). */
+/**
+ * The dash pattern of a message flow. The map for small meshes, which shows nodes as cards, uses the same pattern
+ * (topology.css).
+ */
 const DASH_PX = [7, 6];
 const GROUND_PX = 3;
 const FADED = 0.25;
@@ -75,8 +78,9 @@ function onScreen({ x, y }: Point, { scale, dx, dy }: Camera): Point {
 const RADIUS_PX = 2.5;
 
 /**
- * Draws a dot in the middle of each relayed connection, as the card map does. `place` converts map coordinates to
- * screen pixels. If `focus` is a node's id, only that node's connections are in full colour.
+ * Draws a dot in the middle of each relayed connection. The map for small meshes, which shows nodes as cards, has the
+ * same dots. `place` converts map coordinates to screen pixels. If `focus` is a node's id, only that node's connections
+ * are in full colour.
  */
 export function paintRelayDots(
   context: CanvasRenderingContext2D,

@@ -11,7 +11,10 @@ import { type Ring, ringOf } from "../model/member-state.js";
 import type { Received } from "../state/live-state.js";
 
 export interface MapNode {
-  /** The node's id, by which connections refer to it. While the id is unknown, this is `NodeView.key`. */
+  /**
+   * The node's id, by which connections refer to the node. While the id is unknown, this field holds the supervisor's
+   * key for the node's process.
+   */
   readonly id: string;
   readonly name: string;
   readonly label: string;

@@ -118,7 +118,10 @@ export function NodeCard({ card, width, view }: { card: Card; width: number; vie
   );
 }
 
-/** Frame rates, or the age of the metrics if they are outdated. */
+/**
+ * Shows how many network frames the node sends and receives per minute. If the node's metrics are outdated, it shows
+ * their age instead.
+ */
 function SecondLine({ card, old, ageMs }: { card: Card; old: boolean; ageMs: number | null }) {
   const { node, ring } = card;
   const text =

@@ -29,7 +29,9 @@ import { NodePanel } from "./node-panel.js";
 
 /** Metrics never count as outdated before this age, so that a single late report does not matter. */
 const MIN_OLD_MS = 6_000;
-/** The canvas map is loaded on demand, because only clusters with many nodes need it. */
+/**
+ * The version of the map that is drawn on a canvas is loaded on demand, because only clusters with many nodes need it.
+ */
 const FieldView = lazyView(async () => (await import("./field-view.js")).FieldView);
 const NO_NODES: ReadonlySet<string> = new Set();
 const kill = ({ name }: { readonly name: string }) => actionController.show({ kind: "kill", name });
@@ -104,7 +106,10 @@ export function TopologyTab({ data, item }: TabProps) {
 const ABOVE_PX = 222;
 const MIN_HEIGHT_PX = 420;
 
-/** The card map, fitted to the available width. Arrow keys move the focus from card to card. */
+/**
+ * Draws the map with one card for each node, fitted to the available width. Arrow keys move the focus from card to
+ * card.
+ */
 function CardView({ map, view }: { readonly map: MeshMap; readonly view: MapView }) {
   const { slots } = useSession();
   const [ref, { width }] = useSize<HTMLDivElement>();
@@ -169,8 +174,8 @@ function EventList({ events }: { readonly events: readonly Received<EventView>[]
 }
 
 /**
- * The page switches to the canvas map above `FIELD_ABOVE` nodes, and back to the card map below `CARDS_BELOW` nodes.
- * The gap avoids switching back and forth.
+ * With more than `FIELD_ABOVE` nodes, the page draws the map on a canvas. With fewer than `CARDS_BELOW` nodes, it
+ * returns to one card per node. The two limits differ so that the page does not switch back and forth.
  */
 const FIELD_ABOVE = 60;
 const CARDS_BELOW = 50;
@@ -271,7 +276,10 @@ function MapLegend({ map, isField }: { readonly map: MeshMap; readonly isField: 
 
 type LineSample = readonly [look: string, text: string, title: string, count: number, part?: "reporting" | "relayed"];
 
-/** Lines that the legend explains even if the map has none. */
+/** The legend always explains these kinds of lines, even if the map currently shows no such line. */
 const COMMON = ["link", "observer link", "messages"];
-/** The ring states in the legend. All except `doubted` show the console's own view of a node. */
+/**
+ * The states that the ring around a node can show, as listed in the legend. They are the console's own view of the
+ * node, except for `doubted`: the console considers the node alive, but another node reports it as suspected or dead.
+ */
 const RINGS = ["alive", "suspected", "doubted", "dead", "left", "expired"] as const;

@@ -1,4 +1,7 @@
-/** The spans of a trace on a common time scale, depth first. Their offsets come from the clocks of different nodes. */
+/**
+ * Shows the spans of a trace on a common time scale, depth first. The spans' start times come from the clocks of
+ * different nodes.
+ */
 
 import type { SpanView, TraceView } from "@meshwork/console/api-types";
 import { Fragment, useState } from "react";

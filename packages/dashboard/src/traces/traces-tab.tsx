@@ -37,7 +37,7 @@ interface TraceSectionProps {
   readonly data: LiveData;
 }
 
-/** One trace. It is loaded again while further spans may arrive. */
+/** Shows one trace, and keeps reloading it for as long as more spans may arrive. */
 function TraceSection({ id, span, data: live }: TraceSectionProps) {
   const known = /^[0-9a-f]{32}$/.test(id);
   const target = known ? targetOf("GET /api/traces/{id}", { path: { id } }) : null;
@@ -128,7 +128,8 @@ export function failureIn({ spans }: TraceView, chosen: string | null): SpanView
 function WhySlow({ trace, span: chosen }: { readonly trace: TraceView; readonly span: string | null }) {
   const span = trace.spans.find(({ spanId }) => spanId === chosen) ?? slowestOf(trace);
   const ref = useRef<HTMLElement>(null);
-  // Scroll to the explanation, because on small screens the list of traces fills the page.
+  // When the user chooses a span, scroll to the explanation of why it was slow. On small screens, the list of traces
+  // pushes the explanation out of view.
   useEffect(() => {
     if (chosen !== null) ref.current?.scrollIntoView({ block: "nearest" });
   }, [chosen]);

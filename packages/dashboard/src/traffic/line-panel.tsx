@@ -19,7 +19,7 @@ import type { TrafficLine } from "./traffic.js";
 export interface LinePanelProps {
   /** The chosen line, or null if no line is chosen. */
   readonly line: TrafficLine | null;
-  /** The node-to-node lines that make up the chosen line. */
+  /** The calls of the selected line, broken down into one line for each pair of nodes. */
   readonly within: readonly TrafficLine[];
   readonly live: LiveData;
 }

@@ -16,8 +16,8 @@ export interface Placed extends Spot {
   readonly end: TrafficEnd;
   readonly column: number;
   /**
-   * The direction on the `c` axis in which lines from this box curve around other boxes. With 0, the lines do not curve
-   * around other boxes, but pass behind them.
+   * The side on which lines from this box curve around other boxes: -1 is up and 1 is down, if calls run from left to
+   * right. With 0, the lines pass behind other boxes.
    */
   readonly bend: -1 | 0 | 1;
 }
@@ -32,15 +32,18 @@ export interface Measures {
   readonly lead: number;
   /** The gap between two columns. */
   readonly gap: number;
-  /** The space for the title before the band of each mesh. */
+  /** The space for a mesh's title, which comes before the mesh's rows of boxes. */
   readonly title: number;
-  /** The gap after the band of each mesh. */
+  /** The gap after each mesh's rows of boxes. */
   readonly meshGap: number;
   /** The space for lines that curve around boxes. If it is 0, the lines pass behind the boxes. */
   readonly room: number;
 }
 
-/** The band of rows of one mesh. Its positions are on the `c` axis, across the direction of the calls. */
+/**
+ * The strip of the map that holds one mesh's rows of boxes. `top` and `middle` are measured at right angles to the
+ * direction of the calls.
+ */
 export interface Band {
   readonly mesh: string;
   readonly top: number;
@@ -141,8 +144,8 @@ export function curveBetween(
 }
 
 /**
- * Returns the offset of a curve's control points, which grows with the number of columns that the curve spans. The
- * curve itself reaches three quarters of this offset.
+ * Returns how far a Bézier curve's control points lie to the side of a straight line. This distance grows with the
+ * number of columns that the curve spans (`steps`). The curve itself bulges by three quarters of the distance.
  */
 function bowOf(steps: number): number {
   return (BOW / 0.75) * (steps / (steps + 1));

@@ -41,7 +41,8 @@ const DENSE_LABELS = 16;
 const SLOW_MS = 10;
 const TITLE = 26;
 /**
- * The gap between two meshes. The service map adds the height of a label, so that the labels of two crossing lines fit.
+ * The gap between two meshes on the map. Unless the map is rotated or shows individual nodes, the height of a label is
+ * added, so that the labels of two crossing lines fit.
  */
 const MESH_GAP = 24;
 /** The margin beside the first and the last column. It holds the lines between boxes of the same column. */
@@ -102,8 +103,8 @@ function drawingOf(traffic: Traffic, { isDense, ...full }: BoxStyle, width: numb
 }
 
 /**
- * Positions the labels, starting with the slowest lines. Durations are rounded to powers of two, so that small changes
- * do not alter this order.
+ * Positions the labels of the map's lines, starting with the lines whose calls have the highest latency. Latencies are
+ * rounded to powers of two, so that small changes do not alter this order.
  */
 function labelsOf(
   curves: readonly { readonly line: TrafficLine; readonly curve: Curve }[],

@@ -13,13 +13,13 @@ import { type DrawnEnd, type DrawnLine, LABEL, NODE_BOX, SERVICE_BOX, trafficDra
 export interface TrafficMapProps {
   readonly traffic: Traffic;
   readonly level: Level;
-  /** Key of the chosen line. */
+  /** The key of the line that the user has selected on the map, or null if no line is selected. */
   readonly chosen: string | null;
 }
 
 /** Above this number of lines, the lines are drawn thinner and fainter, so that the map does not turn grey. */
 const FULL_INK_LINES = 60;
-/** From this rate on, a line has its full width. */
+/** A line is drawn at its maximum width if it represents at least this many calls per minute. */
 const FULL_PER_MINUTE = 10_000;
 const CHAR_PX = 8;
 /** The share of failed calls that counts as many. The alert about failing calls uses the same threshold. */

@@ -1,6 +1,6 @@
 /**
- * The Traffic tab. It shows a map of the calls between services or nodes. A panel beside the map lists the calls of the
- * selected line, and a table below has all figures.
+ * The Traffic tab. It shows a map that draws the calls between services or nodes as lines. A panel beside the map lists
+ * the calls of the selected line, and a table below has all statistics.
  */
 
 import type { ServiceEdge, ServiceRef } from "@meshwork/console/api-types";
@@ -16,7 +16,10 @@ import { LinePanel } from "./line-panel.js";
 import { nodeTraffic, quietLines, serviceTraffic, withoutLines } from "./traffic.js";
 import { TrafficMap } from "./traffic-map.js";
 
-/** Matches the key of a line between two nodes, such as `mesh1.gateway.5dfc4b>…`. */
+/**
+ * Matches the key of a line on the traffic map if the line connects two nodes rather than two services. An example is
+ * `mesh1.gateway.5dfc4b>…`.
+ */
 const BETWEEN_NODES = /^[^.>]+\.[^.>]+\.[^.>]+>/;
 
 export function TrafficTab({ data, item }: TabProps) {

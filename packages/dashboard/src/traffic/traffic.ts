@@ -16,7 +16,7 @@ export interface TrafficEnd {
 }
 
 export interface TrafficLine {
-  /** The keys of both ends, joined by `>`. */
+  /** Identifies the line. It consists of `from` and `to`, joined by `>`. */
   readonly key: string;
   readonly from: string;
   readonly to: string;
@@ -24,10 +24,14 @@ export interface TrafficLine {
   /** The calls and the failed calls in the last minute. Both are null until the console has counted for long enough. */
   readonly perMinute: number | null;
   readonly failedPerMinute: number | null;
-  /** The 95th percentile of the duration of the slowest operation. Null if the line has only byte streams. */
+  /**
+   * The 95th percentile of the call duration, for the slowest operation on this line of the map. Null if all operations
+   * on the line are byte streams.
+   */
   readonly p95Ms: number | null;
   /**
-   * The name of the slowest operation. Null for a line between nodes, because their operations are counted together.
+   * For a line between two services, this is the name of the slowest operation. It is null for a line between two
+   * individual nodes, because their calls are not counted per operation.
    */
   readonly slowest: string | null;
 }
@@ -46,8 +50,8 @@ export function serviceTraffic({ edges, services }: ServiceGraph): Traffic {
 }
 
 /**
- * Returns the lines without calls in the last minute, such as the lines of a finished chaos run. The chosen line is
- * never included.
+ * Returns the lines of the traffic map that had no calls in the last minute, such as the lines of a finished chaos run.
+ * The line whose key is `chosen` is never included.
  */
 export function quietLines({ lines }: Traffic, chosen: string | null): ReadonlySet<TrafficLine> {
   return new Set(lines.filter(({ key, perMinute }) => perMinute === 0 && key !== chosen));
@@ -99,7 +103,7 @@ export function nodeTraffic({ nodeEdges }: ServiceGraph, nodes: Iterable<NodeVie
   };
 }
 
-/** Returns the share of a line's calls that failed, or 0 if there are no calls. */
+/** Returns the fraction of failed calls on a line of the traffic map, or 0 if the line has no calls. */
 export function failedShare({ perMinute, failedPerMinute }: TrafficLine): number {
   return perMinute ? (failedPerMinute ?? 0) / perMinute : 0;
 }

@@ -21,7 +21,10 @@ export interface WhyFacts {
   readonly failureOfA: string | null;
   readonly failureOfB: string | null;
   readonly links: readonly LinkView[];
-  /** The latest events, newest first. */
+  /**
+   * The latest entries of the console's event log, such as suspicions and departures of nodes. The newest entry comes
+   * first.
+   */
   readonly events: readonly EventView[];
 }
 
@@ -77,8 +80,8 @@ function verdictOf(facts: WhyFacts, line: DirectoryLine | undefined): Finding {
 }
 
 /**
- * Explains why node A did not answer. The request's error is shown only if neither A's process nor its state explains
- * the silence.
+ * Explains why node A did not answer the request for its directory. If A's process is frozen or has ended, or A is not
+ * live, that is the explanation. Otherwise the request's error is shown.
  */
 function silenceOf({ a, failureOfA, events }: WhyFacts): Finding {
   const [own] = processFindings(a, events);

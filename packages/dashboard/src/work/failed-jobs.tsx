@@ -51,8 +51,9 @@ export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
       const { events } = await api.act(`POST /api/groups/${action}`, { body }, PATIENT);
       return settledText(action, events, row?.programs);
     };
-  // Fall back to the keeper's count if the list could not be loaded. The console's node may lack permission to read the
-  // failed events, but the keeper can still retry them.
+  // If the list of failed events could not be loaded, use the count that the keeper has reported, so that the buttons
+  // still appear. The console's node may lack permission to read the failed events, but the keeper can still retry
+  // them.
   const failed = data?.failed ?? row?.failed ?? 0;
   const aside = mayRepair && failed > 0 && (
     <span className="row-actions">
