@@ -63,7 +63,7 @@ export class Events {
   readonly #status: Status;
   readonly #tables: Tables;
   readonly #derived: DerivedTopics;
-  /** How long `close` may wait while it announces the stop to a keeper of the roster. */
+  /** How long `close` may take to tell a keeper of the roster that this node is stopping. */
   #lastWordsMs = 0;
 
   constructor(host: EventsHost, options: EventsOptions) {
@@ -117,7 +117,7 @@ export class Events {
 
   // The following methods implement the API for programs (docs/api.md).
 
-  /** Throws if an argument is not valid. Every later error goes to `done`. */
+  /** Throws if an argument is not valid. Errors that occur after this check are passed to the callback `done`. */
   append(
     topic: string,
     value: unknown,
@@ -173,7 +173,7 @@ export class Events {
     return starting;
   }
 
-  /** Adds a site to the roster after this node has issued its pass. Never rejects. */
+  /** Adds a site to the roster after this node has issued a pass to that site. Never rejects. */
   admitted(site: Admitted): Promise<void> {
     return this.#siteService.admit(site);
   }

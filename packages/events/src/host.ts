@@ -19,7 +19,7 @@ export interface EventsHost {
   /** The archive's bucket. Undefined if the node has no archive. */
   readonly bucket?: Bucket | undefined;
   readonly network: Network;
-  /** Compresses the objects of archives. By default, other threads do that. */
+  /** Compresses the objects of archives. The default packer does this work outside the main thread. */
   readonly packer?: Packer | undefined;
   /** The pools that divide the node's memory and CPU time among its peers and clients. */
   readonly shares: Shares;
@@ -34,24 +34,25 @@ export interface EventsHost {
    */
   readonly onClientGone: (callback: () => void) => void;
   /**
-   * A table calls this during a long read, with the number of bytes that it has copied out of the read's buffers. The
-   * host may then free those buffers.
+   * While a table loads a topic's history, it copies each value out of the buffer in which the value arrived. The table
+   * then calls this function with the number of bytes copied. The host may then free those buffers.
    */
   readonly onBytesCopied?: (bytes: number) => void;
   readonly report: (notice: Notice) => void;
 }
 
 /**
- * The additional settings and hooks of a leaf. On a leaf, `members` lists only the leaf itself and the keepers that it
- * may use now, best keeper first. Every change to that list is reported as a directory change of kind `lagged`. While
- * the leaf has no home, the list has no keepers, and `members.knows` returns false.
+ * The additional settings and hooks of a leaf. On a leaf, the host's `members` lists only the leaf itself and the
+ * keepers that it may use now, best keeper first. Every change to that list is reported as a directory change of kind
+ * `lagged`, which tells listeners to read the whole list again. While the leaf has no home, the list has no keepers and
+ * counts as incomplete (`members.knows` returns false).
  */
 export interface LeafHost {
   /** The leaf gathers its events for this long before it sends them, unless a program waits for them. */
   readonly sendEveryMs: number;
   /**
-   * Call this when a topic is opened. `members.knows` then returns false until the leaf's home has reported the topic's
-   * keepers.
+   * Call this when a topic is opened. The leaf's member list then counts as incomplete (`members.knows` returns false)
+   * until the leaf's home has reported the topic's keepers.
    */
   readonly uses: (topic: string) => void;
 }
@@ -70,7 +71,10 @@ export interface HostClock extends Clock {
   readonly wallMs: () => number;
   /** Like `after`, but the timer does not keep the process alive. */
   readonly inBackground: Clock["after"];
-  /** Calls back after everything that is ready to run now, so that messages can travel together. */
+  /**
+   * Calls `run` after all work that is ready now has run. This lets the caller collect several messages and send them
+   * together.
+   */
   readonly soon: (run: () => void) => void;
 }
 
@@ -90,7 +94,10 @@ export type KeeperRef = Pick<DirectoryEntry, "id" | "name">;
 export interface Members {
   byId(id: string): DirectoryEntry | undefined;
   entries(mesh?: string): readonly DirectoryEntry[];
-  /** Whether the node is known to have died or left. A node that is merely unknown has not departed. */
+  /**
+   * Whether this node has learned that the node `id` has died or left. Returns false if this node has never heard of
+   * `id`.
+   */
   hasDeparted(id: string): boolean;
   /** Returns the home of a leaf. Returns undefined for all other nodes. */
   homeOf?(id: string): string | undefined;
@@ -134,7 +141,7 @@ export interface TopicAccess {
   credentialOf(mesh: string, id: string): Uint8Array | undefined;
   /** Returns the topics that this mesh lets the guest read. */
   topicsFor(guest: Guest): readonly string[];
-  /** Whether the guest's link lets nodes of this type keep its topics. */
+  /** Whether the link to the guest's mesh lets this mesh's nodes of the given type keep the guest's topics. */
   mayKeepFor(guest: Guest, type: string): boolean;
   /** Returns an error message that tells the guest which offer is missing from the link between the two meshes. */
   missingOffer(guest: Guest, offer: string): string;

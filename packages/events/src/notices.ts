@@ -1,6 +1,6 @@
 /**
- * A notice reports a problem that cannot be returned to any caller. The host words the message, and decides how often
- * to show it. Each `topic` is a key, such as `shop/sales`.
+ * A notice reports a problem that cannot be returned to any caller. The node that uses this package turns the notice
+ * into a message, and decides how often to show it. Each `topic` includes the mesh's name, as in `shop/sales`.
  */
 import type { MeshError } from "@meshwork/protocol";
 
@@ -28,7 +28,10 @@ export type Notice =
   | { kind: "roster-not-written"; error: unknown }
   /** An exchange with a keeper has failed, and will be retried. */
   | { kind: "replication-failed"; topic: string; keeper: string; error: unknown }
-  /** A keeper has sent events that lack their writer's pass, signature or right. These events are dropped. */
+  /**
+   * A keeper has sent events for which the writer's pass or signature is missing, or whose writer may not write to the
+   * topic. These events are dropped.
+   */
   | { kind: "unproven-events"; topic: string; keeper: string; writer: string; lacks: "pass" | "signature" | "right" }
   /** A member claims to keep a topic that it may not read. */
   | { kind: "false-keeper"; topic: string; keeper: string }
@@ -39,11 +42,14 @@ export type Notice =
   | { kind: "unsigned-lists"; topic: string; writers: Types | undefined; readers: Types | undefined; keeper: string }
   /** This node keeps a topic whose rule names only other types as its keepers. */
   | { kind: "unlisted-keeper"; topic: string; keepers: Types }
-  /** A node that is not a keeper has pushed group records, which only keepers may write. The records are dropped. */
+  /**
+   * A node that is not a keeper has pushed records of a group's progress, which only keepers may write. The records are
+   * dropped.
+   */
   | { kind: "foreign-records"; topic: string; writer: string }
   /** Two processes of one writer produce the same event ids, because a running virtual machine was cloned. */
   | { kind: "copied-machine"; topic: string; writer: string }
-  /** The topic's size limit holds less than one day of events. */
+  /** The topic's size limit is so low that the keeper holds less than one day of events. */
   | { kind: "short-history"; topic: string; mainWriter: string }
   /** A linked mesh has used up its storage quota at this keeper. */
   | { kind: "tenant-full"; realm: string; error: MeshError }
@@ -51,11 +57,14 @@ export type Notice =
   | { kind: "unsent-events"; topic: string; count: number }
   /** This keeper is closing, and some of its events may not have been copied to the other keeper. */
   | { kind: "copies-not-passed-on"; topic: string; keeper: string; reason: string }
-  /** The leader of a group has ended. With `stepsBack`, its disk has failed, and another keeper leads for a while. */
+  /**
+   * This keeper has stopped leading a group because of an error. If `stepsBack` is true, the error came from its disk,
+   * and another keeper leads the group for a while.
+   */
   | { kind: "leader-failed"; topic: string; group: string; error: unknown; stepsBack: boolean }
   /**
-   * A worker has found no leader for several seconds. `group` is undefined if the worker is waiting for the lease of a
-   * derived topic.
+   * A worker has found no leader for several seconds. `group` is undefined if the worker is waiting for a lease, which
+   * is the exclusive right to compute a derived topic.
    */
   | { kind: "no-leader"; topic: string; group: string | undefined; error: unknown }
   /** The handler of a group has failed for the event with this id. */
@@ -66,7 +75,8 @@ export type Notice =
    */
   | { kind: "deletion-not-derived"; topic: string; source: string; eventId: string; error: unknown }
   /**
-   * A rule has deleted the topic, so a group or a derivation of this node has ended. `what` describes what has ended.
+   * A rule has deleted the topic, so this node has stopped working for a group or computing a derived topic. `what`
+   * describes the work that has stopped.
    */
   | { kind: "ended-by-deletion"; topic: string; what: string; error: MeshError }
   /**

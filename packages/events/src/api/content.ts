@@ -1,6 +1,6 @@
 /**
- * What another node or program has sent: bytes, text or JSON. `T` is the type of its JSON. The sender decides what it
- * sends, so nothing checks this type.
+ * What another node or program has sent: bytes, text or JSON. `T` is the expected type of the parsed JSON. The sender
+ * can send anything, and nothing checks that the JSON has this type.
  */
 export interface Content<T = unknown> {
   /** The raw bytes of the body. */

@@ -28,7 +28,10 @@ export interface Site {
   readonly state: SiteState;
   /** True if the site ran as a leaf at its last contact. Absent for full members. */
   readonly isLeaf?: boolean;
-  /** The name of the keeper to which a leaf is connected. It is absent unless the leaf is present. */
+  /**
+   * The name of the keeper to which the site is connected. It is set only if the site is a leaf and its state is
+   * `present`.
+   */
   readonly home?: string;
   /** The Unix time at which a keeper of the roster first saw or admitted the site. */
   readonly firstContactMs: number;
@@ -41,8 +44,8 @@ export interface Site {
   /** The site has been out of contact for longer than `expectMs`. */
   readonly isOverdue: boolean;
   /**
-   * Like `isOverdue`, but it stays false for 15 minutes after the keeper's start, so that the site has time to
-   * reconnect.
+   * True if the site has been out of contact for longer than `expectMs`. Unlike `isOverdue`, it stays false for 15
+   * minutes after the roster's keeper has started, so that the site has time to reconnect.
    */
   readonly isSilent: boolean;
 }
@@ -60,11 +63,13 @@ export interface Expectation {
 export interface SiteList {
   /** All sites of the mesh, including retired sites. */
   readonly sites: readonly Site[];
-  /** The expectations that `expectType` has set, one for each node type. */
+  /**
+   * For each node type, how long its sites may be out of contact and which topics they write, as set with `expectType`.
+   */
   readonly types: readonly (Expectation & { readonly type: string })[];
   /** The name of the keeper that has answered. */
   readonly keeper: string;
-  /** The Unix time of the answer, by that keeper's clock. */
+  /** The Unix time of the answer, by the clock of the keeper that has answered. */
   readonly atMs: number;
   /** False if another keeper of the roster has not answered in time, so its latest changes may be missing. */
   readonly isCurrent: boolean;
@@ -115,7 +120,7 @@ export interface MissingWriter {
   readonly name: string;
   /** The label of the writer's site. */
   readonly label?: string;
-  /** Why the writer is not complete. */
+  /** Why the keeper may still lack some of the writer's events. */
   readonly reason: MissingReason;
   /** The Unix time at which a keeper of the roster last saw the writer. */
   readonly lastContactMs?: number;
@@ -139,11 +144,14 @@ export interface Completeness {
    * events nor a declared writer is never complete.
    */
   readonly isComplete: boolean;
-  /** The number of expected writers. */
+  /**
+   * The number of expected writers. These are the sites that have written to the topic or are declared as its writers,
+   * except retired sites. Another member counts too until it has answered that it has no unsent events.
+   */
   readonly writers: number;
-  /** The number of expected writers that are complete. */
+  /** The number of expected writers that have delivered all their events up to `untilMs`. */
   readonly complete: number;
-  /** Names up to 1,000 writers that are not complete. */
+  /** Lists up to 1,000 writers that may not have delivered all their events up to `untilMs`. */
   readonly missing: readonly MissingWriter[];
   /** These keepers have not answered, so the result may lack writers that only they know. */
   readonly missingKeepers: readonly MissingKeeper[];
@@ -156,7 +164,7 @@ export interface Completeness {
   readonly position: string;
   /** The name of the keeper that has answered. */
   readonly keeper: string;
-  /** The Unix time of the answer, by that keeper's clock. */
+  /** The Unix time of the answer, by the clock of the keeper that has answered. */
   readonly atMs: number;
 }
 
@@ -171,7 +179,10 @@ export interface Sites {
    * automatically.
    */
   add(id: string, type: string, options?: SitesOptions): Promise<Site>;
-  /** Gives a site a label, or removes it with "". A `site` is a label, a name, or the beginning of an id. */
+  /**
+   * Sets a site's label. An empty `label` removes the label. `site` identifies the site by its current label, its name,
+   * or the beginning of its id.
+   */
   label(site: string, label: string, options?: SitesOptions): Promise<Site>;
   /**
    * Marks a site as gone for good, so that nothing waits for it. If the site connects again, it is no longer retired.

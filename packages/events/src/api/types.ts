@@ -6,7 +6,10 @@ export type { Content };
 
 /** The limits and options with which a keeper stores a topic. */
 export interface KeepLimits {
-  /** The keeper deletes the oldest events when the topic grows beyond this size, at least 8 MiB. Default: no limit. */
+  /**
+   * The keeper deletes the oldest events when the topic grows beyond this size. The minimum value is 8 MiB. Default: no
+   * limit.
+   */
   readonly bytes?: number | undefined;
   /**
    * The keeper deletes events that are this many days older than the topic's newest event. Some stay for up to twice
@@ -23,8 +26,9 @@ export interface KeepLimits {
   /** For topics of a linked mesh, the keeper slows that mesh's writers down to this rate. Default: no limit. */
   readonly eventsPerSecond?: number | undefined;
   /**
-   * The keeper may delete an event once a later event has the same key. Events without a key stay. With `days`, it
-   * deletes only events that are older than that. This option cannot be combined with `bytes`. Default false.
+   * The keeper may delete an event once a later event has the same key. Events without a key stay. If `days` is also
+   * set, the keeper deletes such a replaced event only if the event is older than that many days. This option cannot be
+   * combined with `bytes`. Default false.
    */
   readonly compact?: boolean | undefined;
   /**
@@ -37,7 +41,9 @@ export interface KeepLimits {
    * members.
    */
   readonly writers?: readonly string[] | undefined;
-  /** Like `writers`, but for reading the topic. Default: all members. */
+  /**
+   * In a closed mesh, only nodes of these types and of the keeper's own type may read the topic. Default: all members.
+   */
   readonly readers?: readonly string[] | undefined;
 }
 
@@ -97,9 +103,9 @@ export interface ReadTopicOptions {
   // biome-ignore lint/style/noRestrictedGlobals: the type reads no clock
   readonly since?: Date | number | undefined;
   /**
-   * With true, the loop waits for new events after the stored ones, even while no keeper runs. With false, it returns
-   * the events that the mesh had at the time of the call, and ends. It then throws if it cannot be sure that it got all
-   * of them. Default: true.
+   * With true, the read returns the stored events and then waits for new events, even while no keeper runs. With false,
+   * it returns the events that the mesh had at the time of the call, and ends. Such a read throws if it cannot be sure
+   * that it got all of these events. Default: true.
    */
   readonly live?: boolean | undefined;
   /**
@@ -108,8 +114,8 @@ export interface ReadTopicOptions {
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * With `"disk"`, the loop reads only what this node stores or has archived, and asks no other node. Default: it also
-   * asks keepers.
+   * By default, the read also asks keepers for events. With `"disk"`, it returns only the events that this node stores
+   * or has archived, and asks no other node.
    */
   readonly from?: "disk" | undefined;
   /**
@@ -138,8 +144,8 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   /** The node that appended the event. Its signature proves the `id`. The name is undefined if the node is gone. */
   readonly from: { readonly id: string; readonly name: string | undefined };
   /**
-   * The event's number among the events of its writer, from 1 and across restarts. A number can repeat after the writer
-   * was restored from a backup.
+   * The event's number among the events of its writer. Numbering starts at 1, and continues when the writer restarts. A
+   * number can repeat after the writer was restored from a backup.
    */
   readonly n: number;
   /** The unique id of the event. Use it to recognise an event that you have already processed. */
@@ -151,7 +157,10 @@ export interface TopicEvent<T = unknown> extends Content<T> {
    * result, and pass it as `after` to resume.
    */
   readonly position: string;
-  /** This writer's part of `position`. A program with many writers can store one mark for each writer. */
+  /**
+   * The part of `position` that concerns this event's writer. If the topic has many writers, a program can store one
+   * mark for each writer instead of the whole position.
+   */
   readonly mark: string;
   /**
    * How many events of the same writer the read has skipped just before this event, because they are lost or have not
@@ -184,11 +193,14 @@ export interface TableOptions {
   /** The mesh of the topic, which can be an observed or a linked mesh. Default: this node's mesh. */
   readonly mesh?: string | undefined;
   /**
-   * How long the node waits for a keeper when it opens the table for the first time. Later it finds the values on its
-   * disk, and waits for at most 3 seconds. Default: 30,000.
+   * How long the node waits for a keeper when it opens the table for the first time. Default: 30,000. When the node
+   * opens the table again, it already has values on its disk, and waits for at most 3 seconds.
    */
   readonly timeoutMs?: number | undefined;
-  /** With `"disk"`, the table begins with what this node stores, even if that is nothing. Default: it asks keepers. */
+  /**
+   * By default, the table asks the keepers for values when it opens. With `"disk"`, it starts with the values that this
+   * node stores, even if there are none.
+   */
   readonly from?: "disk" | undefined;
   /** If the table has more keys than this, every use of the table fails. Default 100,000. */
   readonly maxKeys?: number | undefined;
@@ -206,8 +218,9 @@ export interface TopicTable<T = unknown> extends Iterable<readonly [key: string,
    */
   readonly isCurrent: boolean;
   /**
-   * Whether a keeper's limit of `bytes` or `days` has deleted events that the table never got. The table may then lack
-   * keys or have old values. Keep the topic with `compact` instead.
+   * Whether a keeper's retention limit (`bytes` or `days`) has deleted events that the table never got. The table may
+   * then lack keys or have old values. To avoid that, configure the keepers with `compact` instead of a retention
+   * limit.
    */
   readonly hasMissedEvents: boolean;
   /**
@@ -274,9 +287,9 @@ export interface DeriveOptions<T = unknown> {
 }
 
 /**
- * Returns the body of the result, as for `append`, or undefined if the event has no result. Return the constant
- * `DELETION` to delete the result's key from the derived table. The function is not called for source events that
- * delete a key (`isDeletion`).
+ * Returns the body of the derived event, which can be any value that `append` accepts. Return undefined to skip the
+ * source event. Return the constant `DELETION` to delete the result's key from the derived table. The function is not
+ * called for source events that delete a key (`isDeletion`).
  */
 export type DeriveFunction<T = unknown> = (event: TopicEvent<T>) => unknown;
 
@@ -315,7 +328,7 @@ export interface WorkOptions {
   readonly mesh?: string | undefined;
 }
 
-/** An event that a program runs for its group. */
+/** An event that a group has given to one of its workers to process. */
 export interface WorkEvent<T = unknown> extends Content<T> {
   /** The name of the event's topic. */
   readonly topic: string;
@@ -337,7 +350,9 @@ export interface WorkEvent<T = unknown> extends Content<T> {
   readonly signal: AbortSignal;
 }
 
-/** The event is done when the promise resolves. If the handler fails, the event runs again. */
+/**
+ * The event counts as processed when the handler's promise resolves. If the handler fails, the group retries the event.
+ */
 export type WorkHandler<T = unknown> = (event: WorkEvent<T>) => unknown;
 
 /** A program's membership in a group. */

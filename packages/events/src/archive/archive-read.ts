@@ -17,8 +17,8 @@ export interface ReadSource {
   readonly context: ArchiveContext;
   readonly catalog: Catalog;
   /**
-   * Resolves when the log has caught up with the bucket. If `needsView` is true, it also waits until `catalog.view` is
-   * set.
+   * Resolves when the keeper's log has caught up with the archive's bucket. If `needsView` is true, it also waits until
+   * the keeper has a snapshot of the bucket's contents (`catalog.view`).
    */
   prepare(needsView: boolean, signal: AbortSignal | undefined): Promise<void>;
   /** Handles a failed read from the bucket. It rethrows the error, or resolves when the reader should try again. */
@@ -32,18 +32,18 @@ export class ArchiveRead implements OwedEvents {
   readonly #options: HistoryOptions;
   readonly #unproven: Unproven;
   /**
-   * The events that a scan of the bucket has failed to deliver. They are remembered so that the read does not search
-   * for them again whenever the log deletes a file.
+   * The events that this read has searched for in the bucket without success. The read searches the bucket again
+   * whenever the keeper deletes a log file, but leaves these events out.
    */
   readonly #givenUp = new Position();
   /**
-   * The events of `#givenUp` that were missing from the bucket. The read searches for these events again if their
-   * objects are restored.
+   * The events that this read has given up on because they were missing from the bucket. They are a subset of
+   * `#givenUp`. The read searches for these events again if their objects are restored.
    */
   readonly #absent = new Position();
   /**
-   * The events that the keeper could serve when the read delivered its first events. Only reads that are not live use
-   * this field.
+   * The events that were available at the keeper when the read began to deliver. The read must not silently skip them
+   * if they expire in the meantime. Live reads do not use this field.
    */
   #promised: Position | undefined;
   /** The older events that a read with the option `last` skips. Undefined without `last`, and for live reads. */
@@ -59,10 +59,11 @@ export class ArchiveRead implements OwedEvents {
 
   async *owed(): AsyncGenerator<Batch[]> {
     const { catalog, context } = this.#source;
-    // List the bucket again, because the writers may have resent the lost events.
+    // The read may need a lost object. List the bucket again, because the writers may have resent that object's events,
+    // and a keeper may have uploaded them since.
     if (this.#lacksUnknown) await unlessAborted(catalog.look(), this.#options.signal ?? context.signal);
-    // Check for lost events now. A read with the option `last` stops once it has enough events, so it may never reach
-    // `checkEnd`.
+    // Check for lost events now. That check normally runs in `checkEnd`, at the end of the log. But a read with the
+    // option `last` stops once it has enough events, so it may never get there.
     if (this.#leftOut !== undefined) {
       this.#source.checkFetched(this.#position);
       if (this.#lacksUnknown) throw catalog.lossError;
@@ -77,7 +78,10 @@ export class ArchiveRead implements OwedEvents {
     }
   }
 
-  /** Whether this read may need events from a lost object whose event ids are unknown. Always false for a live read. */
+  /**
+   * Whether this read may need a lost archive object, of which the keeper cannot tell which events it held. Always
+   * false for a live read.
+   */
   get #lacksUnknown(): boolean {
     const { live, beginning: { last, sinceMs = 0 } = {} } = this.#options;
     if (live || last === 0) return false;
@@ -116,8 +120,8 @@ export class ArchiveRead implements OwedEvents {
   }
 
   /**
-   * Throws if the read would end without reporting lost events. Normally, the writer's next event reports them in
-   * `missed`.
+   * A reader normally learns of lost events from the field `missed` of the same writer's next event. This method throws
+   * if the read would end with a loss that no event has reported.
    */
   checkEnd(): void {
     const { context, catalog } = this.#source;
@@ -136,8 +140,9 @@ export class ArchiveRead implements OwedEvents {
       );
     if (view.losses.length === 0) return;
     const lost = [context.log.deleted.without(view.uploaded), ...view.losses.map(({ events }) => events)];
-    // If the newest object is damaged, the keeper normally uploads its events again from the disk. If the disk has no
-    // events beyond the intact objects, the damaged object's events are lost.
+    // If the archive's newest object is damaged, the keeper normally uploads that object's events again from its disk.
+    // But if the intact objects already contain every event that the keeper has seen, it has nothing to upload, and the
+    // damaged object's events are lost.
     const lacksEnd = view.losses.at(-1)!.next === undefined && view.uploaded.contains(context.log.seen);
     if (lacksEnd || this.#lacksUnknown || lost.some(isUnnoticed)) throw catalog.lossError;
   }

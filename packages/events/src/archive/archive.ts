@@ -42,12 +42,14 @@ const NEVER = Number.POSITIVE_INFINITY;
 const PATIENCE_MS = 2_000;
 const FIRST_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 60_000;
-/** While objects are lost, the keeper checks at this interval whether they are back. */
+/**
+ * While archive objects are missing or damaged, the keeper checks at least this often whether they have been restored.
+ */
 const REVIEW_MS = 300_000;
 const CLOSING_MS = 5_000;
 /** Keepers that close together upload one after the other at this interval. */
 const CLOSING_STEP_MS = 300;
-/** The longest timer delay that is used. Node would fire a timer at once if its delay exceeded 24 days. */
+/** The longest timer delay that is used. Node.js would fire a timer at once if its delay exceeded 24 days. */
 const MAX_TIMER_MS = 86_400_000;
 
 export class Archive implements LogArchive, KeeperArchive, ReadSource {
@@ -61,8 +63,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   readonly #expiry: Expiry;
   readonly #catchUps = new FreshRun(() => this.#catchUp());
   /**
-   * Counts the signs that the bucket has events which the local log has not seen. A catch-up with the bucket resets the
-   * count.
+   * This count is above 0 while the bucket may have events that the local log has not seen. It grows with each sign of
+   * such events, for example a received batch that follows a gap. Catching up with the bucket resets the count.
    */
   #doubts: number;
   /**
@@ -84,8 +86,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.context = { ...options, signal: this.#stop.signal };
     this.#file = new StateFile(options.folder);
     const { seen, lost } = options.log;
-    // A new log has to catch up with the bucket before it serves readers, and so does a log that has lost events. A
-    // crash while a file is being deleted also makes that file's events count as lost.
+    // A new log has to catch up with the bucket before it serves readers, and so does a log that has lost events.
+    // Events also count as lost if the keeper crashed while it was deleting their file.
     this.#doubts = Number(this.#file.state.isBehind || seen.writerCount === 0 || !seen.contains(lost));
     this.catalog = new Catalog(this.context, this.#file.state.highest, (isRepaired) => this.#onLooked(isRepaired));
     this.#fetcher = new Fetcher(this.context, this.catalog);
@@ -194,7 +196,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const { lossError: error, view } = this.catalog;
     if (error === undefined) this.#reviewAtMs = NEVER;
     else if (this.#reviewAtMs === NEVER) {
-      // A damaged last object loses no events if this keeper can upload them again from its disk.
+      // If the archive's newest object is damaged, this keeper may still have the object's events on its disk. It then
+      // uploads them again, and no loss is reported.
       const { next, unknown } = view!.losses[0]!;
       const willHeal = next === undefined && unknown === undefined && !view!.uploaded.contains(log.held);
       if (!willHeal) {
@@ -202,7 +205,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         host.report({ kind: "damaged-archive", topic: key, error });
       }
     }
-    // A lost object is back. Block readers until the log has caught up with it, or a read could end without its events.
+    // If a lost object has been restored, block readers until the log has caught up with the bucket. Otherwise a read
+    // could end without that object's events.
     if (isRepaired) this.#fallBehind();
     this.#storeState();
     // Check for events to upload after each listing of the bucket. Another keeper's object with the same number may
@@ -250,14 +254,15 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         this.context.log.interruptReads();
       }
       const catchingUp = this.#catchUps.run();
-      // If the catch-up fails with a local error, upload anyway. The disk may be full, and the keeper can delete local
-      // files only after it has uploaded them.
+      // If catching up with the bucket fails because of an error on this machine, upload anyway. The disk may be full,
+      // and the keeper can delete local files only after it has uploaded them.
       await catchingUp.catch((error: MeshError) => (error.code === "MESH_E_ARCHIVE" ? catchingUp : undefined));
       while (!this.#isClosing && catalog.view !== undefined) {
         if (this.#expiry.dueAtMs <= host.clock.nowMs()) await this.#expiry.run();
         const { view } = catalog;
-        // Stop if an object was replaced by another upload with the same number, and `Rescue` has to upload its events
-        // again. Those events may precede the events on the disk, so the next round uploads them first.
+        // Another upload with the same number may have replaced an object, whose events must then be uploaded again. In
+        // that case, end this round of uploads. Those events may precede the events on the disk, so the next round
+        // uploads them first.
         this.#wantsRound = this.#rescue.isDue();
         if (this.#wantsRound) break;
         if (!(await this.#uploader.measure(view))) break;
@@ -301,7 +306,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         const { repairs } = this.catalog;
         const stream = new ObjectStream(this.context, this.catalog.downloads, beginning);
         const wanted = await new BeginningSearch(this.catalog, stream, deleted, beginning).run().finally(stream.close);
-        // Search again if a lost object was restored meanwhile, because the search has skipped that object.
+        // The search for the read's first event skips lost objects. If a lost object was restored during the search,
+        // search again.
         if (repairs === this.catalog.repairs) return wanted;
       }
     });

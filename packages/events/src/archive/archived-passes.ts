@@ -22,8 +22,8 @@ export async function learnArchivedPasses(
     const object = objects[await seek(catalog, objects, events, own)]!;
     const hold = await roomFor(own, object.bytes + object.size);
     const body = await downloads.read(object, own.signal, (open) => open.body()).finally(() => hold.release());
-    // Learn all passes in the object. A disk that has lost one writer's pass has probably lost the passes of other
-    // writers.
+    // Recover all passes in the archive object. A disk that has lost one writer's pass has probably lost the passes of
+    // other writers.
     for (const [line] of body?.passes.matchAll(/^[0-9a-f]{64} .*$/gm) ?? []) {
       passes.learnLine(line);
       await own.share.turn();

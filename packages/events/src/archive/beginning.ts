@@ -1,5 +1,6 @@
 /**
- * Finds where a read with the option `last` or `since` begins in the bucket, after the log has searched its disk.
+ * Finds where a read with the option `last` or `since` begins in the archive. This search runs after the events on the
+ * local disk have been searched.
  *
  * An object's name contains the times of its oldest and newest event, and the headers of two objects show which events
  * lie between them. So the search reads batches only if an object has both wanted and unwanted events, or to count the
@@ -22,8 +23,8 @@ export class BeginningSearch {
   readonly #matches: ((key: string | undefined) => boolean) | undefined;
   readonly #found: Position;
   /**
-   * The non-matching events that the search has skipped since the last match of the key filter. They are added to
-   * `#found` with the next match, so that `#found` has no gaps.
+   * The non-matching events that the search has skipped since the last match of the key filter. The next match adds
+   * them to the search's result, `#found`, so that the result has no gaps.
    */
   #passed: Position;
   #wanted: number;
@@ -42,7 +43,7 @@ export class BeginningSearch {
     this.#passed = this.#found.copy();
   }
 
-  /** Resolves with the deleted events that the reader wants. */
+  /** Resolves with the events that the reader wants and that are no longer on the local disk. */
   async run(): Promise<Position> {
     const catalog = this.#catalog;
     const { objects } = catalog.view!;
@@ -54,7 +55,8 @@ export class BeginningSearch {
     // Include lost events that may match the search, so that the reader is told about the loss.
     const { losses, uploaded } = catalog.view!;
     for (const { last, events, next } of losses) {
-      // If the last objects are lost, no later object records which events they had.
+      // Normally, the next object shows which events the lost objects had. If there is no next object, count as lost
+      // all events that were deleted from the disk and are not in the archive.
       const lost = next === undefined ? this.#deleted.without(uploaded) : events.sharedWith(this.#deleted);
       // The lost events were appended before the next object was uploaded, so compare that upload time with `sinceMs`.
       // The next object's event times are not an upper bound, because that object may contain only old events that
@@ -69,7 +71,10 @@ export class BeginningSearch {
     return oldestMs >= this.#sinceMs;
   }
 
-  /** Searches one object, or consecutive objects whose events are all new enough. */
+  /**
+   * Searches the objects for the events that the reader wants. Several objects may be passed only if they are
+   * consecutive, and none of their events is older than `#sinceMs`.
+   */
   async #search(objects: readonly ArchiveObject[]): Promise<void> {
     if (this.#wanted <= 0) return;
     const first = objects[0]!;
@@ -87,12 +92,16 @@ export class BeginningSearch {
     this.#reached = first.number;
   }
 
-  /** Resolves with undefined if one of the two objects is damaged. */
+  /**
+   * Resolves with the events in the objects from `first` to `last` that are no longer on the disk, and that the search
+   * has not found yet. Resolves with undefined if `first` or `last` is damaged.
+   */
   async #deletedIn(first: ArchiveObject, last: ArchiveObject): Promise<Position | undefined> {
     const { downloads } = this.#catalog;
     const [start, end] = [await downloads.head(first, this.#stream), await downloads.head(last, this.#stream)];
     await this.#stream.share.turn();
-    // Subtract the events already found, because later objects can repeat those of an object that was temporarily lost.
+    // Subtract the events that the search has already found. If an object was temporarily lost, its events may have
+    // been uploaded again in later objects.
     return start && end && this.#deleted.sharedWith(end.after).without(start.before).without(this.#found);
   }
 

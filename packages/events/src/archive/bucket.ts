@@ -1,7 +1,7 @@
 /** The four requests that an archive needs from its store. The node provides them for S3 and for a directory. */
 
 export interface ListedObject {
-  /** The name inside the listed folder. */
+  /** The object's name, without the path of its folder. */
   readonly name: string;
   readonly bytes: number;
   /** When the upload finished, by the bucket's clock. */
@@ -9,7 +9,7 @@ export interface ListedObject {
 }
 
 export interface Listing {
-  /** All finished uploads, in the order of their names. */
+  /** The objects, sorted by name. An object is listed only once its upload has finished. */
   readonly objects: readonly ListedObject[];
   /** The time of the listing, by the bucket's clock. */
   readonly nowMs: number;

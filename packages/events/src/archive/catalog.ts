@@ -1,10 +1,12 @@
 /**
  * Tracks which objects a topic has in the bucket, which events they contain, and which objects are damaged.
  *
- * Each call of `look` downloads the last object to verify it, even if this keeper has uploaded it. So no keeper builds
- * on a damaged upload, or deletes a local file whose upload is damaged.
+ * Each refresh of the catalog (`look`) downloads the newest object to verify it, even if this keeper has uploaded it. A
+ * keeper thus notices a damaged object before it uploads the next object, and before it deletes the local file with the
+ * same events.
  *
- * An `Archive` owns the catalog. The catalog holds a few positions, and one more for each range of lost objects.
+ * An `Archive` owns the catalog. The catalog's memory use is a few positions, plus one position for each range of lost
+ * objects.
  */
 import { Incarnations, Position } from "@meshwork/log";
 import { MeshError, parseTopicKey } from "@meshwork/protocol";
@@ -17,13 +19,16 @@ import { batchesIn } from "./object-format.js";
 import { Repetition } from "./repetition.js";
 
 /**
- * A starting keeper lists only this many of the newest objects a second time. The second listing shows which objects
- * are settled, which means that no competing upload can replace them.
+ * A keeper has to list objects twice to learn which of them are settled, which means that no competing upload can
+ * replace them. At startup, the second listing covers only this many of the newest objects.
  */
 const RECENT_OBJECTS = 100;
 
 interface Loss extends Hole {
-  /** The events of the damaged or missing objects. They are unknown if no intact object follows. */
+  /**
+   * The events of the damaged or missing objects. The keeper works them out from the header of the next intact object.
+   * If no intact object follows, this position is empty.
+   */
   readonly events: Position;
   /**
    * Set if the ids of the lost events are unknown. Those events are not in the position `before`, and none is newer
@@ -32,9 +37,15 @@ interface Loss extends Hole {
   readonly unknown: { readonly before: Position; readonly newestMs: number } | undefined;
 }
 
-/** An immutable snapshot of the bucket, made by one call of `look`. */
+/**
+ * An immutable snapshot of the topic's objects in the bucket. Each refresh of the catalog (`Catalog.look`) makes a new
+ * snapshot.
+ */
 export interface View {
-  /** The objects of the chain that are not known to be damaged, oldest first. */
+  /**
+   * The archive's valid sequence of objects, oldest first, without the objects that this keeper has found to be
+   * damaged.
+   */
   readonly objects: readonly ArchiveObject[];
   /** The events that were ever uploaded. */
   readonly uploaded: Position;
@@ -90,7 +101,7 @@ export class Catalog {
     return bucketMs - this.#clockOffsetMs;
   }
 
-  /** Lists the newest objects of the bucket, and resolves with the updated view. */
+  /** Lists the newest objects of the bucket, and resolves with an updated snapshot of the archive. */
   async look(): Promise<View> {
     await this.#looks.run();
     return this.view!;
@@ -118,7 +129,8 @@ export class Catalog {
     for (let view: View | undefined; view === undefined; this.view = view ?? this.view) {
       const { highest } = chain;
       await this.#list(this.#listsAll ? 0 : chain.settled);
-      // List again, because only a second listing proves that no competing upload can replace an object.
+      // New objects have appeared, so list the bucket again. Two keepers may upload objects with the same number, and
+      // only a second listing can prove that an object is final.
       if (chain.highest > highest) await this.#list(chain.settled || Math.max(0, chain.highest - RECENT_OBJECTS));
       const names = new Set(damaged.size === 0 ? [] : chain.objects.map(({ name }) => name));
       for (const name of damaged) if (!names.has(name)) damaged.delete(name);
@@ -143,13 +155,16 @@ export class Catalog {
     const { objects, nowMs } = await bucket.list(key, from === 0 ? "" : numberText(from), signal);
     this.#clockOffsetMs = nowMs - host.clock.nowMs();
     chain.update(objects, from);
-    // If the partial listing does not begin with the expected object, list the whole bucket, because earlier objects
-    // may have changed too.
+    // This listing began at object number `from`. If that object has changed since the previous listing, earlier
+    // objects may have changed too, so list the whole bucket.
     this.#listsAll = from > 0 && (this.#listsAll || nameAtStart() !== known);
     if (this.#listsAll) await this.#list(0);
   }
 
-  /** Builds a view from the heads of the objects. Resolves with undefined if it finds further damage. */
+  /**
+   * Builds a snapshot of the archive from the objects' headers. Resolves with undefined if it discovers a damaged
+   * object that was not yet marked as damaged.
+   */
   async #survey(): Promise<View | undefined> {
     const { chain, downloads } = this;
     const damagedBefore = downloads.damaged.size;
@@ -177,17 +192,17 @@ export class Catalog {
     }
     if (downloads.damaged.size !== damagedBefore) return undefined;
     this.#holes = holes;
-    // Normally, the next upload names no parent if the newest object is damaged. But when two objects have the same
-    // number, the parent references of later objects decide which one is valid. Until that decision is final, even a
-    // damaged object is named as the parent.
+    // Each object names the previous object as its parent. If the previous object is damaged, the next upload normally
+    // names no parent. But when two objects have the same number, the parent references of later objects decide which
+    // one is valid. Until that decision is final, even a damaged object is named as the parent.
     const last = (chain.settled >= chain.highest - 1 ? objects : chain.objects).at(-1);
     const next = { number: chain.highest + 1, parent: last?.number === chain.highest ? last.hash : NO_PARENT };
     return { objects, uploaded, readable, expired, settled: settled.sharedWith(uploaded), losses, keeper, next };
   }
 
   /**
-   * Resolves with the newest event time in the damaged objects of the range `hole`. Objects whose events are on the
-   * disk or in later objects are ignored.
+   * Resolves with the newest event time in the damaged objects of the range `hole`. A damaged object is ignored if its
+   * events also exist on this keeper's disk or in later objects.
    */
   async #newestUnrepeated(
     hole: Hole,
@@ -227,7 +242,9 @@ export class Catalog {
     return first === last || uploaded.contains(this.#context.log.deleted);
   }
 
-  /** Describes the losses for people. Returns undefined if there are none. */
+  /**
+   * Returns an error that tells the operator which archive objects are lost. Returns undefined if no object is lost.
+   */
   get lossError(): MeshError | undefined {
     const { bucket, key } = this.#context;
     const { losses = [] } = this.view ?? {};

@@ -8,7 +8,10 @@
 import type { ListedObject } from "./bucket.js";
 import { type ArchiveObject, chainOf, chooseTwin, losersOf, markedUpTo, NO_PARENT, objectsIn } from "./names.js";
 
-/** A range of numbers whose objects are damaged or missing, with the intact objects around it. */
+/**
+ * A range of archive objects that are damaged or missing. `previous` and `next` are the intact objects before and after
+ * the range.
+ */
 export interface Hole {
   readonly first: number;
   readonly last: number;
@@ -31,7 +34,10 @@ export class Chain {
   /** The objects up to this number are final: no other upload with the same number can replace them. */
   settled = 0;
   expired = 0;
-  /** Holds the first and the last number of each loss that the operator has accepted. */
+  /**
+   * The operator can accept that a range of archive objects is lost. This set holds the first and the last object
+   * number of each such range.
+   */
   #accepted: ReadonlySet<number> = new Set();
 
   constructor(highest: number) {
@@ -49,9 +55,10 @@ export class Chain {
     const chain = chainOf(listed, (twins, next) => this.choose(twins, next));
     this.objects = this.objects.filter(isEarlier).concat(chain);
     this.#losers = this.#losers.filter(isEarlier).concat(losersOf(listed, chain));
-    // Find the objects that may have been unreadable when the next object was uploaded. Usually that shows as
-    // `NO_PARENT` in the next object. But if two objects share the number n, object n + 1 is named as a parent even if
-    // it is unreadable. So object n + 1 is always included.
+    // Find the objects that may have been unreadable when the next object was uploaded. An object normally names the
+    // previous object as its parent, but has `NO_PARENT` if the previous object was unreadable. There is one exception:
+    // if two objects share the number n, object n + 2 names object n + 1 even if that parent is unreadable. So in that
+    // case, always treat object n + 1 as possibly unreadable.
     const afterTwins = new Set(this.#losers.map(({ number }) => number + 1));
     const bypassed = this.objects.filter(
       ({ number }, at, all) => at + 1 < all.length && (all[at + 1]!.parent === NO_PARENT || afterTwins.has(number)),

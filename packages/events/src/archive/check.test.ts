@@ -37,7 +37,10 @@ function upTo(last: number): Position {
   return position;
 }
 
-/** Stores the events from `first` to `last` behind the object `previous`, and resolves with the new object's name. */
+/**
+ * Stores the events from `first` to `last` in a new archive object that follows the object `previous`. Resolves with
+ * the new object's name.
+ */
 async function upload(first: number, last: number, previous = `0-${NO_PARENT}`): Promise<string> {
   const [number, parent = ""] = previous.split("-");
   const head = { number: Number(number) + 1, parent, keeper: id, before: upTo(first - 1), after: upTo(last) };

@@ -32,7 +32,7 @@ export interface RestoredObject {
   readonly followsGap: boolean;
   /** A log file with those batches of the object whose signatures are right. */
   readonly file: Uint8Array;
-  /** The lines for the file `.passes`. */
+  /** The writers' passes, as lines for the file `.passes` that a keeper stores beside its logs. */
   readonly passes: readonly string[];
 }
 
@@ -82,7 +82,10 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   /** The last object that could be opened, and the number of faults that had been found by then. */
   let opened = { number: 0, after: new Position(), faults: 0 };
   const restored = new Position();
-  /** Has one entry for each damaged object since the last object that could be opened. */
+  /**
+   * Has one entry for each damaged object since the last object that could be opened. Each entry finds out whether
+   * later objects repeat the events of its damaged object.
+   */
   let repetitions: Repetition[] = [];
   /**
    * The ranges of damaged or missing objects whose events a keeper may have uploaded again. If later objects turn out
@@ -96,7 +99,7 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
     previous = number;
     totals.bytes += object.bytes;
     if (content === undefined) {
-      // A keeper may have let the object expire since the listing.
+      // The object may have expired after this check listed the bucket, so look up again which objects have expired.
       if (number > expiredObjects) expiredObjects = await expiredNow(options);
       if (number > expiredObjects) report("missing", number, "is missing");
     } else if (content instanceof DecodeError) {
@@ -105,7 +108,8 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
     } else {
       const { before, after, batches, passes } = content;
       const followsGap = !opened.after.contains(before);
-      // A keeper that finds the last object damaged uploads its events again, if its disk has them.
+      // If a keeper finds the archive's newest object damaged, it uploads that object's events again, provided that it
+      // still has them on disk. So this object and later ones may make up for the preceding faults.
       if (!followsGap && faults.length > opened.faults)
         bypassed.push({ faults: faults.slice(opened.faults), repetitions });
       repetitions = [];
@@ -129,8 +133,9 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
     }
     onProgress(++done, chain.length);
   }
-  // Check the objects that were replaced by another upload with the same number. Skip the highest number, because
-  // keepers may not have had time to upload the replaced object's events again.
+  // If several uploaded objects have the same number, the archive uses only one of them. Check that the archive also
+  // has the events of the unused objects. Skip the highest number, because keepers may not have had time to upload
+  // those events again.
   const losers = losersOf(listed, chain).filter(({ number }) => number < opened.number);
   for await (const [{ number }, content] of contentsOf(options, losers)) {
     if (content === undefined || content instanceof DecodeError) continue;
@@ -158,8 +163,8 @@ export async function acceptLoss({ bucket, key, signal }: ArchivePlace, faults: 
 }
 
 /**
- * Returns the markers that accept one fault. Each fault has its own markers, so that new damage in earlier objects is
- * still found.
+ * Returns the names of the marker objects which record that the operator has accepted this fault as a permanent loss.
+ * Each fault has its own markers, so that accepting one fault does not hide new damage in earlier objects.
  */
 const markersOf = ({ number, lastNumber }: Pick<Fault, "number" | "lastNumber">): string[] =>
   [number, lastNumber].map((end) => markerName("lost", end));

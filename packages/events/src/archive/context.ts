@@ -1,4 +1,7 @@
-/** The options and services that a replica passes to the classes of its archive. */
+/**
+ * The options and services that the classes of a topic's archive share. They come from the `Replica`, which is this
+ * node's copy of the topic.
+ */
 import type { Batch, Folder, Log } from "@meshwork/log";
 import type { Replicator } from "@meshwork/replicator";
 import type { EventsHost } from "../host.js";
@@ -7,7 +10,7 @@ import type { Bucket } from "./bucket.js";
 export interface ArchiveOptions {
   readonly host: EventsHost;
   readonly bucket: Bucket;
-  /** The topic's key, which is also its folder in the bucket. */
+  /** The topic's name with its realm, such as `shop/sales`. It is also the topic's folder in the bucket. */
   readonly key: string;
   readonly log: Log;
   /** The topic's folder on this disk. */
@@ -18,21 +21,24 @@ export interface ArchiveOptions {
   readonly everyMs: number;
   /** The topic's size limit on the local disk (the option `bytes`). */
   readonly maxBytes: number | undefined;
-  /** Returns the age at which objects expire now, or undefined if they stay for ever. */
+  /** Returns the current age limit for archive objects, or undefined if objects never expire. */
   readonly maxAgeMs: () => number | undefined;
   readonly passes: {
     /** Asks the other keepers for these writers' passes, if this keeper lacks any. */
     askForMissing(ids: ReadonlySet<string>): Promise<unknown>;
-    /** Whether the writer needs a pass, and this keeper knows none. */
+    /** Whether the writer `id` needs a pass, and this keeper does not have a copy of that pass. */
     lacks(id: string): boolean;
     linesOf(ids: ReadonlySet<string>): string;
     learnLine(line: string): void;
     /** Returns the batches that are correctly signed, and whose writers have a pass and may write the topic. */
     proven(batches: readonly Batch[], use: "read" | "store"): Promise<readonly Batch[]>;
   };
-  /** Creates the topic's folder, and keeps its replica open. */
+  /** Creates the topic's folder on disk, and keeps this node's copy of the topic open until the node closes. */
   readonly keepOpen: () => Promise<unknown>;
-  /** Called when more events may be safely archived, so that the log can delete further local files. */
+  /**
+   * Called when the set of safely archived events may have grown. The log may then be able to delete further local
+   * files.
+   */
   readonly onSettled: () => void;
 }
 

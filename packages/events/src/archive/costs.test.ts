@@ -5,7 +5,10 @@ import { VirtualMesh } from "../testing/virtual-mesh.js";
 const HOUR_MS = 3_600_000;
 const KEEPER = { keep: { sales: { archive: true, bytes: 65_536, days: 3_650 } }, fileBytes: 8_192 };
 
-/** Resolves with what the keepers upload for 120 events that cannot be compressed. */
+/**
+ * Appends 120 events that cannot be compressed. Resolves with the number of bytes and PUT requests that the keepers
+ * need to archive them.
+ */
 async function uploadsOf(keepers: number, pauseMs: number): Promise<{ readonly bytes: number; readonly puts: number }> {
   const mesh = new VirtualMesh();
   const run = async () => {

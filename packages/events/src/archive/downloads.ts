@@ -1,9 +1,9 @@
 /**
- * Downloads the objects of one topic, and remembers which of them are damaged. It caches the objects' headers, because
- * each search begins with the same objects.
+ * Downloads the archive objects of one topic, and remembers which of them are damaged. It caches the objects' headers,
+ * because every search of the archive begins by reading the same headers.
  *
- * A `Catalog` owns this class. It holds at most `CACHE_BYTES` of headers, and the names of the archive's damaged
- * objects.
+ * A `Catalog` owns each instance. The instance holds at most `CACHE_BYTES` of headers, and the names of the archive's
+ * damaged objects.
  */
 import { memoryOf } from "@meshwork/log";
 import { DecodeError, type Hold, type Share } from "@meshwork/protocol";
@@ -13,8 +13,8 @@ import { OBJECT_BYTES, type ObjectHead, type OpenObject, openObject } from "./ob
 
 const CACHE_BYTES = 256 * 1024;
 /**
- * The cache keeps at least this many object headers, whatever their size. Each refresh of the catalog needs the headers
- * of the first, the last and the last settled object.
+ * The cache keeps at least this many object headers, whatever their size. Each refresh of the archive's catalog needs
+ * the headers of three objects: the oldest, the newest, and the newest that no competing upload can replace.
  */
 const LEAST_HEADS = 4;
 /**

@@ -1,7 +1,7 @@
 /**
- * Deletes expired objects from the bucket (rule 10 of docs/archive-format.md). An `expired` marker is stored first, so
- * that keepers do not report the objects as missing. The marker also makes keepers ignore a late upload with an expired
- * number.
+ * Deletes expired objects from the bucket (rule 10 of docs/archive-format.md). First it stores an `expired` marker in
+ * the bucket, which says up to which number the objects have expired. Keepers then do not report those objects as
+ * missing. They also ignore an object that is uploaded late under one of those numbers.
  *
  * Each `Archive` owns one `Expiry`.
  */
@@ -25,8 +25,9 @@ export class Expiry {
   readonly #catalog: Catalog;
   #ranAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * This process has deleted the objects up to this number. The `expired` marker cannot replace this field, because a
-   * keeper writes the marker first and may die before it deletes the objects.
+   * This process has deleted the objects up to this number. The bucket's `expired` marker holds a similar number, but
+   * does not prove that the objects are gone. A keeper writes that marker first, and may die before it deletes the
+   * objects.
    */
   #swept = 0;
 
@@ -44,7 +45,8 @@ export class Expiry {
       return this.#ranAtMs + Math.min(this.#context.everyMs, pauseMs);
     }
     if (maxAgeMs === undefined) return Number.POSITIVE_INFINITY;
-    // Keep a pause between runs, because each run lists all objects.
+    // Pause between two searches for expired objects, because each search lists all of the topic's objects in the
+    // bucket.
     const earliestMs = this.#ranAtMs + Math.min(this.#context.everyMs, maxAgeMs / 8);
     if (chain.expired > this.#swept) return earliestMs;
     if (oldest === undefined || oldest.number >= chain.settled) return Number.POSITIVE_INFINITY;
@@ -69,7 +71,8 @@ export class Expiry {
     } catch (error) {
       if (signal.aborted || !(error instanceof MeshError)) throw error;
       if (this.failure === undefined) host.report({ kind: "cannot-keep", error });
-      // Start the retry delay now rather than at the start of the run, because a request can take a long time to fail.
+      // Count the retry delay from now rather than from the start of the deletion, because a request to the bucket can
+      // take a long time to fail.
       this.#ranAtMs = host.clock.nowMs();
       this.failure = { error: error.detail ?? error.message, sinceMs: this.failure?.sinceMs ?? this.#ranAtMs };
     }
@@ -80,7 +83,8 @@ export class Expiry {
     const { chain, downloads, own } = this.#catalog;
     const objects = chain.objects.filter(({ number }) => number <= chain.settled);
     let staying = objects.findIndex(({ storedAtMs }, at) => storedAtMs > timeMs || at === objects.length - 1);
-    // The first remaining object must be readable, because its head records which events have expired.
+    // The oldest object that stays in the bucket must be readable, because its header records which events have
+    // expired. If it is not readable, keep the object before it too.
     while (staying > 0 && (await downloads.head(objects[staying]!, own)) === undefined) staying--;
     return staying > 0 ? objects[staying]!.number - 1 : 0;
   }

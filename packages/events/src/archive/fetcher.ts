@@ -8,7 +8,8 @@
  *
  * Readers then receive the skipped events from the bucket, in order.
  *
- * An `Archive` owns the fetcher, which holds one position and runs one scan of the objects at a time.
+ * An `Archive` owns the fetcher. The fetcher runs one scan of the objects at a time. Between scans, it remembers which
+ * downloaded events the log has refused.
  */
 import { Incarnations, Position } from "@meshwork/log";
 import { Unproven } from "@meshwork/replicator";
@@ -21,8 +22,8 @@ export class Fetcher {
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;
   /**
-   * The events that were downloaded but not accepted by the log. The keeper downloads them again only after it learns a
-   * new pass.
+   * The events that were downloaded but not accepted by the log. The keeper downloads them again only after it receives
+   * the missing pass of one of their writers.
    */
   #refused = new Position();
   /** The ids of the writers whose passes the keeper lacked when it refused their events. */
@@ -36,7 +37,7 @@ export class Fetcher {
     this.unproven = new Unproven(context.replicator.options);
   }
 
-  /** Whether the keeper has learnt a pass for events that it has refused. */
+  /** Whether the keeper now has the pass of a writer whose events it refused because that pass was missing. */
   get hasNewPass(): boolean {
     return this.#withoutPass.some((id) => !this.#context.passes.lacks(id));
   }
@@ -48,7 +49,8 @@ export class Fetcher {
       await keepOpen();
       await this.#skipSettled(view);
       await this.#download(view);
-      // A later object may have the pass that an earlier object lacks.
+      // The keeper refuses a writer's events while it lacks that writer's pass. If a later object has supplied the
+      // pass, download the refused events again.
       if (this.hasNewPass) await this.#download(view);
     } else this.#withoutPass = [];
     this.#isNew = false;
@@ -66,8 +68,9 @@ export class Fetcher {
     await log.forgo(skipsAll ? lacking : lacking.without(stored));
     replicator.handle({ kind: "changed" });
     if (!isTooMuch || view.losses.length > 0) return;
-    // Delete the old log files, as retention would have done if the skipped events had been stored. Otherwise a read
-    // with `last` would return their events as the newest.
+    // The keeper has skipped archived events that exceed its size limit. Storing them would have made retention delete
+    // the older log files, so delete those files now. Otherwise a read with `last` would return the old events as the
+    // newest.
     await log.beginFile();
     await log.trimArchived(0, view.settled);
   }

@@ -25,7 +25,8 @@ export type ArchiveObject = ObjectName & ListedObject;
 
 /**
  * A marker is an empty object whose name ends in a number. An `expired` marker says that all objects up to that number
- * have expired. A `lost` marker is the first or last number of a loss that the operator has accepted.
+ * have expired. When the operator gives up a range of damaged or missing objects, the first and the last number of the
+ * range each get a `lost` marker.
  */
 type MarkerKind = "expired" | "lost";
 
@@ -37,8 +38,8 @@ export const objectName = ({ number, hash, parent, size, oldestMs, newestMs }: O
 export const markerName = (kind: MarkerKind, number: number): string => `${kind}-${numberText(number)}`;
 
 /**
- * Returns all archive objects in a listing, including objects that share a number. Markers and other files are left
- * out.
+ * Returns all archive objects in a bucket's listing, including objects that share a number. Other files, such as the
+ * markers `expired-<number>` and `lost-<number>`, are left out.
  */
 export function objectsIn(listed: readonly ListedObject[]): ArchiveObject[] {
   return listed.flatMap(({ name, bytes, storedAtMs }) => {
@@ -49,7 +50,7 @@ export function objectsIn(listed: readonly ListedObject[]): ArchiveObject[] {
   });
 }
 
-/** Returns the highest number among the markers of this kind, or 0 without such a marker. */
+/** Returns the highest number among the listed marker files named `<kind>-<number>`, or 0 if there is no such file. */
 export function markedUpTo(kind: MarkerKind, listed: readonly ListedObject[]): number {
   return listed.reduce((highest, { name }) => {
     const [, found, number] = MARKER.exec(name) ?? [];
@@ -58,8 +59,9 @@ export function markedUpTo(kind: MarkerKind, listed: readonly ListedObject[]): n
 }
 
 /**
- * Chooses among twins, which are objects with the same number. The winner is the twin that the next object names as its
- * parent. Without a next object, all keepers choose the largest twin, which leaves the least to upload again.
+ * Chooses among twins, which are archive objects with the same number. The winner is the twin that the next object
+ * names as its parent. Without a next object, all keepers choose the largest twin. That choice leaves the least data in
+ * the losing twins to be uploaded again.
  */
 export function chooseTwin(twins: readonly ArchiveObject[], next: ObjectName | undefined): ArchiveObject | undefined {
   if (next !== undefined && next.parent !== NO_PARENT) return twins.find(({ hash }) => hash === next.parent);

@@ -1,5 +1,6 @@
 /**
- * Tests malformed objects. Anybody with the bucket's key can store arbitrary bytes under a name with the right hash.
+ * Tests malformed archive objects. The hash in an object's name does not rule them out, because anybody with the
+ * bucket's credentials can store arbitrary bytes under a name with the matching hash.
  */
 import { hash, randomBytes } from "node:crypto";
 import { addSpan, encodeBatch, NO_HASH, Position, positionToText } from "@meshwork/log";

@@ -1,8 +1,8 @@
 /**
  * Encodes and decodes the objects of an archive. docs/archive-format.md describes the bytes.
  *
- * Whoever has the bucket's key can store any bytes. So the decoder checks each length before it allocates, and throws
- * only `DecodeError`. It does not check signatures or passes.
+ * Anyone with the bucket's credentials can store arbitrary bytes there. So the decoder checks each length before it
+ * allocates, and throws only `DecodeError`. It does not check signatures or passes.
  */
 import {
   type Batch,
@@ -24,7 +24,10 @@ import { type Packer, THREAD_PACKER } from "./packer.js";
 
 /** The target size of an archive object. Batches are added until the object reaches this size. */
 export const OBJECT_BYTES: number = 8 * 2 ** 20;
-/** The size limit of an object's positions after decompression. The same limit applies to its passes. */
+/**
+ * The size limit, after decompression, of the section of an archive object that holds the positions. The same limit
+ * applies to the section that holds the passes.
+ */
 const MAX_SECTION_BYTES = 24 * 2 ** 20;
 const MARKER = Buffer.from([0xb7, 0x6d, 0x61, 0x31]);
 const AT = {
@@ -42,9 +45,9 @@ const SECTION = { positions: 0, passes: 1, batches: 2 };
 export interface ObjectHead {
   /** The id of the keeper that has uploaded the object. No signature covers this id. */
   readonly keeper: string;
-  /** The events of all earlier objects. */
+  /** The position that covers the events of all earlier objects in the archive. */
   readonly before: Position;
-  /** The events of this object and all earlier objects. */
+  /** The position that covers the events of this object and of all earlier objects in the archive. */
   readonly after: Position;
 }
 
@@ -132,7 +135,7 @@ const hashOf = async (bytes: Uint8Array, packer: Packer): Promise<string> =>
 
 /** An archive object whose hash matches its name. Its header and body are decompressed on demand. */
 export interface OpenObject {
-  /** Decodes the head. Its positions share the incarnations in `known` instead of copying them. */
+  /** Decodes the object's header. The header's positions share the incarnations in `known` instead of copying them. */
   head(known?: Incarnations): Promise<ObjectHead>;
   body(): Promise<ObjectBody>;
 }
@@ -194,7 +197,7 @@ export function endOfBatch(batches: Buffer, at: number): number {
   return end;
 }
 
-/** Decodes batches and checks their hashes. They share their memory with `batches`. */
+/** Decodes batches and checks their hashes. The decoded batches share their memory with the buffer `batches`. */
 export function* batchesIn(batches: Buffer): Generator<Batch> {
   for (let at = 0, end = 0; at < batches.length; at = end) {
     end = endOfBatch(batches, at);

@@ -1,8 +1,9 @@
 /**
- * Turns objects into chunks of batches for one reader, and downloads the next object meanwhile.
+ * Splits archive objects into chunks of batches for one reader, and downloads the next object meanwhile.
  *
- * A reader may pause for ever, and must not pin whole objects in memory. So its chunks are copies, and a slow reader's
- * objects are freed when memory is short. The stream downloads the object again when the reader continues.
+ * A reader may pause for ever, and must not pin whole objects in memory. So chunks are copied out of their object, and
+ * a slow reader's objects are freed when memory is short. The stream downloads the object again when the reader
+ * continues.
  *
  * A read owns its stream and ends it with `close`. The stream holds at most two objects and one chunk, which are
  * charged to the reader's share.
@@ -19,7 +20,10 @@ const GIVE_WAY_MS = 2_000;
 
 interface Content {
   readonly batches: Buffer;
-  /** The object's passes that have not been given to the node yet, as lines of `.passes`, by writer id. */
+  /**
+   * The writers' passes that came with the archive object, one line of text each. The keys are writer ids. An entry is
+   * removed once this node has loaded its passes.
+   */
   readonly passes: Map<string, string[]>;
 }
 
@@ -59,8 +63,8 @@ export class ObjectStream implements Requester {
   }
 
   /**
-   * Yields the object's batches, which are not verified yet. Ends early if the object is damaged, and records that in
-   * `Downloads`.
+   * Yields the object's batches, which are not verified yet. If the object is damaged, the generator marks it as
+   * damaged and ends early.
    */
   async *chunksOf(object: ArchiveObject, following?: ArchiveObject): AsyncGenerator<Batch[]> {
     for (let at = 0; at < object.size; ) {
@@ -131,7 +135,10 @@ export class ObjectStream implements Requester {
     return { name: object.name, content, release };
   }
 
-  /** Frees the objects. Call this before waiting for any other download. */
+  /**
+   * Frees the archive objects that this stream holds or is downloading. Call this before waiting for any other
+   * download.
+   */
   release(): void {
     for (const loading of [this.#current, this.#ahead]) loading?.release();
     this.#current = undefined;
@@ -150,7 +157,10 @@ export class ObjectStream implements Requester {
 
 const memoryFor = ({ bytes, size }: ArchiveObject): number => bytes + size;
 
-/** The maximum number of passes that are read from an object for one writer. A keeper stores no more than this. */
+/**
+ * The maximum number of one writer's passes that are read from an archive object. A keeper never stores more passes
+ * than this for a writer.
+ */
 const MAX_PASSES = 8;
 
 function linesByWriter(text: string): Map<string, string[]> {

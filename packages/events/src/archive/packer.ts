@@ -42,7 +42,9 @@ const expanding = (maxBytes: number) => ({
   maxOutputLength: Math.max(1, maxBytes),
 });
 
-/** Compresses and hashes in Node's thread pool, so that packing a large archive object does not delay appends. */
+/**
+ * Compresses and hashes in the thread pool of Node.js, so that packing a large archive object does not delay appends.
+ */
 export const THREAD_PACKER: Packer = {
   compress: (bytes) => promisify(brotliCompress)(bytes, compressing(bytes)),
   compressAll: (pieces) =>
@@ -51,7 +53,10 @@ export const THREAD_PACKER: Packer = {
   sha256: async (bytes) => Buffer.from(await subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>)),
 };
 
-/** Works on the calling thread, because a virtual clock cannot wait for other threads. */
+/**
+ * Compresses and hashes on the calling thread. Simulated nodes use this packer, because their virtual clock cannot wait
+ * for other threads.
+ */
 export const INLINE_PACKER: Packer = {
   compress: async (bytes) => brotliCompressSync(bytes, compressing(bytes)),
   compressAll: async (pieces) => [await INLINE_PACKER.compress(Buffer.concat(await collect(pieces)))],

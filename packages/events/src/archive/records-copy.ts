@@ -12,7 +12,10 @@ import { decodeEvent, isLaterChange, MAX_TIME_MS } from "@meshwork/protocol";
 import { encodeWithLineages } from "@meshwork/replicator";
 
 const HASH_BYTES = 32;
-/** The size limit of the batches in one copy. It keeps the object below a bucket's limit of 64 MiB. */
+/**
+ * The maximum total size of the batches in one backup. It keeps the backup below the limit of 64 MiB for an object in a
+ * bucket.
+ */
 const MAX_BATCHES_BYTES = 48 * 2 ** 20;
 
 export interface RecordsCopy {
@@ -34,7 +37,10 @@ interface Head {
 const sha256 = (content: Uint8Array | string): Buffer => createHash("sha256").update(content).digest();
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
 
-/** Whether the object's name is that of a backup of group records: a sequence number and the hash of the batches. */
+/**
+ * Whether a bucket object with this name is a backup of the state of a topic's groups. Such a name consists of a
+ * sequence number and the hash of the backup's batches.
+ */
 export const isCopyName = (name: string): boolean => /^\d{12}-[0-9a-f]{32}$/.test(name);
 
 export const copyNameAfter = (last: string, hash: string): string =>
@@ -78,7 +84,7 @@ export function decodeCopy(object: Uint8Array): RecordsCopy | undefined {
  */
 export async function newestBatches(log: Log, signal: AbortSignal): Promise<Batch[]> {
   const newest = new Map<string, { readonly changedAtMs: number; readonly id: string; readonly batch: Batch }>();
-  /** Counts the keys for which each batch is needed. */
+  /** For each batch, counts the keys whose newest record is in that batch. */
   const uses = new Map<Batch, number>();
   let bytes = 0;
   const count = (batch: Batch, change: 1 | -1) => {

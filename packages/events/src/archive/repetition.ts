@@ -1,7 +1,9 @@
 /**
- * Decides whether later batches repeat the events of an object that was damaged while it was the last object. No stored
- * position lists those events, but the object's name has their total size and their time range. The events count as
- * repeated when batches of that total size are found within that range, including one batch at each end.
+ * Decides whether the events of a damaged archive object have been archived again in later batches. This is needed if
+ * the object was damaged while it was the archive's newest object, because nothing else then records which events it
+ * held. Only the object's name remains, which states the events' total size and time range. The events count as
+ * archived again when later batches within that range add up to that size. One of these batches must have the range's
+ * first timestamp, and one its last.
  *
  * A `Catalog` or a run of `checkArchive` owns each instance. An instance holds one position, and the names of the
  * objects whose times overlap with the damaged object.
@@ -26,7 +28,7 @@ export class Repetition {
     return this.#bytes >= this.damaged.size && this.#lackingTimes.size === 0;
   }
 
-  /** Whether this object still has to be searched, because it may contain copies of the damaged object's batches. */
+  /** Whether the given archive object still has to be searched for copies of the damaged object's batches. */
   needs({ name, number, oldestMs, newestMs }: ArchiveObject): boolean {
     const { damaged } = this;
     const overlaps = oldestMs <= damaged.newestMs && newestMs >= damaged.oldestMs;
@@ -39,8 +41,8 @@ export class Repetition {
   }
 
   /**
-   * Counts the batches in the damaged object's time range as copies of its batches. Do not pass batches that were
-   * archived before the damaged object.
+   * Counts each given batch as a copy of one of the damaged object's batches, if its time lies within that object's
+   * time range. Do not pass batches that were archived before the damaged object.
    */
   add(batches: Iterable<Batch>): void {
     const { oldestMs, newestMs } = this.damaged;

@@ -17,11 +17,15 @@ export class Rescue {
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;
   readonly #uploader: Uploader;
-  /** The names of the stray objects that have already been checked or rescued. */
+  /**
+   * The names of the stray objects that need no more work: they were checked, and their events were uploaded again if
+   * necessary.
+   */
   #done = new Set<string>();
   /**
-   * The value of `Catalog.repairs` when the last run began. If that counter has grown since, the objects in `#done` are
-   * checked again, because a damaged object may now be intact.
+   * `Catalog.repairs` counts how often a damaged or missing archive object was restored. This field holds its value at
+   * the start of the last `run`. If the counter has grown since, all stray objects are checked again, because a damaged
+   * object may now be intact.
    */
   #repairs = 0;
 
@@ -40,7 +44,10 @@ export class Rescue {
     return chain.strays.filter(({ name }) => repairs !== this.#repairs || !this.#done.has(name));
   }
 
-  /** Uploads the events that exist only in `Chain.strays`. Requires `Catalog.view` to be set. */
+  /**
+   * Uploads again the events that exist only in stray objects, such as the loser of two uploads with the same number.
+   * Call this only after the catalog has listed the bucket, which sets `Catalog.view`.
+   */
   async run(): Promise<void> {
     const { chain, downloads, repairs } = this.#catalog;
     const { strays } = chain;
@@ -61,8 +68,9 @@ export class Rescue {
     const needed: ArchiveObject[] = [];
     const [parentsOfNeeded, parentsOfSafe] = [new Set<string>(), new Set<string>()];
     for (const stray of strays.toReversed()) {
-      // Events must reach the archive in order. So if an object is uploaded again, its parent's missing events are
-      // uploaded first, even if this disk has them.
+      // Events must reach the archive in order. So if an object is uploaded again, the events of the previous object
+      // (its parent) must be in the archive first. If the archive lacks any of them, the parent is uploaded again too,
+      // even if this keeper's disk has those events.
       const goesFirst = parentsOfNeeded.has(stray.hash);
       let isNeeded = false;
       if (goesFirst || !parentsOfSafe.has(stray.hash)) {

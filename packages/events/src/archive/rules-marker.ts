@@ -1,7 +1,8 @@
 /**
  * Protects an archive from keepers with outdated rules. A keeper that was offline applies its old rules until it meets
- * another member. Those rules may delete a topic that is in use again, and whose history exists only in the bucket. So
- * keepers record in the bucket under which rules they upload, and a keeper with older rules deletes no object.
+ * another member. The old rules may say that a topic is deleted, although the topic is in use again and its history
+ * exists only in the bucket. So a keeper that uploads records the version of its rules in the bucket. A keeper with an
+ * older version deletes no object.
  */
 import { parseTopicKey } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
@@ -23,8 +24,9 @@ export function rulesMarkerOf({ access }: EventsHost, key: string): string | und
 }
 
 /**
- * Returns those markers in a listing of the bucket that have the same authority as `marker`. Serial numbers of different authorities
- * cannot be compared.
+ * A marker is an empty bucket object whose name contains an authority and the serial number of its rules. Returns the
+ * listed markers that have the same authority as `marker`, because serial numbers of different authorities cannot be
+ * compared.
  */
 const markersLike = (marker: string, listed: readonly ListedObject[]): string[] =>
   listed.flatMap(({ name }) =>
@@ -32,8 +34,8 @@ const markersLike = (marker: string, listed: readonly ListedObject[]): string[] 
   );
 
 /**
- * Whether the bucket's listing shows that some keeper has uploaded under newer rules than the rules that `marker`
- * identifies.
+ * Whether the bucket's listing shows that some keeper has uploaded with a newer version of the mesh's rules. `marker`
+ * names the version to compare with.
  */
 export const isOutdated = (marker: string | undefined, listed: readonly ListedObject[]): boolean =>
   marker !== undefined && markersLike(marker, listed).some((name) => name > marker);

@@ -1,13 +1,14 @@
 /**
- * The file `archive` beside a topic's log stores two facts that a restarted keeper cannot learn from the bucket.
- * Without the file, a keeper works as usual, but does not notice that its bucket was emptied while it was offline.
+ * The file `archive` beside a topic's log stores two facts that a restarted keeper cannot learn from the bucket: the
+ * highest object number that the keeper has seen, and whether its log may lack earlier events of the archive. Without
+ * the file, a keeper works as usual, but does not notice that the bucket was emptied while the keeper was offline.
  */
 import type { Folder } from "@meshwork/log";
 
 const FILE = "archive";
 
 export interface ArchiveState {
-  /** The highest number of an object that the keeper has seen. */
+  /** The highest object number that the keeper has seen in the archive. */
   readonly highest: number;
   /** Whether the bucket may have earlier events that the local log has not seen yet. */
   readonly isBehind: boolean;
@@ -31,7 +32,8 @@ export class StateFile {
   store(state: ArchiveState): void {
     if (state.highest === this.state.highest && state.isBehind === this.state.isBehind) return;
     try {
-      // Sync the file if `isBehind` is set. A keeper that lost this flag would let its readers skip the history.
+      // Flush the file to disk if `isBehind` is set, which means that the archive may hold earlier events that the log
+      // lacks. A keeper that lost this flag would let its readers skip those events.
       this.#folder.replaceTextSync(FILE, JSON.stringify(state), { isDurable: state.isBehind });
       this.state = state;
     } catch {

@@ -22,8 +22,8 @@ import { rulesMarkerOf, storeRulesMarker } from "./rules-marker.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
 /**
- * If the usual uploader fails, the other keepers take over one after another at this interval. A keeper uses three
- * times the duration of its last upload if that is longer.
+ * If the keeper that usually uploads fails, the other keepers take over one after another at this interval. A keeper
+ * lengthens the interval to three times the duration of its last upload, if that is more.
  */
 const TAKE_OVER_MS = 3_000;
 const PASSES_MS = 2_000;
@@ -42,14 +42,14 @@ export class Uploader {
   #uploadedBytes = 0;
   /** The time since which the oldest event has been waiting for its upload. */
   #waitingSinceMs = NEVER;
-  /** The number of the next object when `measure` last ran. */
+  /** The number of the next object to be uploaded. `measure` updates this value. */
   #number = 0;
-  /** The time since which this keeper has been ready to upload object `#number`. */
+  /** The time since which this keeper has been ready to upload the next object. */
   #readySinceMs = NEVER;
   #uploadMs = 0;
   /**
-   * The name of the last marker that this keeper has passed to `storeRulesMarker`. The bucket has this marker or a
-   * newer marker.
+   * The name of the last marker that this keeper has passed to `storeRulesMarker`. A marker is an empty object that
+   * records under which version of the rules a keeper uploads. The bucket has this marker or a newer marker.
    */
   #rulesMarker: string | undefined;
   /**
@@ -72,7 +72,7 @@ export class Uploader {
     return log.writtenBytes - this.#uploadedBytes >= this.#factor * objectBytes;
   }
 
-  /** When `measure` should run next. */
+  /** The time at which this keeper should next call `measure` to decide whether to upload. */
   get dueAtMs(): number {
     if (this.#readySinceMs < NEVER) return this.#readySinceMs + this.place * Math.max(TAKE_OVER_MS, 3 * this.#uploadMs);
     return this.#isFull ? 0 : this.#waitingSinceMs + this.#factor * this.#context.everyMs;
@@ -84,7 +84,10 @@ export class Uploader {
       this.#waitingSinceMs = host.clock.nowMs();
   }
 
-  /** Finds out how much the bucket lacks. Resolves with whether this keeper should upload now. */
+  /**
+   * Measures how many bytes of the local log are not in the bucket yet. Resolves with true if this keeper should upload
+   * now.
+   */
   async measure(view: View): Promise<boolean> {
     const { log, host, objectBytes, signal } = this.#context;
     const { writtenBytes } = log;
@@ -100,8 +103,9 @@ export class Uploader {
     this.#uploadedBytes = writtenBytes - bytes;
     this.onStored();
     if (bytes === 0) return false;
-    // Count the wait from the oldest event's timestamp, so that a restart does not reset the wait. That timestamp may
-    // come from a wrong clock, so never count from earlier than the last upload.
+    // Compute since when events have been waiting for their upload. Use the oldest event's timestamp, so that a restart
+    // does not reset this time. That timestamp may come from a wrong clock, so never count from earlier than the last
+    // upload.
     const lastMs = this.#catalog.localMs(view.objects.at(-1)?.storedAtMs ?? 0);
     this.#waitingSinceMs = Math.min(this.#waitingSinceMs, Math.max(lastMs, nowMs - (host.clock.wallMs() - oldestMs)));
     const isEndDamaged = view.losses.some(({ next }) => next === undefined);
@@ -121,8 +125,9 @@ export class Uploader {
   }
 
   /**
-   * Uploads one object, and reads it back. The events come from the local disk, or from the object `stray` if that is
-   * set. Resolves with false if the archive already has all these events.
+   * Uploads one object, and reads it back. The events normally come from the local disk. If `stray` is set, they come
+   * from that object, which is in the bucket but not part of the archive's sequence. Resolves with false if the archive
+   * already has all these events.
    */
   async upload(view: View, stray?: ArchiveObject, hasSearched = false): Promise<boolean> {
     const { bucket, key, host, objectBytes, signal } = this.#context;
@@ -132,8 +137,9 @@ export class Uploader {
       const object = await (stray === undefined ? this.#pack(view) : this.#repack(view, stray));
       if (object === undefined) return false;
       if (object.withoutPass?.length && !hasSearched) {
-        // Search earlier objects for the missing passes. The search needs the memory that is reserved for this upload,
-        // so discard the packed object and pack it again afterwards.
+        // The new object lacks the passes of some of its writers, so search earlier objects for them. The search needs
+        // the memory that is reserved for this upload. The new object is therefore discarded, and built again
+        // afterwards.
         const search = learnArchivedPasses(this.#context, this.#catalog, object.withoutPass);
         return search.then(() => this.upload(view, stray, true));
       }
@@ -159,15 +165,18 @@ export class Uploader {
 
   #positionBeforeNext({ objects, uploaded, next }: View): Position {
     const before = this.#copyOf(uploaded);
-    // If several of the newest objects are lost, their events may already be deleted from the disk. List those events
-    // in the next object's `before`. Readers then notice the loss, and searches find the lost objects if they are
-    // restored.
+    // If several of the newest objects are lost, their events may already be deleted from the disk. Add those events to
+    // `before`, the position that says which events precede the next object. Readers then notice the loss, and can find
+    // the events if the lost objects are restored.
     const lostObjects = next.number - 1 - (objects.at(-1)?.number ?? 0);
     if (lostObjects > 1) before.merge(this.#context.log.deleted);
     return before;
   }
 
-  /** Copies the batches and passes of one of `Chain.strays` into a new object. Readers verify them as usual. */
+  /**
+   * Copies the batches and the writers' passes from a stray object into a new object. A stray object is in the bucket,
+   * but is not part of the archive's sequence (`Chain.strays`). Readers verify the copied batches as usual.
+   */
   async #repack(view: View, stray: ArchiveObject): Promise<Packed | undefined> {
     const { host, signal } = this.#context;
     const content = await this.#catalog.downloads.read(stray, signal, async (open) => {
@@ -191,7 +200,8 @@ export class Uploader {
     const batches = await packBatches(this.#nextChunks(after, ids), host.packer);
     signal.throwIfAborted();
     if (batches.size === 0) return undefined;
-    // Ask other keepers for passes that this disk has lost, because an object cannot be changed later.
+    // An object includes the passes of its writers, and cannot be changed later. So first ask the other keepers for any
+    // passes that this keeper's disk has lost.
     await within(host.clock, PASSES_MS, passes.askForMissing(ids), signal);
     const body = { passes: passes.linesOf(ids), batches };
     const withoutPass = [...ids].filter((id) => passes.lacks(id));

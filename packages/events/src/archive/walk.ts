@@ -1,4 +1,7 @@
-/** Reads the archive's objects from a position on, and verifies their batches (rule 8 of docs/archive-format.md). */
+/**
+ * Reads the archive's objects, starting at a given position, and verifies their batches (rule 8 of
+ * docs/archive-format.md).
+ */
 import type { Batch, Pacing, Position } from "@meshwork/log";
 import type { Unproven } from "@meshwork/replicator";
 import { unlessAborted } from "../timers.js";
@@ -10,9 +13,14 @@ import { addIfNew } from "./new-batches.js";
 import { ObjectStream } from "./object-stream.js";
 
 export interface Walk extends Pacing {
-  /** The events that the caller already has or does not want. `walk` adds each batch that it reads. */
+  /**
+   * The events that the caller already has or does not want. `walk` extends this position by each batch that it reads.
+   */
   readonly passed: Position;
-  /** `walk` ends when it has read these events. It also yields the events before them, to keep each writer's order. */
+  /**
+   * The events that the caller needs. `walk` ends when it has read them. It also yields the events before them, to keep
+   * each writer's order.
+   */
   readonly wanted: Position;
   readonly use: "read" | "store";
   readonly unproven: Unproven;
@@ -67,7 +75,7 @@ export async function seek(
   requester: Requester,
 ): Promise<number> {
   let [low, high] = [0, objects.length - 1];
-  // Try the last object first. It is usually the only object that a keeper lacks, and its head is cached.
+  // Try the last object first. It is usually the only object that a keeper lacks, and its header is cached.
   for (let middle = high; low < high; middle = Math.ceil((low + high) / 2)) {
     const head = await downloads.head(objects[middle]!, requester);
     await requester.share.turn();

@@ -1,9 +1,9 @@
 /**
- * Writes the checkpoints of a derived topic. A checkpoint records which source events are processed, in a companion
- * topic that retention does not affect (see `progress.ts`).
+ * Writes the checkpoints of a derived topic. A checkpoint records which source events have been processed. Checkpoints
+ * are stored in a companion topic that retention does not affect (see `progress.ts`).
  *
- * A `Derivation` owns this class while it holds its lease, and then calls `close`. Only one checkpoint is written at a
- * time.
+ * A `Derivation` owns this object while the node holds the lease, the mesh-wide lock for deriving the topic. Afterwards
+ * the `Derivation` calls `close`. Only one checkpoint is written at a time.
  */
 import { Position } from "@meshwork/log";
 import type { HostClock } from "../host.js";
@@ -26,13 +26,16 @@ export interface CheckpointsOptions {
   readonly clock: HostClock;
   readonly progress: Progress;
   readonly outbox: Outbox;
-  /** Aborts when the lease is lost. From then on, results may have been discarded. */
+  /**
+   * Aborts when this node loses the lease, the mesh-wide lock that lets it derive the topic. No checkpoint is written
+   * after that, because the node may have discarded results.
+   */
   readonly lease: AbortSignal;
 }
 
 export class Checkpoints {
   readonly #options: CheckpointsOptions;
-  /** The newest result that a checkpoint covers, as `<incarnation>/<number>`. */
+  /** The newest event of the derived topic that a checkpoint has recorded, as `<incarnation>/<number>`. */
   #covered = "";
   #cancel = () => {};
   #writing: Promise<void> = Promise.resolve();
@@ -46,7 +49,8 @@ export class Checkpoints {
   #writeAfter(pauseMs: number): void {
     if (this.#isClosed) return;
     this.#cancel = this.#options.clock.inBackground(pauseMs, () => {
-      // Ignore the error. If the disk has failed, storing the next result fails too, and that failure is reported.
+      // Ignore the error. If the disk has failed, storing the next derived event fails too, and that failure is
+      // reported.
       const written = this.#write().catch(() => 0);
       this.#writing = written.then((bytes) => this.#writeAfter(Math.max(INTERVAL_MS, bytes / MAX_BYTES_PER_MS)));
     });

@@ -47,11 +47,15 @@ export interface DerivationOptions {
 
 const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 30_000;
-/** The minimum time between two notices of the same kind, in case the program's callback fails for every event. */
+/**
+ * The minimum time between two reports of the same kind of problem. Without this limit, a callback that fails for every
+ * event would cause a flood of reports.
+ */
 const REPORT_EVERY_MS = 60_000;
 /**
- * A settling event, which lists all processed source events, is written after this many bytes. A node that takes over
- * must read all results after that event. So this size must stay well below the 8 MiB that a keeper always retains.
+ * After this many bytes of source events and results, the node writes a settling event, which lists all processed
+ * source events. A node that takes over the derivation must read the last settling event and all results after it. So
+ * this size must stay well below the 8 MiB that a keeper always retains.
  */
 const SETTLE_BYTES = 1024 * 1024;
 /**
@@ -62,11 +66,11 @@ const SETTLE_SHARE = 0.1;
 const SETTLE_MS = 3_600_000;
 /** An event takes about this many bytes besides its body. */
 const HEAD_BYTES = 100;
-/** After an attempt that has lasted this long, the retry pause is reset to its minimum. */
+/** If the derivation has run for this long before it fails, the pause before the next retry is reset to its minimum. */
 const STEADY_MS = 5_000;
 /**
- * When a derivation ends, keepers have this long to confirm its last results. The next owner of the lease recomputes
- * missing results.
+ * When this node stops deriving the topic, it waits this long for keepers to confirm its last results. The node that
+ * takes over recomputes any missing results.
  */
 const CLOSE_MS = 2_000;
 
@@ -129,15 +133,18 @@ export class Derivation {
         const isNormal = lease?.aborted || (error instanceof KeepersChanged && pauseMs < STEADY_MS);
         if (!signal.aborted && !isNormal) this.#reportStall(undefined, error);
       }
-      // Release the lease after each attempt. Otherwise the next attempt would wait for a lease that this node still
-      // holds.
+      // Only the node that holds the lease may derive the topic. Release the lease after each attempt, or the next
+      // attempt would wait for a lease that this node still holds.
       finished.abort();
       if (clock.nowMs() - startedAtMs >= STEADY_MS) pauseMs = FIRST_PAUSE_MS;
       await sleep(clock, pauseMs, signal);
     }
   }
 
-  /** Resolves when `close` was called or the lease is lost. Rejects if something fails. */
+  /**
+   * Runs the derivation. Resolves when `close` is called, or when this node loses its lease, which is the exclusive
+   * right to derive the topic. Rejects if the derivation fails.
+   */
   async #withWriter(lease: AbortSignal): Promise<void> {
     const { topics, from, to } = this.#options;
     const failure = new AbortController();
@@ -153,8 +160,9 @@ export class Derivation {
     };
     signal.addEventListener("abort", closeSoon);
     try {
-      // `claimed` resolves even if a keeper is unreachable, and `writer.check` then throws. Call `load` before `check`,
-      // because `load` waits for the unreachable keeper and fails with a clearer error.
+      // `writer.claimed` resolves even if a keeper is unreachable. The call of `writer.check` below detects that
+      // failure and throws. Call `progress.load` before that check, because `load` waits for the unreachable keeper and
+      // fails with a clearer error.
       await unlessAborted(writer.claimed(), ended);
       const progress = new Progress(topics, from, to);
       await progress.load(ended);
@@ -228,7 +236,8 @@ export class Derivation {
     const { from, to, result } = this.#options;
     const before = event.labels?.source;
     const earlier = before && [...(before.earlier ?? []), before.topic].slice(-MAX_EARLIER);
-    // Skip events that stem from the target topic, or two topics derived from each other would grow for ever.
+    // Skip events that were themselves derived from the target topic. Otherwise two topics that are derived from each
+    // other would grow for ever.
     if (earlier?.includes(to.key)) return undefined;
     // An event that deletes a key of a table also deletes that key in the derived topic.
     const returned = event.isDeletion ? DELETION : result(event);
@@ -290,7 +299,7 @@ class Unsettled {
   last: ReadEvent | undefined;
   readonly #clock: Clock;
   #bytes = 0;
-  /** The size of the last event that `Progress.settlingEvent` has built. */
+  /** The size of the most recent settling event, which lists all processed source events. */
   #settlingBytes = 0;
   #sinceMs: number;
 

@@ -75,7 +75,7 @@ test("a node that takes over the lease, and a node with an empty disk, resume wh
     expect(numbers(await read(office, "toys", 3))).toEqual([3, 6, 9]);
     const other = mesh.start("other");
     const second = await derive(other);
-    // The second node has asked for the lease, and waits for it.
+    // The second node waits for the lease, a mesh-wide lock that lets only one node derive the topic.
     expect(other.events.sizes()).toMatchObject({ groupMembers: 1 });
     mesh.split("one");
     await append(10, 15);

@@ -1,8 +1,8 @@
 /**
  * Implements `derive`, and tracks the topics that this node derives from other topics (docs/how-to/keep-events.md).
  *
- * `Events` owns this class, and closes it before it closes the groups. There is one entry for each derivation that the
- * program has started.
+ * `Events` owns this object, and closes it before closing the node's groups. The object holds one entry for each
+ * running `derive` of the program.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { DerivedTopic, DeriveFunction, DeriveOptions } from "../api/types.js";
@@ -65,7 +65,8 @@ export class DerivedTopics {
     if (!hasRoomForLease(to))
       throw new MeshError("MESH_E_BAD_OPTION", `the name ${options.to} is too long for a derived topic`);
     topics.rights.checkOwn(to.key, "writers");
-    // The derived topic must be readable too, because its results record the derivation's progress.
+    // This node must be allowed to read the derived topic too, because the derived events record which source events
+    // have been processed.
     for (const topic of [from, to]) topic.checkReadable();
     if (to.mayBeCompanion) await topics.programs.check(to.key);
     const name = `${from.key} ${to.key}`;

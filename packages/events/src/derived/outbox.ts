@@ -2,8 +2,9 @@
  * The Outbox buffers the results of a derivation until they are stored. It stores them in batches, one batch at a time.
  * After a failure, such as a full disk, it starts no further batch, so that no batch is stored after a missing result.
  *
- * A `Derivation` owns the outbox. The outbox holds one batch that is being stored and one batch that is waiting. If the
- * caller waits for `room`, a batch stops growing with the event that reaches `MAX_EVENTS` or `MAX_BYTES`.
+ * A `Derivation` owns the outbox. The outbox holds the batch that is being stored, and the next batch. The next batch
+ * is full once it reaches `MAX_EVENTS` or `MAX_BYTES`. The outbox then relies on the caller to await `room()` before
+ * adding more results.
  */
 
 import type { EventName } from "@meshwork/log";
@@ -34,7 +35,10 @@ export class Outbox {
     return this.#waiting.length;
   }
 
-  /** Queues a result. Returns false if the waiting batch is full; the caller should then wait for `room`. */
+  /**
+   * Adds a result to the next batch. Returns false if that batch is now full. The caller should then await `room()`
+   * before it adds more results.
+   */
   add(event: Uint8Array): boolean {
     this.#waiting.push(event);
     this.#waitingBytes += event.length;
@@ -65,7 +69,8 @@ export class Outbox {
   #signalRoom = () => {};
 
   /**
-   * Resolves when the outbox starts to store the waiting batch, or stops storing. Only one caller may wait at a time.
+   * Resolves when the outbox starts to store the queued results, which makes room for more. Also resolves when the
+   * outbox has finished storing or has failed. Only one caller may wait at a time.
    */
   room(): Promise<void> {
     return new Promise((resolve) => {
@@ -73,7 +78,7 @@ export class Outbox {
     });
   }
 
-  /** Drops the waiting results. The batch that is already being stored is not affected. */
+  /** Drops the results that are waiting to be stored. The batch that is already being stored is not affected. */
   discard(): void {
     this.#waiting = [];
     this.#waitingBytes = 0;

@@ -2,16 +2,19 @@
  * Finds out which source events a derived topic has already processed. The derived topic itself holds the answer, so a
  * node can resume after a crash, without its disk, or on another machine.
  *
- * Each result "settles" its source event, which means that it marks that event as processed. About every MiB, a special
- * settling event lists all source events processed so far. A resuming node reads the newest settling event and the
- * results after it. Settling events are written as already expired, so programs never see them. A keeper with `compact`
- * keeps the results that no settling event covers yet.
+ * Each result "settles" its source event, which means that it marks that event as processed. After about every MiB of
+ * results, the node appends a progress snapshot (`settlingEvent`), which lists all source events processed so far. A
+ * resuming node reads the newest snapshot and the results after it. Snapshots are written as already expired, so
+ * programs never see them. Compaction does not delete a result until a snapshot covers it.
  *
- * Retention may delete both results and settling events. So one second after a result is stored, a checkpoint copies
- * the progress to `mesh.groups.<topic>`, which has no retention limit. A checkpoint is valid only if its newest result
- * has reached a keeper. A keeper remembers the events that retention has deleted, so retention leaves the checkpoint
- * valid. But if the results were lost, the checkpoint is ignored and they are computed again. All results are computed
- * again if retention has deleted the checkpoint's newest result, and all keepers are then replaced.
+ * Retention may delete both results and snapshots. So one second after a result is stored, the node also writes its
+ * progress to `mesh.groups.<topic>`, which has no retention limit. This copy is called a checkpoint. A checkpoint is
+ * valid only if its newest result has reached a keeper. If the results were lost, the checkpoint is ignored and the
+ * results are computed again.
+ *
+ * A keeper remembers the events that retention has deleted, so retention leaves the checkpoint valid. There is one
+ * exception: retention deletes the checkpoint's newest result, and all keepers are replaced afterwards. No keeper then
+ * remembers that result, so all results are computed again.
  */
 import { type EventName, encodePosition, Incarnations, Position, type PositionGate, writerOf } from "@meshwork/log";
 import {
@@ -29,11 +32,14 @@ import type { Topics } from "../topics/topics.js";
 /** An expiry time that has already passed on every clock. */
 const EXPIRED_MS = 1;
 
-/** Tracks which source events are processed. A `Derivation` owns this object for as long as it holds its lease. */
+/**
+ * Tracks which source events are processed. A `Derivation` owns this object while its node holds the lock that allows
+ * only one node to derive the topic.
+ */
 export class Progress {
   /** The source events that are already processed. */
   readonly settled = new Position();
-  /** The events of the derived topic that were read to learn `settled`. */
+  /** The events of the derived topic that were read to find out which source events are processed. */
   readonly covered = new Position();
   readonly #topics: Topics;
   readonly #from: Topic;
@@ -50,7 +56,10 @@ export class Progress {
     this.#to = to;
   }
 
-  /** Loads the progress. It asks the keepers, because another node may have derived the topic in the meantime. */
+  /**
+   * Finds out which source events are already processed. This method asks the keepers, because another node may have
+   * derived the topic in the meantime.
+   */
   async load(signal: AbortSignal): Promise<void> {
     // Start from any progress snapshot (see `settlingEvent`), even an outdated one. The final read below adds all later
     // results.
@@ -61,7 +70,10 @@ export class Progress {
     await this.#readCheckpoints(signal);
   }
 
-  /** Resolves with the position after the last event. */
+  /**
+   * Reads the derived topic to learn which source events are processed. Resolves with the position after the last event
+   * that was read.
+   */
   async #readResults(query: ReadQuery): Promise<Position> {
     const [gate, coverGate] = await this.#gates();
     let reached = new Position();
@@ -105,7 +117,10 @@ export class Progress {
     return this.#topics.at(groupsTopicOf(this.#to.key));
   }
 
-  /** Returns a copy of a position of the derived topic, with this node's results from number `first` to `last`. */
+  /**
+   * Copies a position of the derived topic, adds this node's events from number `first` to `last`, and returns the
+   * copy.
+   */
   async withOwnResults(position: Position, first: number, last: EventName): Promise<Position> {
     const { log } = await this.#topics.replicas.open(this.#to.key);
     const all = position.rebasedOn(new Incarnations(log.seen.incarnations));
@@ -114,8 +129,8 @@ export class Progress {
   }
 
   /**
-   * Returns an event which records that the source events in `settled` are processed, and that their results are in
-   * `covered`.
+   * Returns a progress snapshot as an encoded event. It records that the source events in `settled` are processed, and
+   * that their results are in `covered`.
    */
   settlingEvent(covered: Position, settled = this.settled): Uint8Array {
     const topic = this.#from.key;
@@ -127,8 +142,8 @@ export class Progress {
 }
 
 /**
- * Decodes a position from an event's label, which any writer can set. Returns undefined if it is too large or
- * malformed.
+ * Decodes a position from an event's metadata. Returns undefined if the position is too large or malformed, which is
+ * possible because any writer can set this metadata.
  */
 function recorded(bytes: Uint8Array, gate: PositionGate): Position | undefined {
   try {

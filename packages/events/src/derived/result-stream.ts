@@ -1,6 +1,6 @@
 /**
- * A stream on which a derivation pushes its results to one keeper. Once the stream is open, the keeper accepts results
- * for this source topic from no other node.
+ * A stream on which this node pushes the events of a derived topic (its "results") to one keeper. Once the stream is
+ * open, the keeper refuses results that any other node derives from the same source topic.
  *
  * A `ResultWriter` owns the stream and ends it with `fail`. The caller must send only one batch of results at a time.
  */
@@ -73,7 +73,8 @@ export class ResultStream {
   async #write(batches: readonly Batch[]): Promise<void> {
     const { log, writer } = this.#options;
     const channel = this.#channel!;
-    // A keeper that was away gets this node's earlier results first, so that its readers get all results in order.
+    // The keeper may lack earlier results of this node, for example because it was offline. Send those results first,
+    // so that the keeper's readers get all results in order.
     if (!this.#hasCaughtUp && !this.kept.contains(log.heldOf(writer))) {
       const position = log.seen.rebasedOn(new Incarnations(log.seen.incarnations)).withWriter(writer, this.kept);
       for await (const earlier of log.read(position)) {

@@ -36,7 +36,10 @@ const SILENT_MS = 60_000;
 const LEFT_OUT_MS = 10_000;
 const TOO_SLOW = new MeshError("MESH_E_OVERLOADED", "a keeper has not confirmed the results in time");
 
-/** The derivation has to begin again, because its keepers have changed. That is normal, and needs no notice. */
+/**
+ * The derivation has to begin again, because the keepers of the derived topic have changed. That is normal, so the
+ * operator need not be warned.
+ */
 export class KeepersChanged extends MeshError {
   constructor(cause?: unknown) {
     super("MESH_E_PEER_LOST", "the keepers of the derived topic have changed", { cause });
@@ -55,7 +58,10 @@ export interface ResultWriterOptions {
 export class ResultWriter {
   readonly #options: ResultWriterOptions;
   readonly #host: EventsHost;
-  /** The stream to each keeper, including failed streams. The key is `nameOf(keeper)`. */
+  /**
+   * The stream to each keeper, including failed streams. The map's key identifies the keeper and its current run
+   * (`nameOf`).
+   */
   readonly #streams = new Map<string, ResultStream>();
   /**
    * The exclusive right to write this derivation's results to the local replica. Undefined if this node does not keep

@@ -8,8 +8,8 @@ const MAX_KEYS = 10_000;
 const isTableChange = ({ key, labels }: ReadEvent): boolean => key !== undefined && labels?.changedAtMs !== undefined;
 
 /**
- * Encodes a result. Events store a string as plain text, but tables store it as JSON, so an unchanged table value keeps
- * its original bytes.
+ * Encodes a result as an event body. A string is normally encoded as plain text, but a table expects JSON. If the
+ * result is an unchanged string or null from a table, the source event's body is therefore reused.
  */
 export function bodyOfResult(source: ReadEvent, value: unknown): Uint8Array {
   const isUnchanged =

@@ -17,8 +17,8 @@ import type { GroupSource, LeaderJob } from "./source.js";
 const MAX_PARKED = 64;
 const JOBS_OF_PARKED_KEY = 16;
 /**
- * The most bytes of jobs that are read ahead for one parked key (a busy key with a separate read). The limit leaves
- * memory for the other keys.
+ * A key with too many waiting jobs is "parked": its events are read separately from the other events. At most this many
+ * bytes of jobs are read ahead for one parked key, so that memory remains for the other keys.
  */
 const BYTES_OF_PARKED_KEY = 128 * 1024;
 
@@ -28,16 +28,22 @@ export interface BacklogOptions {
   readonly core: Pick<GroupCore<LeaderJob>, "size" | "isStarved" | "keyQueues" | "drop">;
   readonly signal: AbortSignal;
   readonly hasRoom: () => boolean;
-  /** Passes an unfinished job to `GroupCore`, which may already have the job. */
+  /** Passes an unfinished job to the group's scheduler, which may already have the job. */
   readonly offer: (job: LeaderJob) => void;
   readonly onError: (error: unknown) => void;
 }
 
 /** The state of the separate read that fetches the events of one busy ("parked") key. */
 interface KeyRead {
-  /** The unfinished jobs that this read has passed to `GroupCore`, in order. */
+  /**
+   * The unfinished jobs that the read of this key has passed to the group's scheduler, in the order in which they were
+   * read.
+   */
   readonly jobs: LeaderJob[];
-  /** Whether the main read has skipped an event of the key since this read last began. */
+  /**
+   * True if there may be new events for this key's read to fetch. The read of the whole topic sets this flag when it
+   * skips an event of the key.
+   */
   isBehind: boolean;
   wake: () => void;
 }
@@ -45,7 +51,10 @@ interface KeyRead {
 export class Backlog {
   readonly #options: BacklogOptions;
   readonly #keyReads = new Map<string, KeyRead>();
-  /** Wakes the main read. It is cleared after use, because resolving a promise twice is slow in Node. */
+  /**
+   * Wakes the read of the whole topic while that read waits for room for more jobs. This field is cleared after use,
+   * because resolving a promise twice is slow in Node.js.
+   */
   #resumeMain: (() => void) | undefined;
 
   constructor(options: BacklogOptions) {
@@ -56,12 +65,15 @@ export class Backlog {
     this.#readAll().catch(onError);
   }
 
-  /** Resumes the main read. Call this when `GroupCore` has room for more jobs. */
+  /** Resumes reading the group's topic. Call this when the group's scheduler has room for more jobs. */
   onRoom(): void {
     this.#wakeMain();
   }
 
-  /** Wakes all waiting reads. Call this regularly, because workers come and go, and other groups free memory. */
+  /**
+   * Wakes all paused reads of the topic, so that they check whether they can continue. Call this regularly, because a
+   * read may be able to continue after workers have joined or left, or after other groups have freed memory.
+   */
   check(): void {
     this.#wakeMain();
     for (const { wake } of this.#keyReads.values()) wake();
@@ -75,8 +87,8 @@ export class Backlog {
     const { jobs, wake } = this.#keyReads.get(job.key!)!;
     job.addTo(parked.done);
     parked.behind = Math.max(0, parked.behind - 1);
-    // Also add the preceding events of other keys to this key's position. Otherwise each of those events would leave a
-    // gap in the position.
+    // `parked.done` is a position that tracks only this key's finished events. Add the preceding events of other keys
+    // to it too. Otherwise each of those events would leave a gap in the position.
     while (jobs[0]?.isIn(parked.done)) parked.done.merge(jobs.shift()!.reached());
     wake();
   }
@@ -107,7 +119,10 @@ export class Backlog {
     }
   }
 
-  /** Skips an event in the main read, because a separate read fetches the events of its key. */
+  /**
+   * Skips an event in the read of the whole topic. The event's key is "parked", which means that a separate read
+   * fetches the events of that key.
+   */
   #postpone(job: LeaderJob): void {
     const { position } = this.#options;
     job.addTo(position.rest);
@@ -115,8 +130,8 @@ export class Backlog {
   }
 
   /**
-   * Moves the key with the most jobs to a separate read, to free memory for other keys. Returns false if that would not
-   * help.
+   * Frees memory for other keys by "parking" the key with the most jobs. Most of that key's jobs are dropped from
+   * memory, and a separate read fetches them again a few at a time. Returns false if parking a key would not help.
    */
   #parkBusiestKey(): boolean {
     const { core, position } = this.#options;
@@ -125,8 +140,9 @@ export class Backlog {
     for (const [other, queue] of core.keyQueues)
       if (queue.length > length && !this.#keyReads.has(other)) [key, length] = [other, queue.length];
     if (key === undefined) return false;
-    // Jobs that retry an event from the dead-letter topic must stay in memory. The key's separate read could not fetch
-    // them again, because it reads only the main topic.
+    // Most jobs of this key are dropped from memory here, and are later reread from the group's topic. Jobs that retry
+    // a failed event (`isAgain`) must stay in memory, because they come from the dead-letter topic and would not be
+    // reread.
     const [first, ...later] = core.keyQueues.get(key)!.flatMap(({ job }) => (job.isAgain ? [] : job));
     if (first === undefined || later.length === 0) return false;
     const done = first.reached();
@@ -139,8 +155,8 @@ export class Backlog {
   }
 
   /**
-   * Starts a separate read for one key. `inherited` holds the events that an earlier leader had read, some of which
-   * this keeper may not have received yet.
+   * Starts a read that fetches only the events of one key. `inherited` holds the events that an earlier leader of the
+   * group had read. This keeper may not have received all of those events yet.
    */
   #startKeyRead(key: string, inherited: Position | undefined): void {
     const keyRead: KeyRead = { jobs: [], isBehind: true, wake: () => {} };
@@ -173,7 +189,8 @@ export class Backlog {
       }
       after = last?.reached() ?? after;
     }
-    // The key's separate read has caught up with the main read, so its unfinished jobs become ordinary jobs again.
+    // The read of this one key has caught up with the read of the whole topic. From now on, the key's unfinished jobs
+    // are tracked together with the jobs of all other keys.
     for (const job of jobs) if (!job.isIn(done)) job.removeFrom(position.rest);
     position.parked.delete(key);
     this.#keyReads.delete(key);

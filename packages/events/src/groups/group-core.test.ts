@@ -9,7 +9,10 @@ const joins = (id: string, parallel = 1, running: string[] = [], finished: strin
   finished,
 });
 
-/** Returns a function that passes an event to the core and describes each resulting decision as a string. */
+/**
+ * Returns a function that passes an input, such as a worker's join, to `core`, and describes each resulting decision as
+ * a string.
+ */
 function wordsOf(core: GroupCore<CoreJob>) {
   return (event: GroupEvent<CoreJob>) =>
     core.handle(event).map((decision) => {

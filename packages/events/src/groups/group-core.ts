@@ -134,8 +134,8 @@ export interface Inheritance {
   readonly awaited?: Iterable<string>;
   readonly attempts?: readonly JobAttempts[];
   /**
-   * The number of jobs for which a new leader stores the attempt count before it sends the job. One of these first jobs
-   * may have crashed the previous leader.
+   * One of the first jobs that a new leader hands out may have crashed the previous leader. For this many jobs, the new
+   * leader therefore stores the attempt count before it sends the job.
    */
   readonly probation?: number;
 }
@@ -163,7 +163,10 @@ export class GroupCore<J extends CoreJob> {
    * jobs later.
    */
   readonly #finished = new Set<string>();
-  /** The previous leader's workers that have not rejoined yet, and are not known to be gone. */
+  /**
+   * The previous leader's workers that have not rejoined yet. A worker is also removed from this set when this leader
+   * learns that it has exited or died.
+   */
   readonly #awaited: Set<string>;
   /** The attempt counts that earlier leaders have stored, for jobs that this leader has not read yet. */
   readonly #earlierAttempts: Map<string, JobAttempts>;
@@ -192,12 +195,15 @@ export class GroupCore<J extends CoreJob> {
     return this.#entries.has(id);
   }
 
-  /** Whether a worker has a free slot, but no job is ready to run. */
+  /**
+   * Whether a worker has a free slot, but no job is ready to run. Always false while the leader waits for the previous
+   * leader's workers to rejoin.
+   */
   get isStarved(): boolean {
     return this.#free.size > 0 && this.#awaited.size === 0;
   }
 
-  /** Holds the jobs of each key, in their order. */
+  /** Maps each key to its jobs, in the order in which they will run. */
   get keyQueues(): ReadonlyMap<string, readonly { readonly job: J }[]> {
     return this.#keyQueues;
   }
@@ -228,7 +234,10 @@ export class GroupCore<J extends CoreJob> {
     });
   }
 
-  /** Drops the attempts inherited from earlier leaders, so that jobs read from now on start at zero. */
+  /**
+   * Drops the attempt counts that earlier leaders have stored. Jobs that this leader reads from now on start with zero
+   * attempts.
+   */
   forgetEarlierAttempts(): void {
     this.#earlierAttempts.clear();
   }
@@ -350,8 +359,8 @@ export class GroupCore<J extends CoreJob> {
     this.#members.delete(id);
     this.#free.delete(member);
     for (const entry of [...member.running]) {
-      // Count the crash as a failure of the suspected job. Otherwise a job that crashes every worker would be retried
-      // forever.
+      // If the job is already suspected of crashing workers, count this worker's death as a failure of the job.
+      // Otherwise a job that crashes every worker would be retried forever.
       if (entry === member.suspect && !member.isLeaving) {
         this.#failed(entry, member, CRASH_ERROR);
         continue;

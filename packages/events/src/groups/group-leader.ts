@@ -55,13 +55,13 @@ const AWAITED_MS = 10_000;
  */
 const LOST_MS = 30_000;
 /**
- * After a takeover, the leader stores the attempt count of this many jobs before it sends them. One of those jobs may
- * have crashed or blocked the previous leader.
+ * One of the first jobs after a takeover may have crashed or blocked the previous leader, and could do so again. For
+ * this many jobs, the new leader therefore stores the job's attempt count before it sends the job.
  */
 const PROBATION_JOBS = 200;
 /**
  * A new leader uses the previous leader's attempt counts only for this long, which is enough to read the unfinished
- * jobs. If the same job appears later, somebody has asked to run it again, so its count starts at zero.
+ * jobs. If one of those jobs appears after this time, somebody has asked to run it again, so its count starts at zero.
  */
 const INHERITED_MS = 30_000;
 /** The minimum pause between two writes of the leader's state. The pause grows with the size of the state. */
@@ -83,7 +83,7 @@ interface Session {
 /** The state of a disconnected worker, which may still be running jobs. */
 interface Absence {
   readonly sinceMs: number;
-  /** The worker is considered gone after this time, even if its node is alive. */
+  /** The worker is considered gone once it has been disconnected for this long, even if its node is alive. */
   readonly limitMs: number;
   /** The last time at which the directory did not list the worker's node. */
   unlistedAtMs?: number;
@@ -100,13 +100,13 @@ export class GroupLeader {
   readonly #ready: Promise<void>;
   readonly #write = new SharedWrite(() => this.#writeState().catch((error) => this.#fail(error)));
   /**
-   * The ids of failed events that have succeeded in a retry. Two leaders can dead-letter the same event, and the
-   * duplicate must not run after that success.
+   * The ids of failed events that have succeeded in a retry. Two leaders can each put the same event into the
+   * dead-letter topic. Once one copy has been retried successfully, the other copy must not run.
    */
   readonly #rerun = new Map<string, true>();
   /**
-   * Duplicate dead letters of jobs that `GroupCore` already has, by job id. Each duplicate is marked as done together
-   * with its job.
+   * The dead-letter topic can hold several copies of an event. If `GroupCore` already has a job for the event, further
+   * copies wait here under the job's id. They are marked as done together with that job.
    */
   readonly #duplicates = new Map<string, LeaderJob[]>();
   /** The pending writes of dead letters. */
@@ -148,8 +148,8 @@ export class GroupLeader {
     const { signal } = this.#end;
     this.#tick();
     this.#state = await source.load(signal);
-    // Yield the CPU if necessary: each leader now starts three reads, and hundreds of groups can finish loading
-    // together.
+    // Yield the CPU if necessary, because hundreds of groups can finish loading at the same time. Each of their leaders
+    // then starts three reads: for events, for retries, and for the progress of other leaders.
     const step = this.#options.share.step();
     if (step !== undefined) await step;
     signal.throwIfAborted();
@@ -240,8 +240,8 @@ export class GroupLeader {
     const { signal } = this.#end;
     await this.#ready;
     await share.turn();
-    // Store the state before sending jobs. The next leader must know every worker that may be running jobs, and a new
-    // group's starting position.
+    // Store the group's state before sending jobs, because the next leader must know every worker that may be running
+    // jobs. If the group is new, the next leader must also know the position at which it started.
     if (this.#members.get(member)?.graceMs !== graceMs) {
       this.#members.set(member, { member, node, graceMs });
       await this.#save();
@@ -304,9 +304,9 @@ export class GroupLeader {
       const fate = source.fateOf(member);
       if (fate !== "alive") absence.unlistedAtMs = nowMs;
       const { sinceMs, limitMs, unlistedAtMs = sinceMs } = absence;
-      // The grace period is meant for a worker whose process is blocked, so that its node has dropped out of the
-      // directory. It stops applying once the node has been listed as alive for `LOST_MS`, because a healthy worker
-      // would have reconnected by then.
+      // During its grace period (`graceMs`), a worker keeps its jobs even if its node is declared dead. This protects a
+      // worker whose process is only blocked. The grace period stops applying once the node has been listed as alive
+      // for `LOST_MS`, because a healthy worker would have reconnected by then.
       const graceMs = nowMs - unlistedAtMs < LOST_MS ? (member.graceMs ?? 0) : 0;
       const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs);
       if (fate === "restarted" || nowMs - sinceMs >= waitMs) this.#gone(name);
@@ -337,8 +337,9 @@ export class GroupLeader {
 
   #succeeded(job: LeaderJob): void {
     const duplicates = this.#duplicates.get(job.id);
-    // If another leader has finished this job, the job may have failed there and produced a new dead letter. So run the
-    // event's other dead letters, instead of dropping them as duplicates.
+    // Other copies of this event in the dead-letter topic are normally dropped as duplicates. But if another leader has
+    // already finished this job, one of those copies may record a new failure at that leader. In that case, run the
+    // copies as jobs.
     const isSettled = (job.isAgain || duplicates !== undefined) && this.#isSettled(job);
     if (isSettled) this.#duplicates.delete(job.id);
     else if (job.isAgain) setNewest(this.#rerun, job.id, true, MAX_RERUN);
@@ -371,8 +372,8 @@ export class GroupLeader {
 
   #run({ member, job, attempt, isWatched }: Decision<"run">): void {
     const session = this.#sessions.get(member);
-    // Send nothing if the worker has just disconnected. The job is requeued when the worker rejoins without it, or is
-    // considered gone.
+    // Send nothing if the worker has just disconnected. The job is requeued when the worker rejoins and does not list
+    // the job as running, or when the leader considers the worker gone.
     if (session === undefined) return;
     if (this.#isExpired(job)) this.#handle({ kind: "done", member, id: job.id });
     else if (!isWatched) this.#send(session, job, attempt);
@@ -423,12 +424,12 @@ export class GroupLeader {
   }
 
   /**
-   * Returns the state to store. With `mayCrash`, running jobs already count as crashes, in case one of them kills the
-   * leader.
+   * Returns the group's state to store. With `mayCrash`, the state counts a crash for running jobs in advance. If one
+   * of those jobs killed the leader, the leader could not record the crash afterwards.
    */
   #stateNow(mayCrash: boolean): GroupState {
-    // On a clean stop, store idle workers without a grace period. They have no jobs that the next leader would have to
-    // wait for.
+    // If the leader stops cleanly, set the grace period of idle workers to 0. The grace period would make the next
+    // leader wait for a worker before reassigning its jobs, but an idle worker has no jobs.
     const members = [...this.#members.values()].map((ref) =>
       !mayCrash && this.#sessions.has(ref.member) && this.#core.isIdle(ref.member) ? { ...ref, graceMs: 0 } : ref,
     );

@@ -69,7 +69,8 @@ export class GroupLeaders {
     const { realms, rights } = this.#topics;
     if (from.guest !== undefined) throw new MeshError("MESH_E_REFUSED", "groups are for members of the mesh");
     const join = decodeJoinGroup(body);
-    // A lease (`isAlone`) requires the right to write, because a node acquires it in order to write to the topic.
+    // A worker normally needs the right to read. With `isAlone`, the group acts as a lock, which a node acquires in
+    // order to write to the topic. The worker then needs the right to write.
     const [key, right] = [realms.keyOf(join.topic), join.isAlone ? "writers" : "readers"] as const;
     rights.check(key, from, right);
     const stopWatching = rights.watch(key, from, right, (refusal) => channel.reset(refusal));

@@ -42,8 +42,9 @@ export interface GroupMemberOptions {
 const FIRST_PAUSE_MS = 50;
 const MAX_PAUSE_MS = 2_000;
 /**
- * A closing worker waits at most this long to report its last results. It waits longer while it is connected, because
- * the leader may only be busy. The leader runs a job again if the result never arrives.
+ * A closing worker waits at most this long to report its last results. The timeout is longer while the worker is
+ * connected, because a connected leader may just be slow to answer. The leader runs a job again if the result never
+ * arrives.
  */
 const REPORT_TIMEOUT_MS = { connected: 10_000, disconnected: 3_000 } as const;
 
@@ -60,7 +61,7 @@ export class GroupMember {
   #hasLeft = false;
   #isOver = false;
   #wake = () => {};
-  /** Each call of `close` waits here for the running jobs. */
+  /** The callbacks that wake the waiting calls of `close` when the last running job has ended. */
   readonly #idleWaiters = new Set<() => void>();
   readonly #ended: Promise<void>;
 
@@ -148,8 +149,8 @@ export class GroupMember {
       this.#isFlushScheduled = true;
       this.#options.soon(() => {
         this.#isFlushScheduled = false;
-        // Trim the set here rather than after each result. Finding the oldest entry of a `Set` is slow, because the
-        // iterator has to skip all deleted entries.
+        // Drop the oldest ids from `#finished` once per flush, rather than after each job. Finding the oldest entry of
+        // a `Set` is slow, because the iterator has to skip all deleted entries.
         dropOldest(this.#finished, WORK_LIMITS.finished);
         this.#flush();
       });

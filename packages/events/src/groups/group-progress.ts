@@ -1,9 +1,10 @@
 /**
- * Reports the progress of a topic's groups and named readers. Each query reads the new records in
- * `mesh.groups.<topic>`. Concurrent queries share one result.
+ * Reports the progress of a topic's groups and named readers. The progress is stored as records in the companion topic
+ * `mesh.groups.<topic>`. Each query reads the records that were added since the last query. Concurrent queries share
+ * one result.
  *
- * `Groups` owns this class. It has one size-limited `RecordCache` for each topic that this node keeps. A result lists
- * at most `MAX_SHOWN` groups.
+ * `Groups` owns this object, which has one size-limited cache of records for each topic that this node keeps. A result
+ * lists at most `MAX_SHOWN` groups.
  */
 import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
 import { failedTopicOf, type GroupFigures, groupsTopicOf, type Share } from "@meshwork/protocol";
@@ -20,10 +21,16 @@ const MAX_SHOWN = 1_000;
 interface Known {
   readonly records: RecordCache;
   readonly oldest: OldestEvents;
-  /** The records have been read up to this position and offset. */
+  /**
+   * The records that store the groups' progress have been read up to this position. `offset` is the place in the log's
+   * files where the next read resumes.
+   */
   after: Position | undefined;
   readonly offset: ReadOffset;
-  /** The latest read of the records. The next read waits for it. */
+  /**
+   * The most recent read of the records that store the groups' progress. The next read starts only after this read has
+   * ended.
+   */
   reading: Promise<void>;
 }
 
@@ -64,7 +71,10 @@ export class GroupProgress {
     return figures;
   }
 
-  /** Resolves with undefined if this node has no records for the topic. */
+  /**
+   * Reads the stored progress of the topic's groups and named readers. Resolves with undefined if this node has no such
+   * progress for the topic.
+   */
   async #knownOf(key: string): Promise<Known | undefined> {
     const groups = groupsTopicOf(key);
     if (!(await this.#logOf(groups))?.seen.writerCount) return undefined;
@@ -96,8 +106,8 @@ export class GroupProgress {
   }
 
   /**
-   * Returns the stored workers whose nodes are alive. A group's record can list dead workers, because only a running
-   * leader removes them.
+   * Returns the group's workers whose nodes are alive. The group's stored list can include dead workers, because they
+   * are removed from it only while the group has a running leader.
    */
   #membersOf({ members: recorded }: Pick<GroupRecord, "members">): GroupRecord["members"] {
     const { members } = this.#topics.host;
@@ -180,8 +190,9 @@ export class GroupProgress {
     await share.turn();
     const members = this.#membersOf(stored);
     const lost = position.rest.countDistinctLacking(log.gone);
-    // Count with the log's full history of incarnations. The group's record lists only each writer's latest
-    // incarnations, so events that two branches share could be counted twice.
+    // Count the finished events with the help of the log's list of all incarnations, which shows where branches fork.
+    // The group's stored position lists only each writer's latest incarnations. With only those, the events before a
+    // fork could be counted once for each branch.
     const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
     const running = members.length === 0 ? 0 : Math.min(stored.running, open);
     return {

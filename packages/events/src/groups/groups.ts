@@ -41,7 +41,10 @@ export interface Joining {
   readonly fromNow?: boolean;
   /** A new group begins with the events from this Unix time on, by the clocks of their writers. */
   readonly fromMs?: number | undefined;
-  /** The worker's jobs are not reassigned for this long, even if the mesh declares its node dead. */
+  /**
+   * If the worker disappears, the leader waits at least this long before it reassigns the worker's jobs. It waits even
+   * if the mesh declares the worker's node dead.
+   */
   readonly graceMs?: number | undefined;
   /** Whether the group implements a lease, which only one worker can hold at a time (see lease.ts). */
   readonly isAlone?: boolean;
@@ -133,8 +136,8 @@ export class Groups {
       [settle, reject] = settlers;
     });
     // With `fromNow`, a new group normally starts when the worker reaches the leader. But `joined` may time out and
-    // resolve earlier, and the program may then append events. The group must not skip those events. So each later join
-    // request sets `fromMs` to the time of this call.
+    // resolve earlier, and the program may then append events. The group must not skip those events. Once `joined` has
+    // resolved, each request to join therefore asks for the events since `calledAtMs`.
     const calledAtMs = clock.wallMs();
     let { fromMs } = join;
     const resolve = (hasJoined: boolean) => {

@@ -35,7 +35,10 @@ export function jobOf(event: ReadEvent): LeaderJob {
 
 const OWN: ReadonlySet<string> = new Set(Object.values(HEADER));
 
-/** Whether the event is a real dead letter. Programs can also append to the topic of failed events. */
+/**
+ * Whether a group has stored this event as a failed event. The check is needed because programs can also append
+ * ordinary events to a dead-letter topic.
+ */
 export const isFailedEvent = ({ labels, headers }: ReadEvent): boolean =>
   labels?.isOfProgram !== true && isEventId(headers[HEADER.id] ?? "");
 

@@ -9,16 +9,19 @@ import type { Topic } from "../topics/topic.js";
 import type { Groups } from "./groups.js";
 import { LEASE_JOB } from "./lease-source.js";
 
-/** A node tries for this long to tell the leader that it gives the lease back. */
+/** When a node gives a lease back, it tries for this long to notify the keeper that granted the lease. */
 const GIVE_BACK_MS = 1_000;
 const NAME_DIGITS = 12;
 /**
- * If this node has not received the lease this long after reaching the leader, it assumes that another node holds the
- * lease.
+ * A node waits this long for a lease after reaching the keeper that grants leases. Then it assumes that another node
+ * holds the lease.
  */
 const BUSY_MS = 500;
 
-/** Whether the topic's name is short enough for a lease. */
+/**
+ * Whether the topic's name is short enough for a lease (a mesh-wide lock on the topic). A lease is implemented as a
+ * group, so the topic's name must leave room for the group's name.
+ */
 export const hasRoomForLease = ({ name }: Topic): boolean => hasRoomForGroup(name, "0".repeat(NAME_DIGITS));
 
 export interface LeaseOptions {
@@ -29,7 +32,10 @@ export interface LeaseOptions {
   readonly purpose: string;
   /** The node gives the lease back, or stops waiting for it, when this signal aborts. */
   readonly signal: AbortSignal;
-  /** Called when another node holds the lease. It may also be called after this node has got the lease. */
+  /**
+   * Called shortly after this node's request for the lease has reached a keeper. If this node does not have the lease
+   * by then, it can assume that another node holds it. The call can also come when this node already has the lease.
+   */
   readonly onBusy: () => void;
 }
 
@@ -49,7 +55,8 @@ export function acquireLease({ groups, clock, topic, purpose, signal, onBusy }: 
         giveBack.push(() => answer({ isBack: true }));
         resolve(held.signal);
       },
-      // Start the timer here rather than after `joined`, because that promise also resolves if no leader answers.
+      // Start the timer for `onBusy` only when the leader has answered. The promise `joined` is not suitable for this,
+      // because it also resolves if no leader answers.
       onJoined: () => {
         cancelBusy();
         if (!held.signal.aborted) cancelBusy = clock.after(BUSY_MS, onBusy);

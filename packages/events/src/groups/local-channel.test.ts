@@ -3,7 +3,10 @@ import type { Channel } from "@meshwork/replicator";
 import { expect, test } from "vitest";
 import { LocalChannel } from "./local-channel.js";
 
-/** Resolves with the chunks that an end has read, followed by "end" or by the error. */
+/**
+ * Reads from the channel until it ends or fails. Resolves with the chunks, followed by the string "end" or by the
+ * error.
+ */
 async function readAll(channel: Channel): Promise<unknown[]> {
   const chunks: unknown[] = [];
   const outcome = await channel

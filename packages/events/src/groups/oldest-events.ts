@@ -1,12 +1,12 @@
 /**
- * OldestEvents finds the oldest event that each group of a topic has not done yet. A named reader counts as a group
- * here.
+ * For each group of a topic, OldestEvents finds the oldest event that the group has not finished yet. A named reader
+ * counts as a group here.
  *
- * The result for a group is cached until the group has done that event or the log has deleted it. The next search then
- * resumes at the offset of that event. One scan of the log serves all groups without a cached result.
+ * The result for a group is cached until the group has finished that event or the log has deleted it. The next search
+ * then resumes at the offset of that event. One scan of the log serves all groups that have no cached result.
  *
- * `GroupProgress` owns one instance for each topic. The cache holds at most one entry for each group in the latest call
- * of `of`.
+ * `GroupProgress` owns one instance for each topic. The cache holds at most one entry per group, and only for the
+ * groups that were last passed to the method `of()`.
  */
 import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
 import type { Share } from "@meshwork/protocol";
@@ -15,9 +15,9 @@ export interface Unfinished {
   /** The id differs from the ids of other groups, and from the id of an earlier group with the same name. */
   readonly id: string;
   readonly done: Position;
-  /** This is true if the log holds events that the group has not done. */
+  /** This is true if the log holds events that the group has not finished processing. */
   readonly isOpen: boolean;
-  /** The CPU time for processing the position `done` is charged to this share. */
+  /** The CPU time for copying and comparing the group's position is charged to this share. */
   readonly share?: Share;
 }
 
@@ -58,7 +58,10 @@ export class OldestEvents {
     return new Map(open.flatMap(({ id }) => (missed.has(id) ? [] : [[id, this.#found.get(id)!]])));
   }
 
-  /** Returns whether the log still holds the group's cached batch of events, and the group has not done all of it. */
+  /**
+   * The cache remembers the batch that holds the group's oldest unfinished event. Returns true if the log still holds
+   * that batch and the group has not finished all its events.
+   */
   #isCacheValid(log: Log, id: string, done: Position): boolean {
     const found = this.#found.get(id);
     if (found === undefined) return false;
@@ -80,8 +83,9 @@ export class OldestEvents {
       const { file = "", at = 0 } = offset;
       firstFile ??= file;
       const next = this.#earliestOffsetOf(remaining);
-      // If a remaining group has no cached offset, the search stops at the next file. The remaining groups may have
-      // done all events of the following files, and a new search can skip those files.
+      // Once some groups have a result, end this search if a new search for the remaining groups could skip part of the
+      // log. If one of those groups has no cached offset, end at the next file. The new search then skips any files
+      // whose events all remaining groups have finished.
       const canSkip = next === undefined ? file !== firstFile : isLater(next, { file, at });
       if (remaining.length < groups.length && canSkip) return remaining;
       for (const { writer, incarnation, first, last, timeMs } of batches) {
@@ -96,7 +100,10 @@ export class OldestEvents {
     return remaining;
   }
 
-  /** Returns the earliest cached offset of the groups, or undefined if one of the groups has no cached offset yet. */
+  /**
+   * The cache records where in the log each group's oldest unfinished event was last found. Returns the earliest of
+   * these offsets, or undefined if one of the groups has no cached offset yet.
+   */
   #earliestOffsetOf(groups: readonly Pick<Unfinished, "id">[]): Found | undefined {
     const offsets = groups.flatMap(({ id }) => this.#found.get(id) ?? []);
     if (offsets.length < groups.length) return undefined;

@@ -7,7 +7,7 @@ import { MAX_DELETED, RecordAccounts, RecordCache } from "./record-cache.js";
 const LIGHT = { begun: 1, done: "" };
 const HEAVY = { ...LIGHT, members: [["m".repeat(500_000), "node"]] };
 
-/** Without a record, the event is a deletion. */
+/** Builds an event that stores `record` under `key`. If `record` is omitted, the event deletes the key. */
 function eventOf(id: string, key: string, record?: object): ReadEvent {
   const body = new Uint8Array(1);
   return { key, from: { id }, body, labels: record && { body }, json: () => record, time: 2, changedAtMs: 2 } as never;

@@ -1,13 +1,13 @@
 /**
  * Caches the state records of a topic's groups and named readers, for status reports. Each record's memory and CPU time
- * are charged to the node that last wrote its key.
+ * are charged to the node that last wrote the record.
  *
- * If that node's share is full, the key is evicted until its next record arrives. Keeping the previous record instead
- * would make the group seem idle. Eviction does not affect leaders and readers, because they load their records from
- * the disk.
+ * If that node's share is full, the record is evicted until its next version arrives. Keeping the previous version
+ * instead would make the group seem idle. Eviction does not affect leaders and readers, because they load their records
+ * from the disk.
  *
  * `GroupProgress` owns the cache and ends it with `close`. A writer's records may use half of that writer's share of
- * the pool `stored`. The cache remembers at most `MAX_DELETED` deletions.
+ * the pool `stored`. The cache remembers at most `MAX_DELETED` deleted keys.
  */
 import { memoryOf, type PositionGate } from "@meshwork/log";
 import { type Hold, peerUser, type Share, type Shares } from "@meshwork/protocol";
@@ -30,7 +30,10 @@ const STEP_BYTES = 256 * 1024;
  * block the event loop for too long.
  */
 const SMALL_INCREMENT_BYTES = 1024;
-/** These sizes are estimates for a key, an empty position, and a row of a record without its strings. */
+/**
+ * The estimated memory of a key, an empty position, and a row. A row is one entry in a record's list of workers or
+ * attempts, and its strings are counted separately.
+ */
 const BYTES = { key: 600, position: 700, row: 150 } as const;
 
 /**

@@ -41,10 +41,10 @@ export interface GroupSource {
   read(after: Position, signal: AbortSignal): AsyncIterable<LeaderJob>;
   /**
    * Yields the locally stored events of one key, and ends. Pass the same `offset` object to a later call to resume
-   * there.
+   * where this call stopped.
    */
   readKey(key: string, after: Position, offset: ReadOffset, signal: AbortSignal): AsyncIterable<LeaderJob>;
-  /** Resolves with all events that this keeper has ever stored, including deleted events. */
+  /** Resolves with a position that covers all events that this keeper has ever stored, including deleted events. */
   stored(): Promise<Position>;
   /**
    * Yields failed events whenever an operator asks to retry them, except for events in `again`. When the operator
@@ -53,7 +53,7 @@ export interface GroupSource {
   readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncIterable<LeaderJob>;
   /**
    * Yields the progress that other leaders of the group have stored, for example during a network split. Rejects if
-   * this leader has to reload the state.
+   * this leader has to reload the group's whole state.
    */
   others(skipped: Position, signal: AbortSignal): AsyncIterable<DoneElsewhere>;
   /** Appends the job to the dead-letter topic, and resolves when it is on the local disk. */

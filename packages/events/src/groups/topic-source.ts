@@ -14,7 +14,9 @@ import { fateOf } from "./election.js";
 import { encodeFailed, failedJobOf, jobOf } from "./jobs.js";
 import type { DoneElsewhere, GroupSource, GroupState, LeaderJob } from "./source.js";
 
-/** A new leader waits this long for other keepers, which may know more about the group. */
+/**
+ * A new leader waits this long for answers from the other keepers, which may have stored newer progress of the group.
+ */
 const LOAD_MS = 5_000;
 /**
  * If a new `fromNow` group has loaded within this time, it starts at the current end of the topic. Otherwise it starts
@@ -29,7 +31,7 @@ export interface TopicSourceOptions {
   readonly group: string;
   /** The group's reads and the topics that it creates are charged to this share. */
   readonly share: Share;
-  /** Whether a new group begins with the next event instead of the first one. */
+  /** Whether a new group skips the topic's history, and processes only the events that are appended from now on. */
   readonly fromNow: boolean;
   /** A new group begins with the events from this Unix time on. This field takes precedence over `fromNow`. */
   readonly fromMs: number | undefined;
@@ -62,7 +64,8 @@ export class TopicSource implements GroupSource {
     const known = await this.#store.load({ timeoutMs: LOAD_MS, signal, share }).catch((error: MeshError) => {
       signal.throwIfAborted();
       if (error.code === "MESH_E_DATA_DIR") throw error;
-      // The other keepers do not answer, so load the local state. The workers will report what they have done since.
+      // The other keepers do not answer, so load the group's progress from this keeper's disk. The workers will report
+      // the jobs that they have finished since that progress was stored.
       return this.#store.load({ from: "disk", signal, share });
     });
     if (known !== undefined) return this.#withLineages(known);
@@ -84,7 +87,7 @@ export class TopicSource implements GroupSource {
     return { ...state, position, skipped: relatedTo(stored, state.skipped), again: relatedTo(failed, state.again) };
   }
 
-  /** Resolves with the events that a new group leaves out. */
+  /** Resolves with the position at which a new group starts. The group skips all events in that position. */
   async #beginning(signal: AbortSignal): Promise<Position> {
     const { topics, key, fromNow, fromMs, share } = this.#options;
     if (!fromNow && fromMs === undefined) return new Position();
@@ -93,7 +96,8 @@ export class TopicSource implements GroupSource {
     // The program may have stopped waiting for the group, and appended events that the group must not skip.
     const isPrompt = topics.host.clock.wallMs() - this.#askedAtMs <= PROMPT_MS;
     const isNow = fromMs === undefined && isPrompt;
-    // An archived topic needs `leftOut` below, which waits until a new keeper has caught up with the archive.
+    // A group that starts now normally skips exactly the events that this keeper has stored. If the topic is archived,
+    // a new keeper must first catch up with the archive. The call of `leftOut` below waits for that.
     if (isNow && !topics.kept.limitsOf(key)?.archive) return this.stored();
     const { replica, release } = await topics.replicas.borrow(key);
     const beginning = isNow ? { last: 0 } : { sinceMs: fromMs ?? this.#askedAtMs };
@@ -136,8 +140,9 @@ export class TopicSource implements GroupSource {
   async *readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncGenerator<LeaderJob> {
     const { topics, key, group, share } = this.#options;
     const requests = new GroupRecords(await topics.at(failedTopicOf(key, group)).gateOfRecords());
-    // To find its retry requests, each group scans the records of all groups, which can take much memory. So this read
-    // waits for free memory, unlike the reads of jobs in `#events`.
+    // Requests to retry failed events are stored together with the state of all the topic's groups. This read has to
+    // scan all of that, which can take much memory. It therefore waits until memory is free, unlike the reads that
+    // fetch jobs.
     const query = { key: recordKey("again", group), live: true, includeExpired: true, signal, share };
     for await (const event of topics.readings.events(groupsTopicOf(key), query)) {
       requests.add(event);
@@ -151,10 +156,14 @@ export class TopicSource implements GroupSource {
     throw new MeshError("MESH_E_CLOSED", key);
   }
 
-  /** Yields the failed events in `request` that have not been retried yet. */
+  /**
+   * Yields the failed events that an operator has asked to retry (`request`), except those that have already been
+   * retried (`again`).
+   */
   async *#failedJobs(request: Position, again: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
     const failed = failedTopicOf(this.#options.key, this.#options.group);
-    // Catch up first, because the retry request can arrive before a dead letter that an earlier leader has stored.
+    // First pull the dead-letter topic from the other keepers. An earlier leader may have stored a failed event that
+    // has not reached this keeper yet, although the request to retry that event has.
     await this.#catchUp(failed, signal);
     const wanted = relatedTo(await this.#options.topics.at(failed).position(), request);
     for await (const event of this.#events(failed, { after: again, from: "disk", signal })) {
@@ -225,7 +234,7 @@ export class TopicSource implements GroupSource {
 
 /**
  * Returns a copy of `position` that knows all incarnations of the log. A stored position lists only each writer's last
- * incarnations, so it cannot be checked for events of earlier incarnations.
+ * incarnations. Without the earlier incarnations, it cannot tell whether it includes their events.
  */
 function relatedTo(log: Position, position: Position): Position {
   const related = new Position(new Incarnations(log.incarnations));

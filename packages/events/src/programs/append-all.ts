@@ -70,8 +70,8 @@ export async function appendAll(
       stored = packer.add(body)!;
     }
     if (!isLabelled(stored)) return;
-    // The body happens to begin with the marker of an event that has a key or headers. Wrap the body in that format, so
-    // that readers do not misparse it.
+    // An event with a key or headers is stored in an envelope that begins with a marker. This plain body happens to
+    // begin with the same marker. Wrap the body in an envelope, so that readers do not misparse it.
     packer.remove(stored);
     sendAlone(encodeEvent({ body: Buffer.from(stored) }));
   };
@@ -96,11 +96,14 @@ export async function appendAll(
 interface Call {
   readonly window: Window;
   readonly add: (value: unknown) => void;
-  /** Sends the events that are packed so far. */
+  /** Passes the events that have been collected so far to the log. */
   readonly flush: () => void;
 }
 
-/** Rejects as soon as an event fails or the node closes, even if the stream is silent. */
+/**
+ * Appends the events of an async iterable. Rejects as soon as an event cannot be stored or the node closes, even while
+ * it is waiting for the iterable's next event.
+ */
 async function addStream(topics: Topics, events: AsyncIterable<unknown>, { window, add, flush }: Call): Promise<void> {
   const end = new AbortController();
   let hasEnded = false;
@@ -143,7 +146,7 @@ function isMany(events: unknown): events is Many {
 
 /** Counts the events of one `appendAll` call that are not stored yet, so that the call can apply back-pressure. */
 class Window implements Series {
-  /** The first failure. From then on, the log writes no further event of this call. */
+  /** The first error of this `appendAll` call. Once it is set, the log writes no further event of the call. */
   error: unknown;
   onFailed = (_error: unknown) => {};
   #waitingBytes = 0;
@@ -161,8 +164,8 @@ class Window implements Series {
     return (error, _, n) => {
       this.#waitingBytes -= bytes;
       this.#waiting--;
-      // If `n` is positive, the events are stored locally. They will reach the keepers even if the wait for copies has
-      // timed out.
+      // `n` is the number of the last appended event. If it is positive, the events are stored locally. They will reach
+      // the keepers even if the wait for copies has timed out.
       if (n > 0) this.#stored += count;
       if (error !== undefined && this.error === undefined) {
         this.error = error;

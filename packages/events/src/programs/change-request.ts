@@ -1,7 +1,7 @@
 /**
- * Asks a keeper to change a group or reader, for commands such as `mesh topics --retry`. If a topic has a rule, only
- * keepers may write the records of its groups. A keeper accepts such requests from other keepers and from the authority
- * (`mesh.topic.change` in docs/protocol/topics.proto).
+ * Asks a keeper to change the stored progress of a group or named reader, for commands such as `mesh topics --retry`.
+ * The request is needed if the topic has a rule, because only keepers may then write that progress. A keeper accepts
+ * such requests from other keepers and from the authority (`mesh.topic.change` in docs/protocol/topics.proto).
  */
 import {
   type DirectoryEntry,
@@ -28,7 +28,7 @@ export interface Change {
   readonly kind: "group" | "reader";
   /** Restricts `retry` or `discard` to the event with this id. */
   readonly event?: string | undefined;
-  /** The Unix time from which `rewind` lets the events run again. */
+  /** `rewind` makes the group or reader process the events since this Unix time again. */
   readonly sinceMs?: number | undefined;
 }
 
@@ -42,8 +42,9 @@ interface Asking extends Program {
 }
 
 /**
- * Applies the change, and resolves with the number of failed events that were retried or discarded. `members` lists the
- * mesh's members if the topic has a rule. If the list is empty, this node writes the record itself.
+ * Applies the change, and resolves with the number of failed events that were retried or discarded. If the topic has a
+ * rule, pass the mesh's members as `members`, and a keeper among them is asked to apply the change. If `members` is
+ * empty, this node applies the change itself.
  */
 export async function changeConsumer(
   node: Asking,
@@ -65,7 +66,7 @@ export async function changeConsumer(
   }
   if (refusal !== undefined) throw refusal;
   // No keeper has applied the change, because the topic has no rule or its keepers run an earlier version. So this node
-  // writes the record itself.
+  // applies the change itself.
   return apply(node, target, change);
 }
 

@@ -1,6 +1,6 @@
 /**
- * Implements `read` with the option `reader`. The mesh stores the reader's cursor under that name, so the program needs
- * no file, and can resume on another machine.
+ * Implements `read` with the option `reader`, which gives the reader a name. The mesh stores the reader's cursor under
+ * that name. The program therefore needs no file for its position, and can resume on another machine.
  *
  * If no keeper is reachable, a live reader waits indefinitely, both to load its cursor and to store it.
  *
@@ -28,8 +28,8 @@ import { checkedQuery } from "./read.js";
 /** A live reader stores its cursor again if no keeper has confirmed the write within this time. */
 const RECORD_AGAIN_MS = 60_000;
 /**
- * After the program's signal has aborted, a write waits this long for a keeper. So a program that shuts down cleanly
- * can still confirm its last event.
+ * After the program has aborted the read, the reader still waits this long for a keeper to store the cursor. So a
+ * program that shuts down cleanly can still confirm its last event.
  */
 const LAST_WRITE_MS = 2_000;
 /**
@@ -46,7 +46,10 @@ interface NamedRead {
   readonly reader: string;
   /** The read's options. `query.signal` is the signal that the program has passed. */
   readonly query: ReadQuery;
-  /** Aborts when the loop ends for any reason. The program may still call `done` afterwards. */
+  /**
+   * Aborts when the program stops iterating over the events, for any reason. The program may still confirm an event
+   * with `done` afterwards.
+   */
   readonly end: AbortController;
   /** The Unix time at which the program called `read`. */
   readonly calledAtMs: number;
@@ -106,8 +109,9 @@ async function* batchesOf(
     forgetSignal();
     forgetNode();
     await opened?.store.finish();
-    // A confirmation may still be waiting for a keeper. Finish the store again after that confirmation, in the
-    // background, so that the program's loop can end now.
+    // `finish` merges the cursor's incremental updates into one record. A last update may still be waiting for a
+    // keeper, so call `finish` again after that update. Do so in the background, so that the program's loop can end
+    // now.
     void opened?.cursor.idle().then(() => opened?.store.finish());
   }
 }
@@ -140,7 +144,8 @@ async function openCursor(read: NamedRead): Promise<Opened> {
     topic,
     key: recordKey("reader", reader),
     clock: topics.host.clock,
-    // A confirmation has to reach a keeper. If this node is a keeper, its own disk is enough.
+    // When the program confirms an event, the new cursor has to reach a keeper. If this node is a keeper, its own disk
+    // is enough.
     copies: topics.kept.has(topic.key) ? 0 : 1,
     timeoutMs: query.live ? RECORD_AGAIN_MS : undefined,
     mayIncrement: () => othersReadIncrements(topics.host),

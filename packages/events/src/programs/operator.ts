@@ -1,6 +1,6 @@
 /**
  * Implements the actions of `mesh topics` on groups and named readers: retry, discard, forget and rewind. Each action
- * writes a state record through the ordinary API for programs.
+ * changes the stored state of the group or reader in `mesh.groups.<topic>`. It uses the same API as any other program.
  */
 
 import { Position, positionToText, writerOf } from "@meshwork/log";
@@ -14,8 +14,9 @@ import type { ReadEvent } from "../topics/reading/read-event.js";
 import { INCLUDE_EXPIRED } from "./read.js";
 
 /**
- * An internal option that marks a table change as a group's record rather than a program's event. It uses `Symbol.for`,
- * because the command-line tool loads its own copy of this module.
+ * An internal option for writes to a table. It says that meshwork itself is storing the state of a group or reader, so
+ * the write is not treated as an event of a user's program. It uses `Symbol.for`, because the command-line tool loads
+ * its own copy of this module.
  */
 export const AS_OPERATOR: unique symbol = Symbol.for("meshwork.asOperator");
 /**
@@ -49,7 +50,8 @@ export function forEachFailed(node: Program, change: GroupChange, onEvent: (even
  */
 export function settleFailed(node: Program, how: "retry" | "discard", change: GroupChange, id?: string) {
   return withRecords(node, change, async (records): Promise<number> => {
-    // Compaction keeps only the newest request, so each request has to include the earlier requests.
+    // Compaction keeps only a group's newest request to retry or discard events, so each request has to include the
+    // earlier requests.
     const { position = new GroupPosition(), again = new Position() } = (await records.requests()) ?? {};
     let count = 0;
     await records.forEachFailed((event) => {
@@ -87,8 +89,8 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     const first = await firstOf({ since: sinceMs });
     const done = (first ?? last)?.reached ?? new Position();
     first?.removeFrom(done);
-    // Merge all records instead of using the newest. The newest record may come from a reader or leader that had not
-    // seen the last rewind or deletion yet.
+    // Merge all stored progress records of this group or reader, instead of using only the newest. The newest record
+    // may come from a reader or leader that had not seen the last rewind or deletion yet.
     const [sum, key] = [await records.sum(kind), recordKey(kind, change.group)];
     const { begunMs, rewinds = 0, again = new Position() } = sum.get(key) ?? {};
     const deletedMs = sum.deletedAtMs(key);
@@ -140,8 +142,8 @@ class Records {
   }
 
   /**
-   * Resolves with all retry and discard requests merged. It reads the topic, because the table holds only the newest
-   * request.
+   * Merges all requests to retry or discard the group's failed events. It reads `mesh.groups.<topic>` as a topic and
+   * not as a table, because a table holds only the newest request.
    */
   async requests(): Promise<RecordContent | undefined> {
     return (await this.sum("again")).get(recordKey("again", this.#change.group));

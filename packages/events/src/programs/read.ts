@@ -1,4 +1,4 @@
-/** A program's `read`: turns its options into a query. */
+/** Implements `node.read`, by turning the caller's options into a query on the topic. */
 
 import type { Position, ReadOffset } from "@meshwork/log";
 import type { Share } from "@meshwork/protocol";
@@ -21,11 +21,17 @@ export const INCLUDE_EXPIRED: unique symbol = Symbol("includeExpired");
 
 /** Describes a client, such as an HTTP client, on whose behalf the node reads. */
 export interface ReadClient extends Tracking {
-  /** The client passes the same object each time that it resumes, so that the log finds its offset at once. */
+  /**
+   * The read records its current log file and byte offset in this object. The client passes the same object each time
+   * that it resumes, so that the read continues there without a search.
+   */
   readonly offset?: ReadOffset | undefined;
   /** The read's memory and CPU time are charged to this share. */
   readonly share?: Share | undefined;
-  /** The client's position, already validated by the topic's `PositionGate`. It replaces the option `after`. */
+  /**
+   * The client's position, which the caller has already validated. The read starts after this position, and ignores the
+   * `after` in its ordinary options.
+   */
   readonly after?: Position | undefined;
 }
 

@@ -130,8 +130,8 @@ test("a group from now whose only record is unreadable loses no waiting event", 
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", KEEP);
     await office.append("sales", "tea");
-    // Append an invalid event under the group's key, as a program of an earlier version could. Compaction then removes
-    // the group's real record.
+    // Append an invalid event with the key under which the group's progress is stored. A program of an earlier version
+    // could do that. Compaction then removes the event that holds the real progress.
     const unreadable = encodeEvent({ body: Buffer.from('{"done":7}'), key: "group/fraud" });
     await appendTo(office.events.topic("mesh.groups.sales"), unreadable);
     await mesh.sleep(5_000);

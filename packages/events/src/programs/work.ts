@@ -1,4 +1,7 @@
-/** A program's `work`: checks the options, joins the group, and runs the handler for each job. */
+/**
+ * Implements `work`, which makes a program a worker of a group. It checks the options, joins the group, and runs the
+ * handler for each job.
+ */
 import { setMaxListeners } from "node:events";
 import { isDate } from "node:util/types";
 import type { Clock } from "@meshwork/log";

@@ -2,8 +2,8 @@
  * Reads a topic ahead of a sink, and buffers the events until the target database has stored them. Keepers count these
  * events as the sink's lag.
  *
- * A `Sink` owns the intake, and replaces it when the database has an unexpected position. The intake buffers at most
- * two full batches, and two chunks of the read.
+ * A `Sink` owns the intake, and replaces it if the position stored in the database differs from what the sink expects.
+ * The intake holds at most the events for two full transactions, plus two of the event arrays that the read yields.
  */
 import type { Clock, Position } from "@meshwork/log";
 import { sleep } from "../timers.js";
@@ -29,7 +29,8 @@ export class Intake {
   #bytes = 0;
   #stored: Position;
   /**
-   * The result of `findEnd`. Its `event` is the topic's last event, or undefined if the target already had all events.
+   * The keepers' answer to where the history ends (see `findEnd`). Its `event` is the topic's last event, or undefined
+   * if the target database already had all events.
    */
   #end: { readonly event: ReadEvent | undefined } | "asking" | undefined;
   #onRoom = (): void => {};
@@ -58,7 +59,10 @@ export class Intake {
     return event === undefined || event.isIn(this.#stored) ? 0 : this.#stored.countDistinctLacking(event.reached);
   }
 
-  /** Asks the keepers where the history ends, unless that is known. Never rejects. */
+  /**
+   * Asks the keepers for the topic's last stored event, unless an earlier call is still asking or already has the
+   * answer. Never rejects.
+   */
   async findEnd(): Promise<void> {
     if (this.#end !== undefined) return;
     this.#end = "asking";
@@ -76,8 +80,8 @@ export class Intake {
   }
 
   /**
-   * Returns the error that blocks the next event, if there is one. A live read waits without reporting errors, so this
-   * method tries a read that is not live. Never rejects.
+   * Returns the error that keeps the sink from reading the next event, if there is one. The sink's live read just waits
+   * and does not report such errors, so this method tries a read that is not live. Never rejects.
    */
   async findObstacle(): Promise<unknown> {
     const after = this.#stored;
@@ -90,7 +94,7 @@ export class Intake {
     return undefined;
   }
 
-  /** Returns the oldest events. They stay here until `confirm`. */
+  /** Returns the oldest buffered events. They stay in the buffer until they are passed to `confirm`. */
   nextBatch(): readonly ReadEvent[] {
     const most = Math.min(this.size, BATCH_EVENTS);
     let count = 0;

@@ -102,7 +102,8 @@ test("while the database is down, the keeper sees the lag and the sink holds few
     await mesh.sleep(400_000);
     const [reader] = await readersAt(office);
     expect(reader).toMatchObject({ client: "sink", isConstant: true });
-    // The keeper does not count the event that it is still sending.
+    // The sink's lag may be 29 instead of 30 events, because the keeper does not count the event that it is still
+    // sending.
     expect(reader!.behind).toBeGreaterThanOrEqual(29);
     expect(reader!.behindMs).toBeGreaterThan(300_000);
     expect(sink.size).toBeLessThan(20);

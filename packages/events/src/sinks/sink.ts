@@ -23,12 +23,15 @@ import { TargetLink } from "./target-link.js";
 export type * from "./target.js";
 
 const CHECK_MS = 5_000;
-/** A batch that is not full waits this long for more events, because each transaction rewrites the position. */
+/**
+ * A batch that is not full waits this long for more events. Larger batches are cheaper, because the transaction of each
+ * batch also has to rewrite the sink's position in the database.
+ */
 const LINGER_MS = 50;
 const [FIRST_RETRY_MS, MAX_RETRY_MS] = [250, 10_000];
 /**
- * If the sink cannot load its position from the database within this time, it reports the whole topic as its lag. That
- * raises the alert M024.
+ * If the sink cannot load its position from the database within this time, it reports all events of the topic as
+ * unread. That raises the alert M024, "Reader is behind".
  */
 const UNKNOWN_MS = 300_000;
 /**
@@ -55,7 +58,10 @@ export interface SinkOptions {
   readonly clock: Clock;
   readonly random: () => number;
   readonly report: (report: SinkReport) => void;
-  /** Tells whether `run` rejects with this error. By default, the sink retries after every error. */
+  /**
+   * Returns true if the sink should give up after this error, in which case `Sink.run` rejects with the error. By
+   * default, the sink retries after every error.
+   */
   readonly isFatal?: (error: unknown, hasStarted: boolean) => boolean;
 }
 
@@ -65,8 +71,8 @@ export class Sink {
   #intake: Intake | undefined;
   #expected: Checkpoint | undefined;
   /**
-   * The position after the last batch, while the database has not replied to that batch. Until then, the sink does not
-   * know whether the batch is committed.
+   * The position at the end of the batch that was last sent to the database. It is set until the database replies.
+   * During that time, the sink does not know whether the batch is committed.
    */
   #inDoubt: string | undefined;
   #isSpare = false;
@@ -112,7 +118,10 @@ export class Sink {
     }
   }
 
-  /** Checks the target's position, and then works until the next check is due. */
+  /**
+   * Reads the position that is stored in the database. Then copies events until that position has to be checked again.
+   * If another sink is writing to the database, this sink stands by instead.
+   */
   async #round(signal: AbortSignal): Promise<void> {
     const found = await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
     if (signal.aborted) return;
@@ -124,7 +133,10 @@ export class Sink {
     else await sleep(this.#options.clock, CHECK_MS, signal);
   }
 
-  /** Returns an `Intake` that reads the events after the position found in the database. */
+  /**
+   * Makes the sink continue from the position that it found in the database. Returns an `Intake`, which reads and
+   * buffers the events after that position.
+   */
   #adopt(found: Checkpoint): Intake {
     const expected = this.#expected;
     const isExpected = found.position === expected?.position;
@@ -160,7 +172,10 @@ export class Sink {
     this.#tell("took-over");
   }
 
-  /** Stores batches until no more events arrive, or until the database has an unexpected position. */
+  /**
+   * Writes batches of events to the database. Stops when no more events arrive, or when the position that is stored in
+   * the database differs from the position that this sink expects.
+   */
   async #copy(intake: Intake): Promise<void> {
     if (!this.#hasCaughtUp) void intake.findEnd();
     const catchesUpNow = () => !this.#hasCaughtUp && intake.left === 0;
@@ -192,8 +207,8 @@ export class Sink {
     const [from, events] = [this.#expected!, intake.nextBatch()];
     const to = { position: events.at(-1)!.position, events: from.events + events.length };
     const isRetry = to.position === this.#inDoubt;
-    // Report missed events before storing the batch. If the database commits the batch but its reply is lost, the sink
-    // never sees these events again.
+    // Report the number of skipped events before storing the batch. If the database commits the batch but its reply is
+    // lost, the sink resumes after the batch and has no second chance to report them.
     const missed = events.reduce((sum, event) => sum + event.missed, 0);
     if (missed > 0 && !isRetry) report({ kind: "missed", missed });
     this.#inDoubt = to.position;

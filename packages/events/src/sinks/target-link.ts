@@ -19,7 +19,8 @@ export class TargetLink {
   #closed = new AbortController();
   #connection: SinkConnection | undefined;
   /**
-   * The timeout of each kind of call. It adapts to twice the last duration, so that a slow target still makes progress.
+   * The timeout of each kind of call. After a call, the timeout adapts to twice that call's duration, so that calls to
+   * a slow database can still finish.
    */
   readonly #timeoutsMs = { checkpoint: ANSWER_MS, store: ANSWER_MS };
 

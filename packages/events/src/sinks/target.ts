@@ -4,7 +4,10 @@ import type { ReadEvent } from "../topics/reading/read-event.js";
 export interface Checkpoint {
   /** The position that covers exactly the events in the database. It is an empty string before the first event. */
   readonly position: string;
-  /** Counts the events that sinks have stored since the position was empty. */
+  /**
+   * The number of events that sinks have stored in the database. The count starts at 0 whenever the database has no
+   * position.
+   */
   readonly events: number;
 }
 
@@ -20,11 +23,15 @@ export interface SinkBatch {
  * timeout.
  */
 export interface SinkConnection {
-  /** Prepares the target if necessary. A target that has lost its events answers with the empty position. */
+  /**
+   * Prepares the database if necessary, and resolves with the checkpoint that is stored there. If the database has lost
+   * its events, the checkpoint's position is empty.
+   */
   checkpoint(timeoutMs: number): Promise<Checkpoint>;
   /**
-   * Stores the events and `to` in one transaction, if the target's position is still that of `from`. Otherwise it
-   * stores nothing, and resolves with false. After a rejection, the transaction may still be committed at any time.
+   * Stores the batch's events and its new checkpoint (`batch.to`) in one transaction. If the database is no longer at
+   * the batch's starting position (`batch.from`), this method stores nothing, and resolves with false. If the promise
+   * rejects, the database may still commit the transaction at any later time.
    */
   store(batch: SinkBatch, timeoutMs: number): Promise<boolean>;
 }

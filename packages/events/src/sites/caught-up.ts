@@ -1,10 +1,11 @@
 /**
  * Tracks which other keepers this keeper has caught up with. It has caught up with a keeper when it has stored all
  * events that this other keeper reported. Seeing the other keeper in the directory is not enough, because a dead keeper
- * stays listed for some seconds. The state is not persisted, because other keepers may receive events while this keeper
- * is offline.
+ * stays listed for some seconds. After a restart, this keeper must catch up with all keepers again, because they may
+ * have received events while it was offline.
  *
- * `RosterKeeper` owns this class. It holds at most one entry for each site of the roster, and `MAX_RUNNING` positions.
+ * `RosterKeeper` owns this object. The object holds at most one entry for each site of the roster. At most
+ * `MAX_RUNNING` comparisons with other keepers run at once, and each holds one position.
  */
 import { SITES_TOPIC } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
@@ -56,7 +57,10 @@ export class CaughtUp {
     this.#byId.clear();
   }
 
-  /** Begins a comparison with a running keeper if one is due. Call it every few seconds. */
+  /**
+   * Starts checking whether this keeper has all events of the running keeper `id`, if such a check is due. Call this
+   * method every few seconds.
+   */
   check(id: string): void {
     const { clock } = this.#topics.host;
     const progress: Progress = this.#byId.get(id) ?? { state: "behind", failures: 0, dueMs: 0 };

@@ -12,7 +12,10 @@ import type { SiteChange } from "./requests.js";
 const MIN_ID_DIGITS = 4;
 const NAMED_MATCHES = 5;
 
-/** Applies one change, and resolves with the updated site or expectation. `sites` lists all sites of the roster. */
+/**
+ * Applies one change to the roster, and resolves with the updated site. If the change concerns a whole node type, the
+ * result is that type's updated settings (`Expectation`). `sites` lists all sites of the roster.
+ */
 export async function applyChange(
   parts: RosterParts,
   sites: readonly Site[],
@@ -33,7 +36,8 @@ export async function applyChange(
     return witness.viewOf(writerOf(change.id))!.site;
   }
   const nowMs = Math.floor(topics.host.clock.wallMs());
-  // A writer that left before the roster existed has no entry, and is known only by the first 16 digits of its id.
+  // A writer that left before the roster existed has no roster entry. To retire such a writer, the request must name it
+  // by the first 16 digits of its id.
   if (change.ask === "retire" && isSiteKey(change.site) && witness.viewOf(change.site) === undefined) {
     const { site: id } = change;
     await store.write([{ kind: "retired", site: id, value: { atMs: nowMs } }]);
@@ -51,7 +55,8 @@ export async function applyChange(
         "MESH_E_BAD_ARGUMENT",
         `${view.site.label ?? view.site.name} is running; stop it before you retire it`,
       );
-    // Never date the retirement before the last contact, which a witness with a fast clock may have recorded.
+    // The time of the retirement must not be earlier than the site's last contact. That contact can seem to be in the
+    // future, if it was recorded by a witness whose clock is ahead.
     const atMs = Math.max(nowMs, view.cameMs, view.site.lastContactMs);
     await store.write([{ kind: "retired", site, value: { atMs } }]);
     witness.count();
@@ -59,7 +64,10 @@ export async function applyChange(
   return witness.viewOf(site)!.site;
 }
 
-/** Splits a change into one record for each field. A field that is `null` becomes a record without a value. */
+/**
+ * Splits a change into one roster record for each changed field. If the change sets a field to `null`, that field's
+ * record has no value.
+ */
 const fieldsOf = (change: ExpectationChange) =>
   EXPECTATION_FIELDS.filter((field) => change[field] !== undefined).map((field) => {
     return { field, value: { [field]: change[field] ?? undefined } as Expectation };

@@ -467,7 +467,8 @@ test.each(["is dead", "answers without delivering", "had stopped before"])(
       const again = mesh.start("office");
       for (const { network } of [backup, again])
         network.open = () => Promise.reject(new MeshError("MESH_E_UNREACHABLE", "no streams"));
-      // The tills still list the dead backup, so the restarted office would learn of it from their gossip.
+      // Tell the restarted office about the dead keeper `backup`. In a real mesh, the office would learn of that keeper
+      // by gossip, because the tills still list it.
       if (how === "is dead") again.members.learn(backup.entry, mesh.clock.nowMs());
       await mesh.sleep(MINUTE);
       backup.crash();

@@ -11,7 +11,10 @@ import { type Asked, standingOf, type WriterFacts, whyMissing } from "./verdict.
 import type { Watermarks } from "./watermarks.js";
 import { isTemporary, type Witness } from "./witness.js";
 
-/** How long one request waits for the writers' answers. The next request asks the remaining writers. */
+/**
+ * How long a completeness check waits for the writers' watermarks. Writers that have not answered by then are asked in
+ * the next check.
+ */
 const WRITERS_MS = 7_000;
 /**
  * How long the keeper waits for events that a writer has reported but that have not arrived yet. A busy writer always
@@ -32,11 +35,14 @@ export interface RosterParts {
   readonly signal: AbortSignal;
 }
 
-/** The information that the keeper collects before it decides which writers are complete. */
+/** The information that the keeper collects before it decides which writers have delivered all their events. */
 interface Survey {
   /** The writers whose events are stored on at least one keeper. */
   readonly withEvents: Set<string>;
-  /** These running keepers have not answered, so they may know of further writers. */
+  /**
+   * The keepers that are running but have not answered. They may have events of writers that this keeper does not know
+   * of.
+   */
   readonly silentKeepers: ReadonlySet<string>;
   readonly isAsked: boolean;
 }
@@ -50,7 +56,8 @@ export async function completenessOf(parts: RosterParts, asked: Asked, share: Sh
   const [others, silentRosters] = await Promise.all([positionsOfOthers(topics, topic), readRoster(parts)]);
   const positions = [await stored(topics, topic), ...others.positions];
   const withEvents = new Set(positions.flatMap((position) => [...position.writers]));
-  // Ask the members only about a known topic, or each mistyped name would cost every member a request.
+  // Ask the members for watermarks only if the topic has events, or the roster declares a writer for it. Otherwise each
+  // mistyped topic name would cause a request to every member.
   const isAsked = (withEvents.size > 0 || store.roster.isDeclared(topic)) && untilMs < clock.wallMs();
   const survey = { withEvents, silentKeepers: new Set([...others.silent, ...silentRosters].map(writerOf)), isAsked };
   await share.turn();
@@ -80,8 +87,8 @@ async function stored(topics: Topics, topic: string): Promise<Position> {
 }
 
 /**
- * Returns the members that still have to be asked for a watermark. It includes members that are not known writers,
- * because their first events may still be on their own disks.
+ * Returns the members that still have to be asked for a watermark. It includes members that seem never to have written
+ * to the topic, because their first events may still be on their own disks.
  */
 function openQuestions({ topics, witness, watermarks }: RosterParts, asked: Asked, withEvents: ReadonlySet<string>) {
   const { topic, untilMs } = asked;
@@ -134,7 +141,7 @@ async function judge(
     if (why === undefined) complete++;
     else if (missing.length < MAX_MISSING) missing.push(why);
   }
-  // A topic with events can be complete without any expected writer, because all its writers may be retired.
+  // A topic with events can be complete even if there is no writer to wait for, because all its writers may be retired.
   const isAnswerable = isAsked && (writers > 0 || withEvents.size > 0);
   return {
     ...{ topic, untilMs, writers, complete, missing, missingKeepers: keepers, absentKeepers },

@@ -1,4 +1,7 @@
-/** Finds out which events of a topic the mesh has stored. The keeper of the roster need not keep the topic itself. */
+/**
+ * Finds out which events of a topic the mesh has stored. The node that needs to know keeps the roster, but may not keep
+ * the topic. In that case, it asks the topic's keepers.
+ */
 import { type Position, positionFromText } from "@meshwork/log";
 import { allSettled, encodeTopicGive, isGroupsTopic, isSitesTopic, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { within } from "../timers.js";
@@ -19,8 +22,8 @@ export async function storedEventsOf(topics: Topics, topic: string): Promise<Pos
 }
 
 /**
- * Asks the other running keepers for their positions, and returns the position with the most events first. `silent`
- * lists the keepers that have not reported a position.
+ * Asks the other running keepers for their positions. The returned positions are sorted by their number of events,
+ * highest first. `silent` lists the keepers that have not reported a position.
  */
 export async function positionsOfOthers(topics: Topics, topic: string) {
   const { host, keepers, realms } = topics;
@@ -43,8 +46,8 @@ export async function positionAt({ host }: Topics, id: string, topic: string): P
 }
 
 /**
- * Whether the topic is an application topic of this mesh, rather than a tenant's topic, the roster or a topic of group
- * records.
+ * Whether the topic is an application topic of this mesh, rather than a tenant's topic, the roster or a topic that
+ * stores the state of groups.
  */
 export const isOfPrograms = (mesh: string, key: string): boolean =>
   meshOf(key) === mesh && tenantOf(key) === undefined && !isGroupsTopic(key) && !isSitesTopic(key);

@@ -7,8 +7,8 @@ import { isOfPrograms } from "./holdings.js";
 import { type LastWords, MAX_LAST_END_CHARS, MAX_TOPICS } from "./rounds.js";
 
 /**
- * Builds the message with the ends of this node's logs. `replicas` are the replicas that were open until the node
- * closed.
+ * Builds the message that says where this node's logs end. `replicas` are this node's copies of the topics that it had
+ * open when it closed.
  */
 export async function lastWordsOf(topics: Topics, mesh: string, replicas: readonly Replica[]): Promise<LastWords> {
   const { host, folders } = topics;

@@ -1,6 +1,7 @@
 /**
- * Asks a writer where its log ends now, which yields a watermark. The request is `mesh.topic.status` with one byte in
- * `starts`. Earlier versions ignore that byte, and answer with their whole position and without their time.
+ * Asks a writer where its log ends now, so that the keeper can derive a watermark from the answer. The request uses the
+ * operation `mesh.topic.status`. A single byte in the request's field `starts` asks for the log's end. Writers of
+ * earlier versions ignore that byte. They answer with their whole position, and do not report their clock's time.
  */
 import { gateOf, Position, positionToText, writerOf } from "@meshwork/log";
 import { encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -24,8 +25,9 @@ export interface LogEnd {
 }
 
 /**
- * Decodes the position at which a writer's log ends. The size limit of a position normally grows with the stored topic.
- * The roster's keeper may not store that topic, so the limit for an empty topic applies.
+ * Decodes the position at which a writer's log ends. A node normally accepts larger positions the more it stores of
+ * their topic. But the keeper of the roster may not store the writer's topic, so this function uses the size limit for
+ * an empty topic.
  */
 export const endIn = (text: string): Position => gateOf({ seen: new Position(), deleted: new Position() }).admit(text);
 

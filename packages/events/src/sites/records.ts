@@ -27,7 +27,10 @@ export interface Contact {
   /** The topics that the node keeps. */
   readonly keeps?: readonly string[] | undefined;
   readonly isLeaf?: true | undefined;
-  /** The site's state. `present` is valid only up to the last heartbeat of the witness. */
+  /**
+   * The site's state, as a witness has recorded it. `present` means only that the site was there at the time of the
+   * witness's last `Heartbeat` record.
+   */
   readonly state: "present" | "away" | "stopped" | "invited";
   readonly firstMs: number;
   /** The time at which the site last became present. */
@@ -43,11 +46,14 @@ export interface Heartbeat {
 
 /** A writer's report of where its log ended at a given time. */
 export interface Watermark {
-  /** All events that the writer has appended before this time are in `end`. */
+  /** The position `end` covers all events that the writer appended before this time. */
   readonly untilMs: number;
   /** A position with the events of this writer alone. */
   readonly end: string;
-  /** When the writer shut down after reporting this watermark, by the keeper's clock. */
+  /**
+   * The time of the writer's shutdown, by the keeper's clock. It is set only if the writer shut down after reporting
+   * this watermark.
+   */
   readonly stoppedMs?: number | undefined;
 }
 
@@ -60,9 +66,15 @@ export type RosterRecord =
   | { readonly kind: "type"; readonly type: string; readonly field: keyof Expectation; readonly value: Expectation }
   | { readonly kind: "mark"; readonly site: string; readonly topic: string; readonly value: Watermark };
 
-/** The length limit of a watermark's `end`. A writer needs about 40 characters for each branch of its log. */
+/**
+ * The maximum length of `Watermark.end`, the position at which a writer's log ended. That position takes about 40
+ * characters for each branch of the log.
+ */
 export const MAX_END_CHARS = 8_192;
-/** A record whose time is this far ahead of the keeper's clock comes from a wrong clock. */
+/**
+ * If a roster record's timestamp is this far ahead of the keeper's clock, the keeper assumes that the timestamp comes
+ * from a wrong clock.
+ */
 export const MAX_AHEAD_MS = 60_000;
 const MAX_BODY_BYTES = 2 * MAX_END_CHARS;
 export const EXPECTATION_FIELDS = ["withinMs", "writes"] as const;

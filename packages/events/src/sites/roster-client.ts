@@ -22,7 +22,10 @@ const ASK_AGAIN_MS = 2_000;
 /** How long a call waits for a newly started node to learn the mesh's members. */
 const MEMBERS_MS = 5_000;
 const MEMBERS_STEP_MS = 50;
-/** The most sites and types that a listing accepts, including retired sites. More would not fit into a roster. */
+/**
+ * The maximum number of entries that this node accepts when it asks a keeper for the roster. Each site, even if it is
+ * retired, and each node type is one entry. More would not fit into a roster.
+ */
 const MAX_LISTED = 10 * SITE_LIMITS.sites;
 /** After these errors, no other keeper is tried, because every keeper would give the same answer. */
 const FINAL_CODES = ["MESH_E_UNKNOWN_SITE", "MESH_E_NOT_ADMITTED", "MESH_E_BAD_ARGUMENT"];
@@ -70,7 +73,10 @@ export class RosterClient {
     return this.#ask({ ask: "complete", topic, untilMs, acceptStopped }, isCompleteness, options);
   }
 
-  /** Asks until the topic is complete. It also waits while no keeper is running. */
+  /**
+   * Polls a keeper of the roster until the topic is complete. If no such keeper is running, the method keeps waiting
+   * instead of failing.
+   */
   async complete(topic: string, options: CompleteOptions): Promise<Completeness> {
     const { host, realms } = this.#topics;
     return this.#until(options, async (signal) => {
@@ -88,8 +94,9 @@ export class RosterClient {
   }
 
   /**
-   * Tells another keeper where this node's logs have ended. Call it when `replicas` are closed, because a handler can
-   * append until then. Never rejects, and waits no longer than `timeoutMs`.
+   * Tells a keeper of the roster that this node is stopping, and with which events its logs end. Call it only after the
+   * node's topics (`replicas`) have closed, because a handler can append until then. Never rejects, and waits no longer
+   * than `timeoutMs`.
    */
   async announceStop(replicas: readonly Replica[], timeoutMs: number): Promise<void> {
     const { self, members, clock, access } = this.#topics.host;
@@ -182,7 +189,8 @@ export class RosterClient {
     const { host, keepers, rights } = this.#topics;
     const idsOf = (key: string) => {
       const others = keepers.of(key).map(({ id }) => id);
-      // A leaf keeps the given order, with its home first, because any other keeper would need a further connection.
+      // A full member sorts the other keepers by id. A leaf does not sort them, so that its home stays first. Asking
+      // any other keeper would cost the leaf a further connection.
       return [...(rights.isKeeper(key) ? [host.self.id] : []), ...(host.leaf === undefined ? others.sort() : others)];
     };
     const preferred = topic === undefined ? [] : idsOf(`${mesh}/${topic}`);

@@ -28,7 +28,10 @@ const URGENT_MS = 1_000;
  * reply.
  */
 const PAGE_BYTES = 300_000;
-/** The prefix of a type's key in a listing. It sorts types after sites, whose keys are hexadecimal. */
+/**
+ * The site list has entries for sites and for node types, sorted by key. The keys of types begin with this prefix, so
+ * they come after the hexadecimal keys of sites.
+ */
 const TYPE_PREFIX = "type/";
 const SITES_PER_TURN = 1_000;
 /** The most memory that the roster needs to record one requested change, such as a new label. */
@@ -154,10 +157,11 @@ export class RosterKeeper {
       default: {
         await store.readMesh();
         const sites = await this.#sitesOf(witness.keys(), share);
-        // Store new sites first. Otherwise a crash could leave a stored label or expectation for a site that is not in
-        // the roster.
+        // Store new sites before the requested change. Otherwise, after a crash, the disk could hold a label or another
+        // setting for a site that is not in the roster.
         await witness.storeUrgent();
-        // The records of a change stay in memory, so they are charged to the requester for as long as this node runs.
+        // A change to the roster, such as a new label, stays in memory. That memory is therefore charged to the
+        // requester for as long as this node runs.
         const [hold, bytesBefore] = [share.account.hold("rosterRecords", RECORD_BYTES), store.roster.bytes];
         return applyChange(this.#parts, sites, request).finally(() => {
           hold.set(Math.max(0, Math.min(RECORD_BYTES, store.roster.bytes - bytesBefore)));
@@ -181,8 +185,8 @@ export class RosterKeeper {
       const key = rest[taken]!;
       const type = key.slice(TYPE_PREFIX.length);
       const entry = key.startsWith(TYPE_PREFIX) ? { type, ...store.roster.types.get(type) } : witness.viewOf(key)?.site;
-      // Count a key towards the page's size limit even if the key has no site. Otherwise building one page could take
-      // arbitrarily many lookups.
+      // If the lookup finds no site for a key, count the key's own bytes towards the page's size limit. Otherwise
+      // building one page could take arbitrarily many lookups.
       bytes += Buffer.byteLength(JSON.stringify(entry ?? key));
       if (entry === undefined) continue;
       if ("id" in entry) sites.push(entry);

@@ -57,7 +57,7 @@ export class RosterStore {
     }
   }
 
-  /** Resolves when the records are on this disk and in the roster. They are stored in their order. */
+  /** Resolves when the records are on this disk and in the roster. The records are stored in the order of the array. */
   async write(records: readonly RosterRecord[]): Promise<void> {
     if (records.length === 0) return;
     try {

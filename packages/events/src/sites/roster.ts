@@ -49,8 +49,8 @@ export class Roster {
   }
 
   /**
-   * Stores the record if it is newer than the known record of its key. "Newer" follows the same order that compaction
-   * uses.
+   * Stores the record, unless the roster already has this record or a newer one under the same key. Records are
+   * compared as in compaction: by their time, and then by their event id.
    */
   apply(key: string, record: RosterRecord, { changedAtMs, id }: ChangeStamp, bodyBytes: number): void {
     const known = this.#stamps.get(key);

@@ -23,8 +23,8 @@ const HOUR_MS = 3_600_000;
  */
 const HOURLY_TRIES_MS = 15 * 60_000;
 /**
- * If a witness's last heartbeat is older than this, the witness evidently cannot store records. Other witnesses then no
- * longer rely on it to collect watermarks.
+ * Each witness regularly stores a heartbeat in the roster. If its last heartbeat is older than this, the witness
+ * evidently cannot write to the roster. Other witnesses then no longer rely on it to collect watermarks.
  */
 const FRESH_HEARTBEAT_MS = 80 * 60_000;
 /**
@@ -34,7 +34,10 @@ const FRESH_HEARTBEAT_MS = 80 * 60_000;
 const AFTER_RETURN_MS = 5_000;
 /** The maximum number of topics for which one site's watermarks are collected at a time. */
 export const MAX_TOPICS = 100;
-/** The length limit of each log end that a stopping site sends, so that the ends of all topics fit into one request. */
+/**
+ * A stopping site sends, for each topic, the position at which its log ends. This limits the length of each position,
+ * so that all of them fit into one request.
+ */
 export const MAX_LAST_END_CHARS = 500;
 
 /** Returns the names of the non-internal topics in which this node has events of the writer. */
@@ -47,7 +50,7 @@ function topicsWrittenBy(topics: Topics, id: string): string[] {
 
 /** The message that a stopping site sends after it has closed its logs. */
 export interface LastWords {
-  /** The Unix time of the message, by the site's clock. */
+  /** The Unix time at which the site sent this message, by the site's clock. */
   readonly nowMs: number;
   /** The position of the site's own events in each topic. */
   readonly ends: readonly (readonly [topic: string, end: string])[];
@@ -67,7 +70,10 @@ export class Rounds {
     this.#parts = parts;
   }
 
-  /** Schedules a query to a site that has returned. A site that reconnects often is asked at most every 15 minutes. */
+  /**
+   * Schedules a query for the watermarks of a site that has come back online. A site that reconnects often is asked at
+   * most every 15 minutes.
+   */
   returned(id: string): void {
     if (this.#parts.witness.viewOf(writerOf(id)) === undefined) return;
     const earliestMs = (this.#askedAtMs.get(id) ?? Number.NEGATIVE_INFINITY) + MIN_CHANGE_GAP_MS;
@@ -103,13 +109,15 @@ export class Rounds {
   }
 
   /**
-   * Records the last watermarks of a site that has stopped. Its logs are closed, so the watermarks are valid up to now.
+   * Records the last watermarks of a site that has stopped. The site has closed its logs and cannot append any more, so
+   * the watermarks are valid up to now.
    */
   async stopped(id: string, { nowMs, ends, isAll }: LastWords, share: Share): Promise<void> {
     const { topics, store, witness, watermarks } = this.#parts;
     const askedMs = Math.floor(topics.host.clock.wallMs());
     if (witness.viewOf(writerOf(id)) === undefined) {
-      // The writer is an observer or a command's temporary node. Mark it as retired, so that no topic waits for it.
+      // The writer is an observer or a command's temporary node. Mark it as retired, so that topics can become complete
+      // without its watermarks.
       const isNew = !store.roster.sites.has(writerOf(id)) && !witness.isFull;
       if (isNew && ends.length > 0)
         await store.write([{ kind: "retired", site: writerOf(id), value: { atMs: askedMs } }]);
@@ -122,7 +130,8 @@ export class Rounds {
     const take = (topic: string) => {
       const text = texts.get(topic)!;
       const end = endIn(text).onlyWriter(site);
-      // A new watermark stays in memory, so it counts against the site for as long as this node runs.
+      // A site's first watermark for a topic takes memory for as long as this node runs. Charge that memory to the
+      // site's share permanently.
       if (watermarks.markOf(site, topic) === undefined)
         share.account.hold("rosterRecords", OVERHEAD_BYTES + topic.length + text.length);
       const hold = share.account.hold("rosterRecords", memoryOf(end));
@@ -141,11 +150,11 @@ export class Rounds {
       await share.turn();
       const stored = await storedEventsOf(topics, topic).catch(() => undefined);
       // Stop if the caller has disconnected, because each further topic could take seconds if its keepers do not
-      // answer. The periodic tick processes the watermarks received so far.
+      // answer. A periodic timer of `RosterKeeper` later processes the watermarks received so far.
       if (stored === undefined && share.isClosed) return;
       if (stored === undefined) continue;
-      // A site could report arbitrary topics, so an unexpected topic is accepted only if a keeper has events of the
-      // site in that topic.
+      // A site could report arbitrary topics. If this node does not know that the site writes a topic, it accepts the
+      // watermark only if a keeper has events of the site in that topic.
       if (further.includes(topic) && stored.onlyWriter(site).writerCount > 0) take(topic);
       await watermarks.settle(topic, stored);
     }
@@ -156,8 +165,8 @@ export class Rounds {
   }
 
   /**
-   * Returns the topics that a site has written or is declared to write. Topics without a keeper are left out, because
-   * they cannot have watermarks.
+   * Returns the topics that a site has written, and the topics that its roster entry lists under `writes`. Topics
+   * without a keeper are left out, because they cannot have watermarks.
    */
   #topicsOf(id: string): string[] {
     const { topics, store } = this.#parts;
@@ -172,10 +181,10 @@ export class Rounds {
   }
 
   /**
-   * Returns a predicate for whether this keeper is responsible for collecting a site's watermarks. Normally, the
+   * Returns a function that tells whether this keeper is responsible for collecting a site's watermarks. Normally, the
    * running witness with the lowest id is responsible. A leaf is asked by its home if the home is a witness, and
-   * otherwise by the witness with the lowest id that supports leaves. If two witnesses disagree, both may query the
-   * site.
+   * otherwise by the witness with the lowest id that supports leaves. If two witnesses disagree about who is
+   * responsible, both may query the site.
    */
   #askerTest(): (site: string) => boolean {
     const { topics, store } = this.#parts;

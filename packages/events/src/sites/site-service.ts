@@ -75,7 +75,10 @@ export class SiteService {
     this.#keeper = undefined;
   }
 
-  /** Adds a site whose pass this node has issued. Never rejects, because the site's first contact adds it anyway. */
+  /**
+   * Adds a site to the roster after this node has issued a pass to that site. Never rejects, because the site is added
+   * anyway when it first makes contact.
+   */
   async admit(admitted: Admitted): Promise<void> {
     await this.#open()
       ?.then((keeper) => keeper.admit(admitted))

@@ -20,10 +20,13 @@ export interface Viewpoint {
   readonly witness: string;
   readonly nowMs: number;
   readonly knowsMembers: boolean;
-  /** Returns this keeper's own `Contact` record for the site, including changes that are not stored yet. */
+  /**
+   * Returns what this keeper itself has recorded about the site as a witness, including changes that are not stored
+   * yet.
+   */
   contactOf(site: string): Contact | undefined;
   isMember(id: string): boolean;
-  /** Returns the name of the home of a leaf that is present. */
+  /** If the node is a leaf that is currently present, returns the name of its home. */
   homeOf(id: string): string | undefined;
   isRevoked(id: string): boolean;
   /** Whether the keeper has just started, and has not seen the site since. */
@@ -41,11 +44,11 @@ export interface SiteView {
 /** Returns undefined if no witness has seen the site. */
 export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteView | undefined {
   const contacts = contactsOf(roster, key, viewpoint);
-  // Prefer records of actual connections to invitations. An invitation shows neither the node's version, nor whether
-  // the node stopped or vanished.
+  // Prefer the records of witnesses that have actually seen the site. An `invited` record says only that the site was
+  // admitted. It shows neither the node's version, nor whether the node stopped or vanished.
   const visits = contacts.filter(({ state }) => state !== "invited");
-  // Prefer contacts that are not dated in the future. A future date comes from a wrong clock, and would hide that the
-  // site is silent.
+  // Prefer records whose time of last contact is not in the future. A future time comes from a wrong clock, and would
+  // hide that the site is silent.
   const past = visits.filter(({ lastMs }) => lastMs <= viewpoint.nowMs + MAX_AHEAD_MS);
   const latest = (past.length > 0 ? past : visits.length > 0 ? visits : contacts).sort(
     (one, other) => other.lastMs - one.lastMs,
@@ -80,7 +83,7 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   return { site, cameMs };
 }
 
-/** Returns the node's tag if it is a valid label. A node can put any string into that tag. */
+/** A node suggests its own label in a tag, which can hold any string. Returns that string if it is a valid label. */
 export const suggestedLabel = (tag: string | undefined): string | undefined =>
   tag !== undefined && isSiteLabel(tag.trim()) ? tag.trim() : undefined;
 

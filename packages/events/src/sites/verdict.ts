@@ -11,8 +11,8 @@ import type { SiteView } from "./site-view.js";
 import type { Heard } from "./watermarks.js";
 
 /**
- * A writer's clock is reported as behind only if it lags by at least this much. A smaller lag causes no noticeable
- * wait.
+ * A writer's clock is reported as behind only if it lags by at least this much. A smaller lag does not noticeably delay
+ * the check of whether a topic is complete.
  */
 const NAMED_SKEW_MS = 2_000;
 
@@ -52,11 +52,11 @@ export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked): Stand
   const hasWritten = hasEvents || (mark?.end ?? "") !== "" || (heard?.latest?.end.writerCount ?? 0) > 0;
   if (view === undefined) return hasWritten ? "expected" : "ignored";
   const { writes, state } = view.site;
-  // Expect a site that writes to the topic even if it was admitted after `untilMs`, because it may have appended events
-  // before its admission.
+  // Wait for every site that writes to the topic. That includes a site that joined the mesh after the time being
+  // checked (`untilMs`), because it may have appended events before it joined.
   if (hasWritten || writes.includes(topic)) return "expected";
-  // Check a member even if it is not a known writer of the topic, because its first events may still be on its own
-  // disk.
+  // This keeper has no sign that the member writes to the topic. Wait for the member's answer anyway, because its first
+  // events may exist only on its own disk so far.
   const { latest, failure } = heard ?? {};
   const hasAnswered = Math.max(latest?.askedMs ?? 0, mark?.untilMs ?? 0, facts.emptyUntilMs) > untilMs;
   const cannotAnswer =
@@ -66,7 +66,10 @@ export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked): Stand
   return facts.isAsked && mayRun && !hasAnswered && !cannotAnswer ? "checked" : "ignored";
 }
 
-/** Returns undefined if the writer is complete in `stored`. */
+/**
+ * Returns the reason why this writer keeps the topic from being complete. Returns undefined if `stored` includes all
+ * events that the writer appended up to `asked.untilMs`.
+ */
 export function whyMissing(facts: WriterFacts, asked: Asked, stored: Position): MissingWriter | undefined {
   const { site: key, view, mark, heard } = facts;
   const lacking = mark && lackingOf(stored, mark);
@@ -81,7 +84,7 @@ export function whyMissing(facts: WriterFacts, asked: Asked, stored: Position): 
   };
   if (state === "stopped" && lacking === 0 && (mark!.stoppedMs ?? -1) >= view.cameMs)
     return asked.acceptStopped ? undefined : { ...writer, reason: "stopped" };
-  // Another keeper has stored the watermark, but this keeper has not copied the events that it covers yet.
+  // Another keeper has stored the watermark, but this keeper has not yet copied all events that the watermark covers.
   if (lacking !== undefined && mark!.untilMs > asked.untilMs) return { ...writer, reason: "sending", events: lacking };
   if (state !== "present") return { ...writer, reason: state === "unknown" ? "asking" : "silent" };
   if (heard?.failure?.code === "MESH_E_NO_SUCH_OPERATION") return { ...writer, reason: "unknown" };
@@ -94,7 +97,10 @@ export function whyMissing(facts: WriterFacts, asked: Asked, stored: Position): 
     : { ...writer, reason: "asking" };
 }
 
-/** Counts the events up to the watermark that the keeper lacks. Returns undefined if the record holds no position. */
+/**
+ * Counts how many of the events that the watermark covers are missing from `stored`. Returns undefined if the
+ * watermark's `end` is not a valid position.
+ */
 function lackingOf(stored: Position, { end }: Watermark): number | undefined {
   try {
     return stored.countLacking(endIn(end));

@@ -35,7 +35,10 @@ const MAX_EMPTY = 300_000;
 const PARALLEL = 128;
 /** The minimum time between two watermark queries to one writer about one topic, however many programs are waiting. */
 const MIN_GAP_MS = 1_000;
-/** The retry delay after a watermark query has failed, or the writer's version does not support it. */
+/**
+ * The delay before a failed watermark query is retried. It also applies if the writer's version does not support such
+ * queries.
+ */
 const RETRY_MS = 10_000;
 /**
  * If a writer's clock is behind, the keeper asks again when that clock should have reached the requested time. It waits
@@ -60,15 +63,15 @@ export interface Answer extends LogEnd {
   /** The writer has shut down after this answer. */
   readonly isLast?: boolean;
   /**
-   * The memory reservation for a log end that a stopping writer has sent unasked. The memory is charged to the writer
-   * until the events up to `end` have arrived.
+   * The memory reservation for an answer that a stopping writer has sent without a query. The memory is charged to the
+   * writer until all events up to the reported end of its log have arrived.
    */
   readonly hold?: Hold;
 }
 
 /** The state of this keeper's watermark queries to one writer about one topic. It is kept only in memory. */
 export interface Heard {
-  /** The newest answer, whether or not it has become a watermark. */
+  /** The writer's newest answer to a watermark query, whether or not this keeper has made a watermark from it. */
   latest?: Answer;
   /**
    * The writer's answers that cannot become watermarks yet, because some of the events that they cover have not reached
@@ -90,9 +93,12 @@ export class Watermarks {
   readonly #store: RosterStore;
   readonly #signal: AbortSignal;
   readonly #heard = new Map<string, Heard>();
-  /** Maps each `Heard` entry that has `waiting` answers to its topic. */
+  /** The entries of `#heard` that hold answers which have not become watermarks yet. Each entry maps to its topic. */
   readonly #unsettled = new Map<Heard, string>();
-  /** Holds the time up to which a member had no events, by topic and id. The oldest topic is dropped first. */
+  /**
+   * For each topic and member id, holds the time up to which the member had no events in that topic. When the map is
+   * full, the oldest topic is dropped first.
+   */
   readonly #empty = new Map<string, Map<string, number>>();
   #emptyCount = 0;
   readonly #queue = new Set<() => void>();
@@ -178,14 +184,14 @@ export class Watermarks {
 
   /**
    * Asks a writer where its log ends, to obtain a watermark after `untilMs`. Does nothing if the writer's last answer
-   * already covers that time, or if the rate limit would delay the query by more than `PATIENCE_MS`. Never rejects.
-   * Call `settle` afterwards.
+   * already covers that time, or if the required pause between queries would delay this query by more than
+   * `PATIENCE_MS`. Never rejects. Call `settle` afterwards to turn the answer into a watermark.
    */
   async ask(question: Question, untilMs: number, signal?: AbortSignal): Promise<void> {
     if (this.isAnswered(question, untilMs)) return;
     const { clock } = this.#topics.host;
     const heard = this.#heardFor(question);
-    // Try twice, because the first answer may only show that the writer's clock is a little behind.
+    // Try twice. If the writer's clock is a little behind, its first answer does not reach `untilMs` yet.
     for (let attempts = 2; attempts > 0 && !this.#signal.aborted; attempts--) {
       await heard.asking;
       const { latest } = heard;
@@ -246,7 +252,8 @@ export class Watermarks {
   }
 
   /**
-   * Queues a writer's answer. `settle` turns it into a watermark once a keeper has all events that the answer covers.
+   * Queues a writer's answer, which says where the writer's log ends. `settle` turns the answer into a watermark once a
+   * keeper has all events up to that end.
    */
   take(answer: Answer): void {
     const heard = this.#heardFor(answer.question);
@@ -260,7 +267,10 @@ export class Watermarks {
     heard.nextAtMs = this.#topics.host.clock.nowMs() + MIN_GAP_MS;
   }
 
-  /** Lets a returning site be asked at once, regardless of the last query's outcome. */
+  /**
+   * Lets this keeper query a site for its watermark at once, without the usual delay after the previous query. This is
+   * for a site that has come back online.
+   */
   allowAsking(site: string, topic: string): void {
     const heard = this.#heard.get(`${site}/${topic}`);
     if (heard !== undefined) heard.nextAtMs = Number.NEGATIVE_INFINITY;
@@ -275,7 +285,10 @@ export class Watermarks {
     }
   }
 
-  /** Turns the answers whose events are in `stored` into watermarks. Never rejects. */
+  /**
+   * Turns writers' answers into watermarks. An answer says where a writer's log ends, and becomes a watermark if
+   * `stored` has all events up to that end. Never rejects.
+   */
   async settle(topic: string, stored: Position): Promise<void> {
     const records: RosterRecord[] = [];
     const settled = new Map<Heard, readonly Answer[]>();
@@ -294,7 +307,7 @@ export class Watermarks {
     try {
       await this.#store.write(records);
     } catch {
-      // The write has failed. The answers stay queued, so the next call retries it.
+      // The watermarks could not be stored. The writers' answers stay queued, so the next call of `settle` tries again.
       return;
     }
     for (const [heard, done] of settled)

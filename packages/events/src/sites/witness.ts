@@ -29,8 +29,8 @@ const FIND_AGAIN_MS = 15 * 60_000;
 /** The time that sites get to reconnect after this keeper has started. In a test on one machine they needed 10 s. */
 const RECONNECT_MS = 30_000;
 /**
- * The roster accepts new sites up to this size. The last quarter is reserved for the labels and watermarks of existing
- * sites.
+ * The roster accepts new sites until its records take this many bytes. The last quarter of `SITE_LIMITS.bytes` is
+ * reserved for the labels and watermarks of existing sites.
  */
 const SITES_BYTES = 0.75 * SITE_LIMITS.bytes;
 const HEARTBEAT_MS = 3_600_000;
@@ -38,7 +38,7 @@ const HEARTBEAT_MS = 3_600_000;
 const SLEEP_MS = 30_000;
 /** If two ticks are this far apart instead of 5 s, writers may already have declared this keeper dead. */
 const STALL_MS = 8_000;
-/** For this long after the process wakes up, its directory may still list sites that left long ago. */
+/** For this long after a frozen or suspended keeper resumes, its directory may still list sites that left long ago. */
 const WAKING_MS = 60_000;
 /**
  * The earliest plausible time, 2025-01-01. A clock that shows an earlier time has not been set since its machine
@@ -119,7 +119,7 @@ export class Witness {
     return this.#count >= SITE_LIMITS.sites || this.#store.roster.bytes >= SITES_BYTES;
   }
 
-  /** Returns the keys of all sites, including sites whose first contact is not stored yet. */
+  /** Returns the short ids of all sites, including new sites that are not stored in the roster yet. */
   keys(): string[] {
     return [...new Set([...this.#store.roster.sites.keys(), ...this.#unstored.keys()])];
   }
@@ -194,8 +194,8 @@ export class Witness {
       known.label === label &&
       known.isLeaf === isLeaf &&
       `${known.keeps}` === `${keeps}`;
-    // If the site was retired, date its return after its retirement. `nowMs` may be too early, because the keeper that
-    // retired the site may have a fast clock.
+    // If the site was retired, the recorded time of its return must be later than its retirement. `nowMs` may be too
+    // early, because the keeper that retired the site may have a fast clock.
     const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
     const times = { firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
     if (isSame || this.#note(site, { id, type, version, label, keeps, isLeaf, state: "present", ...times }))
@@ -245,8 +245,8 @@ export class Witness {
   }
 
   /**
-   * Whether the site's `Contact` record must be stored immediately, because losing the record could make a topic look
-   * complete too early.
+   * Whether this witness must store its latest observation of the site immediately. That is necessary if losing the
+   * observation could make a topic look complete too early.
    */
   #isUrgent(site: string): boolean {
     const [stored, retiredMs] = [this.#storedOf(site), this.#retiredMsOf(site)];
@@ -256,7 +256,7 @@ export class Witness {
     return stored.cameMs <= retiredMs && cameMs > retiredMs;
   }
 
-  /** Returns the sites that may keep the topic or the roster, whether they run or not. */
+  /** Returns the sites that might be keepers of the topic or of the roster, including sites that are offline. */
   possibleKeepers(topic: string): Set<string> {
     const isKeeper = ({ keeps = [] }: Contact) => keepsTopic(keeps, topic) || keepsTopic(keeps, SITES_TOPIC);
     const contacts = this.keys().flatMap((site) => this.#bestContactOf(site) ?? []);
@@ -267,8 +267,8 @@ export class Witness {
   }
 
   /**
-   * Returns the newest `Contact` record among all witnesses. An invitation is used only if no witness has seen the site
-   * itself.
+   * Returns the newest entry that any witness has recorded about the site. An entry with the state `invited` is
+   * returned only if no witness has seen the site.
    */
   #bestContactOf(site: string): Contact | undefined {
     const stored = this.#store.roster.sites.get(site)?.contacts.values() ?? [];
@@ -280,7 +280,10 @@ export class Witness {
     return this.#storeContacts((site) => this.#isUrgent(site));
   }
 
-  /** Stores the changes that are due, and the hourly heartbeat. Call this every minute. */
+  /**
+   * Stores each site's pending change in the roster, if the change is urgent or the site's stored entry is old enough.
+   * Once an hour, it also stores this keeper's heartbeat. Call this every minute.
+   */
   async storeDue(): Promise<void> {
     const isHeartbeatDue = this.#host.clock.nowMs() - this.#heartbeatAtMs >= HEARTBEAT_MS;
     if (isHeartbeatDue) this.#noteAbsent();

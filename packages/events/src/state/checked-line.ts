@@ -17,7 +17,7 @@ export function jsonOfLine(line: string): string | undefined {
   return at > 0 && crc32(json).toString(16) === line.slice(0, at) ? json : undefined;
 }
 
-/** Like `jsonOfLine`, but it parses the JSON. */
+/** Verifies a line's checksum and parses its JSON. Returns undefined if the line is damaged or incomplete. */
 export function parseCheckedLine<T>(line: string): T | undefined {
   const json = jsonOfLine(line);
   return json === undefined ? undefined : JSON.parse(json);

@@ -19,7 +19,10 @@ export interface CursorName {
   readonly name: string;
 }
 
-/** Records when an operator last deleted a reader in the mesh, and how often the reader was rewound. */
+/**
+ * Records when an operator last deleted the named reader to which a cursor belongs, and how often that reader was
+ * rewound.
+ */
 export interface Epoch {
   readonly deletedMs: number;
   readonly rewinds: number;
@@ -57,8 +60,8 @@ export interface StoredCursor {
 export class CursorFiles implements CursorStore {
   readonly name: CursorName;
   /**
-   * The deletion time and rewind count from the cursor's record in the mesh, if there is one. The next write stores
-   * this value.
+   * When the named reader was last deleted, and how often it was rewound. The values come from the mesh's copy of the
+   * cursor, if there is such a copy. The next write stores them in the cursor's file.
    */
   epoch: Epoch | undefined;
   readonly #disk: Disk;
@@ -99,8 +102,8 @@ export class CursorFiles implements CursorStore {
   }
 
   /**
-   * Writes the whole cursor, because earlier versions read only a file's first line. Call this after the last write has
-   * ended.
+   * Writes the whole cursor into a file's first line, because earlier versions of meshwork ignore the changes in the
+   * further lines. Call this after the last `save` has ended.
    */
   async finish(): Promise<void> {
     const written = this.#written;
@@ -132,8 +135,8 @@ export class CursorFiles implements CursorStore {
     const existing = await this.#disk.open(name).catch(() => undefined);
     const file = existing ?? (await this.#disk.create(name, line));
     try {
-      // Overwrite the start of the file without truncating it. Old lines may remain after the new line, but they are
-      // ignored because their checksum or `turn` does not match.
+      // Overwrite the start of the file without truncating it. Old lines may remain after the new line. They are
+      // ignored, because their checksum is wrong or their write counter (`turn`) differs from that of the new line.
       await existing?.write(line, 0);
     } finally {
       await file.close();

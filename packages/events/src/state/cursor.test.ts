@@ -48,7 +48,8 @@ function withRecords(mesh: VirtualMesh, name: string, copies: number): Machine {
   return {
     restart: async () => {
       machine.node?.crash({ losesPower: true });
-      // Set the wall clock back at each restart, to test that a later record still overrides an earlier record.
+      // Set the wall clock back at each restart, to test that a cursor that is saved later still replaces the cursor
+      // saved before.
       machine.clockErrorMs -= 60_000;
       const { events } = mesh.start(name);
       const records = events.topic(groupsTopicOf("sales"));
@@ -171,13 +172,14 @@ describe.each([
 });
 
 test("a crash at any operation of a write leaves the old or the new position in the files", async () => {
-  // Each position is longer than a sector, so a crash can tear its line.
+  // Each position is stored as a line that is longer than a disk sector, so a crash can leave the line partly written.
   const positionAt = (n: number) => {
     const position = new Position();
     for (let writer = 0; writer < 40; writer++) addEvents(position, String(writer).padStart(16, "0"), 1, n);
     return position;
   };
-  // The first two writes create a file, and later writes replace one.
+  // A cursor is stored in two files. The first two writes create these files, and each later write replaces one of
+  // them.
   for (let write = 1; write <= 4; write++) {
     const allowed = [write === 1 ? undefined : textOf(positionAt(write - 1)), textOf(positionAt(write))];
     for (let seed = 1; seed <= 5; seed++) {

@@ -1,11 +1,12 @@
 /**
- * Remembers how far a consumer has read a topic.
+ * Remembers how far a reader has read a topic.
  *
- * 1. Confirmations add up. The position never moves back, except by `reset`.
- * 2. One write runs at a time. Confirmations that arrive meanwhile share the next write.
+ * 1. Each confirmation adds events to the position. The position never moves back, except by `reset`.
+ * 2. Only one write of the position runs at a time. Confirmations that arrive meanwhile are stored together by the next
+ * write.
  * 3. `confirm` resolves only when its position is stored.
  *
- * Each consumer owns its cursor, which holds a single position.
+ * Each reader owns its cursor, which holds a single position.
  */
 import { Incarnations, Position } from "@meshwork/log";
 import { DecodeError } from "@meshwork/protocol";
@@ -52,14 +53,18 @@ export class Cursor {
    * lose already confirmed events. A client can cause that by sending an impossible sequence of incarnations.
    */
   including(confirmed: Position): Position {
-    // Give the copy its own `Incarnations`, so that a refused position cannot modify the cursor's incarnations.
+    // `Incarnations` records the ancestry of each writer's incarnations. Give the copy its own instance, so that
+    // merging a position that is then refused cannot modify the cursor's instance.
     const next = this.position.rebasedOn(new Incarnations());
     next.merge(confirmed);
     if (!next.contains(this.position)) throw new DecodeError("the position contradicts earlier confirmations");
     return next;
   }
 
-  /** Rejects, and changes nothing, if `including` refuses the position. */
+  /**
+   * Adds the confirmed events to the cursor, and stores the cursor. Rejects, and changes nothing, if `confirmed`
+   * contradicts earlier confirmations.
+   */
   async confirm(confirmed: Position): Promise<void> {
     this.#position = this.including(confirmed);
     await this.#write.request();

@@ -12,16 +12,20 @@ import { Position, weightOf } from "@meshwork/log";
  */
 export const MAX_PARKED_KEYS = 256;
 /**
- * Limits the total size, as measured by `weightOf`, of a group's per-key positions. Each per-key position counts as at
- * least the size of `rest`, because it has to be compared and merged with `rest`. The largest record that a leader
- * writes has about 22,000 writers in its per-key positions.
+ * Limits the total weight of a group's per-key positions. A position's weight (`weightOf`) estimates the cost of
+ * comparing and merging it, and is at least 1 per writer. Each per-key position counts as at least as heavy as the
+ * group's main position (`rest`), because the two have to be compared and merged. The per-key positions that a leader
+ * stores have at most about 22,000 writer entries in total.
  */
 export const MAX_PARKED_WEIGHT = 30_000;
 
 export interface ParkedKey {
-  /** An event of the key is done if it is in this position. */
+  /** Records which events with this key the group has finished. */
   readonly done: Position;
-  /** Counts the key's events that are in `rest` although they are not done. This count is used only for statistics. */
+  /**
+   * Counts this key's unfinished events that the group's main position (`GroupPosition.rest`) already includes. This
+   * count is used only for statistics.
+   */
   behind: number;
 }
 
@@ -41,8 +45,8 @@ export class GroupPosition {
   }
 
   /**
-   * The intersection of `rest` and all per-key positions: events that are certainly done. Earlier versions read only
-   * this position.
+   * The intersection of `rest` and all per-key positions. The group has finished these events, whatever their keys are.
+   * Earlier versions of meshwork read only this position.
    */
   get common(): Position {
     let common = this.rest;
@@ -73,7 +77,10 @@ export class GroupPosition {
     return [this.rest, ...[...this.parked.values()].map(({ done }) => done)];
   }
 
-  /** Merges in the progress from an earlier or concurrent record of the same group. */
+  /**
+   * Adds the events that are finished according to `other`, which is an earlier or concurrent position of the same
+   * group.
+   */
   merge(other: GroupPosition): void {
     for (const key of other.parked.keys())
       if (!this.parked.has(key)) this.parked.set(key, { done: this.rest.copy(), behind: 0 });
@@ -89,9 +96,10 @@ export class GroupPosition {
 }
 
 /**
- * Returns two positions that are small enough to be compared and merged cheaply. Usually these are the arguments.
- * Otherwise `earlier`, and if necessary `later`, is reduced to its `common` events. The group then repeats some events,
- * but loses none.
+ * Returns two positions that are small enough to be compared and merged cheaply. Usually it returns the arguments
+ * unchanged. If they are too large, `earlier` is reduced to the events that its main position and all its per-key
+ * positions share (`common`). If that is not enough, `later` is reduced too. The group then repeats some events, but
+ * loses none.
  */
 export function mergeable(later: GroupPosition, earlier: GroupPosition): [GroupPosition, GroupPosition] {
   if (areLight(later, earlier)) return [later, earlier];

@@ -1,13 +1,14 @@
 /**
- * An increment is the part of a cursor that has changed since the last write. For each writer that has advanced, it
- * holds all confirmed events and not only the new events. So applying an increment twice or out of order does no harm.
+ * An increment is the part of a cursor that has changed since the cursor was last stored. For each writer whose mark
+ * has changed, the increment holds the complete mark, and not only the difference. So applying an increment twice or
+ * out of order does no harm.
  */
 import { Position } from "@meshwork/log";
 import type { EventsHost } from "../host.js";
 
 /**
- * The maximum number of incremental updates after a whole cursor was written. The limit is needed because each update
- * in the mesh has its own key, and compaction never removes a key.
+ * The maximum number of incremental updates after a cursor was written in full. The limit is needed because the mesh
+ * stores each of these updates as an event with a different key, and compaction keeps one event per key for ever.
  */
 export const MAX_INCREMENTS = 256;
 /** A cursor below this size is always written whole. About fifty writers make a cursor this large. */
@@ -16,11 +17,11 @@ const SMALL_BYTES = 1_024;
 const OVERHEAD_BYTES = 256;
 
 /**
- * Decides how many increments may be written before the whole cursor is written again. The increments may add up to the
- * size of the whole cursor, so the rewrites roughly double the bytes that are written.
+ * Decides how many incremental updates of a cursor may be written before the cursor is written in full again. Together,
+ * the updates may be as large as the full cursor. The full writes therefore take about as many bytes as the updates.
  */
 export class IncrementBudget {
-  /** The number of increments since the whole cursor. */
+  /** The number of incremental updates since the cursor was last written in full. */
   count = 0;
   #leftBytes: number;
 

@@ -1,9 +1,10 @@
 /**
  * Holds the newest value of each key. Tables, retained messages and MQTT sessions are built on it.
  *
- * 1. The change with the later time wins. If the times are equal, the higher event id wins. Compaction uses the same
- * order.
- * 2. `nextTime` is later than every time that is known for the key, whatever the clocks say.
+ * 1. Of two changes to a key, the change with the later time wins. If the times are equal, the higher event id wins.
+ * Compaction uses the same order.
+ * 2. `nextTime` returns the time for a new change. That time is later than the key's last change, whatever the clocks
+ * say.
  * 3. A deletion stays as a tombstone while there is room, so that an older change cannot bring the key back.
  * 4. The caller decides what happens when there are too many values. A table fails, and MQTT refuses the change.
  *
@@ -27,7 +28,7 @@ export interface ValueMap<Change> extends ReadonlyValueMap<Change> {
 }
 
 export interface LatestValuesOptions<Change> {
-  /** An empty map that holds the values. By default it is a `Map`. */
+  /** The map in which the values will be stored. It must be empty. The default is a new `Map`. */
   readonly values?: ValueMap<Change>;
   readonly isDeletion: (change: Change) => boolean;
   readonly bytesOf: (key: string, change: Change) => number;
@@ -72,14 +73,14 @@ export class LatestValues<Change extends ChangeStamp> {
     return [...this.#values, ...this.#tombstones];
   }
 
-  /** Like `changes`, without the keys. */
+  /** Yields the newest change of each key, including deletions. The keys themselves are not yielded. */
   *winners(): Generator<Change> {
     yield* this.#values.values();
     yield* this.#tombstones.values();
   }
 
   /**
-   * Returns a timestamp with which a new change overrides the key's last change. Returns undefined if that change
+   * Returns a timestamp with which a new change overrides the key's last change. Returns undefined if the last change
    * already has the maximum timestamp.
    */
   nextTime(key: string, nowMs: number): number | undefined {

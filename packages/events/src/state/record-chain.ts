@@ -18,14 +18,19 @@ import { type RecordDraft, recordToJson } from "./record-format.js";
 
 export interface EncodedRecord {
   readonly body: Uint8Array;
-  /** The number of the increment. Undefined for a whole record. */
+  /**
+   * If this record is an incremental update, `slot` numbers it among the updates since the last whole record. Undefined
+   * for a whole record.
+   */
   readonly slot?: number;
   /** The chain to use for the next write, once this record is stored. */
   readonly chain: RecordChain;
 }
 
 export class RecordChain {
-  /** A copy of the state that results from the last whole record and its incremental updates. */
+  /**
+   * A copy of the group's or reader's state, as given by the last whole record and the incremental updates after it.
+   */
   readonly state: RecordDraft;
   readonly #budget: IncrementBudget;
 
@@ -62,7 +67,7 @@ const NONE = new Position();
 
 const bodyOf = (state: RecordDraft): Uint8Array => Buffer.from(JSON.stringify(recordToJson(state)));
 
-/** Whether two states agree in everything that an increment cannot change. */
+/** Whether two states of a group or reader agree in all fields that an incremental update cannot change. */
 function hasSameFrame(before: RecordDraft, now: RecordDraft): boolean {
   const frameOf = ({ begunMs, deletedMs, rewinds, members, position }: RecordDraft) =>
     JSON.stringify([begunMs, deletedMs, rewinds, members, [...position.parked.keys()]]);

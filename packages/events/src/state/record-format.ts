@@ -1,15 +1,15 @@
 /**
  * Encodes and decodes the JSON state record of a group or named reader. Any reader of a topic can append these records,
- * so the decoder checks each field. Earlier versions read only `begun`, `done`, `again`, `running` and the first two
- * elements of each member.
+ * so the decoder checks each field. Earlier versions read only the fields `begun`, `done`, `again` and `running`, and
+ * each worker's name and node in `members`.
  */
 import { KEEPERS_WORD, type Position, type PositionGate, positionToText, weightOf } from "@meshwork/log";
 import { MAX_TIME_MS } from "@meshwork/protocol";
 import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-position.js";
 
 /**
- * If the per-key positions (`GroupPosition.parked`) exceed this length, the record omits them. The next leader then
- * repeats some events, but loses none.
+ * A key that falls far behind in a group gets a separate position (`GroupPosition.parked`). If these positions together
+ * exceed this length, the group's state record omits them. The next leader then repeats some events, but loses none.
  */
 const MAX_PARKED_CHARS = 512 * 1024;
 
@@ -54,7 +54,9 @@ export interface RecordContent {
   readonly attempts: readonly JobAttempts[];
 }
 
-/** A record that is to be written. A named reader has only a position. */
+/**
+ * A state record that is about to be written. Only `position` is required, because a named reader has no other state.
+ */
 export type RecordDraft = Partial<RecordContent> & Pick<RecordContent, "position">;
 
 export function recordToJson(content: RecordDraft): object {
@@ -88,9 +90,10 @@ export function recordToJson(content: RecordDraft): object {
 const memberToJson = ({ member, node, graceMs }: MemberRef) => (graceMs ? [member, node, graceMs] : [member, node]);
 
 /**
- * Decodes a record. Returns undefined if the JSON is not a record, or if `gate` refuses one of its positions. If
- * `begun` is missing, as in the requests of `--retry`, it defaults to `changedAtMs`. Per-key positions are ignored if
- * `mayPark` is false or if they are too large.
+ * Decodes the state record of a group or named reader. Returns undefined if the JSON is not such a record, or if `gate`
+ * refuses one of the record's positions. The creation time `begun` defaults to `changedAtMs`; the requests of `--retry`
+ * omit it. The separate positions of keys that have fallen behind are ignored if `mayPark` is false or if those
+ * positions are too large.
  */
 export function recordFromJson(
   json: unknown,
@@ -137,8 +140,8 @@ export function recordFromJson(
 }
 
 /**
- * Decodes a group position that has per-key positions. Returns undefined if there are none, or if they are too many or
- * too large.
+ * Decodes a group's position in which some keys have separate positions, because they have fallen far behind. Returns
+ * undefined if there are no separate positions, or if they are too many or too large.
  */
 function parkedPositionIn(
   ahead: unknown,

@@ -17,13 +17,16 @@ import { type GroupRecord, GroupRecords, incrementKey, withIncrements } from "./
 export interface RecordStoreOptions {
   /** The topic that holds the records, such as `mesh.groups.sales`. */
   readonly records: Topic;
-  /** The topic that the group or reader reads. Without it, the store does not check the positions in the records. */
+  /**
+   * The topic that the group or reader reads. The store uses the topic to validate the positions that it loads. If the
+   * topic is not given, the positions are not validated.
+   */
   readonly topic?: Pick<Topic, "gateOfRecords">;
   readonly key: string;
   readonly clock: HostClock;
   /** A write waits for this many copies at other nodes. */
   readonly copies: number;
-  /** A write fails if the copies take longer than this. Default 10,000. */
+  /** A write fails if other nodes take longer than this to confirm their copies. Default 10,000. */
   readonly timeoutMs?: number | undefined;
   /**
    * Called before each write, to decide whether only the changes may be stored. If it is not set, the whole record is
@@ -38,16 +41,19 @@ export class RecordStore implements CursorStore {
   readonly #options: RecordStoreOptions;
   /** The time of the latest known record. The next record needs a later time, or compaction would drop it. */
   #latestMs = 0;
-  /** The time of the last whole record that this store has written. */
+  /** The timestamp of the last whole record that this store has written. Incremental updates do not count. */
   #wholeAtMs = 0;
-  /** The time of the newest whole record that `load` has found. */
+  /** The timestamp of the newest whole record that `load` has found. Incremental updates do not count. */
   #loadedWholeAtMs = 0;
   #begunMs = 0;
   #rewinds = 0;
   #found = new GroupRecords();
   /** `load` has read the records up to this position. */
   #loaded: Position | undefined;
-  /** The records that this store has written since its last whole one. Undefined if the next record has to be whole. */
+  /**
+   * The incremental updates that this store has written since its last whole record. Undefined if the next write must
+   * be a whole record.
+   */
   #chain: RecordChain | undefined;
   #isFinished = false;
 
@@ -56,8 +62,8 @@ export class RecordStore implements CursorStore {
   }
 
   /**
-   * Loads the stored record, or resolves with undefined if the group or reader is new. Call this before the first
-   * `save`.
+   * Loads the stored progress of the group or reader, or resolves with undefined if the group or reader is new. Call
+   * this before the first `save`.
    */
   async load(query: Pick<ReadQuery, "from" | "timeoutMs" | "signal" | "share"> = {}): Promise<GroupRecord | undefined> {
     const { records, key, topic } = this.#options;
@@ -99,13 +105,15 @@ export class RecordStore implements CursorStore {
     const found = this.#found;
     const query = { key: withIncrements(key), after: this.#loaded, live: true, includeExpired: true, signal, share };
     for await (const events of records.read(query)) {
-      // Events with this node's id normally come from this store, and are skipped. But an operator's command can run on
-      // this node too. Its event is either a deletion, or a whole record that is newer than this store's last one.
+      // Events with this node's id normally come from this store, and are skipped. But an operator's command, such as a
+      // rewind, can run on this node too, and its event must not be skipped. Such an event either deletes the cursor,
+      // or holds a whole record that is newer than the last whole record that this store wrote.
       const isCommand = (event: ReadEvent) =>
         event.key === key && (event.changedAtMs > this.#wholeAtMs || event.body.length === 0);
       const foreign = events.filter((event) => event.from.id !== self || isCommand(event));
       for (const event of foreign) found.add(event);
-      // Write a whole record next, because compaction may replace this store's records with the other writer's.
+      // Write a whole record next instead of an incremental update. An update depends on this store's earlier records,
+      // and compaction may replace those with the other writer's records.
       if (foreign.length > 0) this.#chain = undefined;
       this.recordsSeen(found.latestMs);
       const record = found.get(key);
@@ -124,14 +132,14 @@ export class RecordStore implements CursorStore {
     await this.saveGroup({ position: new GroupPosition(done) });
   }
 
-  /** Resolves with the size of the record. */
+  /** Stores the progress of the group or reader. Resolves with the size of the written record in bytes. */
   async saveGroup(content: RecordDraft): Promise<number> {
     const { key, mayIncrement } = this.#options;
     const state = { ...content, begunMs: this.#begunMs, deletedMs: this.deletedMs, rewinds: this.#rewinds };
     const increment = !this.#isFinished && mayIncrement?.() ? this.#chain?.extend(state) : undefined;
     const { body, slot, chain } = increment ?? RecordChain.begin(state);
-    // Clear `#chain` until the append has succeeded. After a failure the record may or may not be stored, so the next
-    // write must be a whole record.
+    // Clear `#chain`, on which incremental updates build, until the append has succeeded. After a failure the record
+    // may or may not be stored, so the next write must be a whole record.
     this.#chain = undefined;
     const atMs = this.#takeTime();
     if (slot === undefined) this.#wholeAtMs = atMs;
@@ -141,9 +149,10 @@ export class RecordStore implements CursorStore {
   }
 
   /**
-   * Merges the increments into a whole record, because earlier versions read only whole records. Call this when the
-   * consumer stops cleanly. All later records are whole too. The call waits only for this disk, and never rejects,
-   * because the increments are stored anyway.
+   * Stores the cursor as one whole record if it was last stored as an incremental update. Earlier versions of meshwork
+   * read only whole records. Call this when the group or reader stops cleanly. After this call, the store writes only
+   * whole records. The call waits for this node's disk, but not for copies at other nodes. It never rejects, because
+   * the incremental updates already hold the same cursor.
    */
   async finish(): Promise<void> {
     const chain = this.#chain;

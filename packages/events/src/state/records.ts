@@ -6,12 +6,13 @@
  * | key | written by | holds |
  * |---|---|---|
  * | `group/fraud` | the group's leader | the events that are done, and the workers |
- * | `alone/<hash>` | the leader of a lease | the nodes that hold the lease or wait for it |
+ * | `alone/<hash>` | the keeper that grants a mesh-wide lock | the nodes that hold the lock or wait for it |
  * | `again/fraud` | `mesh topics --retry` | the failed events that have to run again, and those that are discarded |
  * | `reader/billing` | the node that reads | the events that are done |
- * | `reader/billing/7`, `group/fraud/7` | the writer of the whole record | an increment (`record-chain.ts`) |
+ * | `reader/billing/7`, `group/fraud/7` | the writer of the whole record | an incremental update (`record-chain.ts`) |
  *
- * An event without a body deletes the group or reader. Events that a program appends to this topic are ignored.
+ * An event without a body deletes the group or reader. Events that a program appends to `mesh.groups.sales` are
+ * ignored.
  */
 
 import { KEEPERS_WORD, type Position, type PositionGate } from "@meshwork/log";
@@ -24,7 +25,7 @@ import { type RecordContent, recordFromJson } from "./record-format.js";
 export { type RecordKind, recordKey } from "@meshwork/protocol";
 
 export interface GroupRecord extends RecordContent {
-  /** The events that are certainly done, which is `position.common`. */
+  /** The events that the group or reader has certainly finished. */
   readonly done: Position;
   /**
    * When an event was last finished or a worker last joined or left, as a Unix time by the clock of the record's
@@ -53,8 +54,8 @@ export const incrementKey = (key: string, slot: number): string => `${key}/${slo
 export const withIncrements = (key: string): string => `${key}/#`;
 
 /**
- * Merges the records that have the same key. Each reader of the records has its own instance. It has no limit of its
- * own, and holds one entry for each key that the keepers store.
+ * Merges the records that have the same key. Each reader of the records has its own instance of this class. An instance
+ * has no size limit, and holds one entry for each key that the keepers store.
  */
 export class GroupRecords {
   readonly #records = new Map<string, GroupRecord>();
@@ -65,7 +66,7 @@ export class GroupRecords {
   readonly #increments = new Map<string, Map<number, Increment>>();
   /** Holds the time at which each key was deleted. */
   readonly #deletedAtMs = new Map<string, number>();
-  /** Holds the time of the latest event of each key that was not a valid record. */
+  /** For each key, the time of the latest event that did not contain a valid record. */
   readonly #unreadableAtMs = new Map<string, number>();
   /** The time of the latest record. */
   latestMs = 0;
@@ -82,10 +83,10 @@ export class GroupRecords {
   }
 
   /**
-   * Like `get`, for a group or reader that resumes. Its record may be lost: compaction may have replaced it with an
-   * invalid event, or the keeper may have only its increments. In that case, this returns an empty record, so that
-   * reading resumes at the topic's first event. Treating the group or reader as new could start it at "now", and lose
-   * events.
+   * Like `get`, for a group or reader that resumes. The record of the group or reader may be lost: compaction may have
+   * replaced it with an invalid event, or the keeper may have only its incremental updates. In that case, this method
+   * returns an empty record, so that reading resumes at the topic's first event. Treating the group or reader as new
+   * could start it at "now", and lose events.
    */
   toResume(key: string): GroupRecord | undefined {
     const known = this.get(key);
@@ -166,8 +167,8 @@ export class GroupRecords {
   }
 
   /**
-   * Merges a key's increments into its record. Without a whole record they stay queued, because that record can arrive
-   * later.
+   * Merges a key's incremental updates into its record. If the key has no record yet, the updates stay queued, because
+   * the record can arrive later.
    */
   #addIncrements(key: string): void {
     let known = this.#records.get(key);
@@ -196,8 +197,8 @@ export class GroupRecords {
   }
 
   /**
-   * Whether an increment belongs to this record. Increments from before a deletion or rewind stay in the topic until
-   * they are overwritten.
+   * Whether an incremental update belongs to the record `known`. The update may date from before the group or reader
+   * was deleted or rewound, because old updates stay in the topic until they are overwritten.
    */
   #belongsTo(key: string, known: GroupRecord, { rewinds, begunMs, changedAtMs }: Increment): boolean {
     if (rewinds !== known.rewinds || begunMs <= this.deletedAtMs(key)) return false;
@@ -209,7 +210,10 @@ export class GroupRecords {
     return [position.rest, again].every(this.#gate.admits);
   }
 
-  /** Applies a deletion. It can arrive late, so the record of a group that began after the deletion stays. */
+  /**
+   * Applies the deletion of a group or reader. A deletion can arrive after the group or reader was created again. In
+   * that case, the new record stays.
+   */
   #delete(key: string, atMs: number): void {
     if ((this.#records.get(key)?.begunMs ?? 0) <= atMs) this.#records.delete(key);
     this.#deletedAtMs.set(key, Math.max(atMs, this.deletedAtMs(key)));
@@ -217,8 +221,9 @@ export class GroupRecords {
 }
 
 /**
- * Drops the per-key positions if the merged record would be too large. Merging adds one record's writers to each
- * per-key position of the other record, so their sizes multiply.
+ * Prepares two records for merging. A group's record has a separate position for each event key that has fallen far
+ * behind. This function drops these positions if the merged record would be too large. A merge can multiply the size,
+ * because it adds one record's writers to every separate position of the other record.
  */
 function lightened<A extends RecordContent, B extends RecordContent>(later: A, earlier: B): [A, B] {
   const [ofLater, ofEarlier] = mergeable(later.position, earlier.position);
@@ -230,8 +235,8 @@ function lightened<A extends RecordContent, B extends RecordContent>(later: A, e
 }
 
 /**
- * Merges `earlier` into `found`. If two leaders have each begun the group independently, the earlier starting point
- * wins.
+ * Merges `earlier` into `found`. Two leaders may have started the group independently, at different positions in the
+ * topic. An event then counts as skipped only if both leaders have skipped it.
  */
 function addUp(found: RecordContent, earlier: RecordContent): void {
   const [onlyFound, onlyEarlier] = [found.skipped.without(earlier.skipped), earlier.skipped.without(found.skipped)];

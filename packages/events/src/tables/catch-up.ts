@@ -28,8 +28,8 @@ const MAX_RETRY_MS = 16_000;
 /** The longest retry pause on a leaf. It is longer because each attempt uses the leaf's metered uplink. */
 const MAX_LEAF_RETRY_MS = 300_000;
 /**
- * This long after new events arrive, the table checks whether retention has deleted events that it never read. Each
- * check opens one stream to every keeper.
+ * After new events arrive, the table waits this long, and then checks whether retention has deleted events that the
+ * table never read. Each check opens one stream to every keeper.
  */
 const CHECK_MS = 30_000;
 
@@ -40,9 +40,12 @@ export interface CatchUpOptions {
   readonly signal: AbortSignal;
   /** Reads into the table all events that the keepers have. */
   readonly read: (timeoutMs: number | undefined, onProgress: () => void) => Promise<void>;
-  /** Returns the events that the table has read. */
+  /** Returns the position up to which the table has read its topic. */
   readonly position: () => Position;
-  /** Called when `missedAt` has changed. */
+  /**
+   * Called when `CatchUp.missedAt` has changed. That field names a keeper that has deleted events which the table
+   * lacks.
+   */
   readonly onMissed: () => void;
 }
 
@@ -57,7 +60,10 @@ export class CatchUp {
   /** One callback for each pending `wait`. The callback restarts that call's timeout when the table makes progress. */
   readonly #waiting = new Set<() => void>();
   #attempt: Promise<void> | undefined;
-  /** Whether the keepers have changed during the running attempt. */
+  /**
+   * True if another attempt to catch up must follow the running attempt, for example because the list of keepers has
+   * changed.
+   */
   #mustRepeat = false;
   #mayHaveLimits = true;
   #retryMs = FIRST_RETRY_MS;
@@ -84,7 +90,8 @@ export class CatchUp {
     let known = listKeepers();
     const stopWatching = topics.host.members.onChange(() => {
       const keepers = listKeepers();
-      // A leaf asks only its first keeper, so changes of the other keepers matter only after a failed attempt.
+      // A leaf reads only from the first keeper in the list. It therefore ignores changes in the rest of the list,
+      // unless its last attempt to catch up has failed.
       const isFirstOnly = isLeaf && this.#retryMs === FIRST_RETRY_MS;
       const isSame = isFirstOnly ? keepers[0] === known[0] : keepers.join() === known.join();
       known = keepers;

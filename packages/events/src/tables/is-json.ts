@@ -1,6 +1,6 @@
 /**
- * Tells whether a string is JSON without building its value. For 1 MiB of empty objects, `JSON.parse` allocates 20 MiB,
- * and for deeply nested arrays it takes a tenth of a second.
+ * Tells whether a string is JSON without building its value. `JSON.parse` is too expensive for long strings. For 1 MiB
+ * of empty objects it allocates 20 MiB, and for deeply nested arrays it takes a tenth of a second.
  */
 
 /** Strings below this length are checked with `JSON.parse`, which is faster and allocates little for them. */
@@ -25,7 +25,7 @@ const TO_CLOSING = 2;
 
 export function scansAsJson(text: string): boolean {
   const scanner = new Scanner(text);
-  /** Holds the opening bracket of each list and object that has begun. */
+  /** A stack with the opening bracket of each array and object that has not been closed yet. */
   const open = new Uint8Array(text.length);
   let depth = 0;
   do {

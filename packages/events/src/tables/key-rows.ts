@@ -1,12 +1,13 @@
 /**
- * A hash table from keys to numbers, in typed arrays. A `Map` would need a string on the heap for each key. This table
- * holds only hashes, and calls `keyOf` to find the key that belongs to a stored number.
+ * A hash table from string keys to numbers, stored in typed arrays. A `Map` would need a string on the heap for each
+ * key. This table stores only the key's hash and the number, which together form a row. To get the key itself, it
+ * passes the number to the callback `keyOf`.
  *
- * Like a `Map`, it keeps its rows in the order of their insertion, and an iterator sees the rows that are added
- * meanwhile.
+ * Like a `Map`, it keeps its rows in the order of their insertion, and an iterator sees the rows that are added during
+ * the iteration.
  *
- * A `PackedValues` owns the table. The table allocates at most four rows for each key, because a rebuild drops the
- * deleted rows.
+ * A `PackedValues` object owns the table. Deleted rows are dropped whenever the arrays are rebuilt, so the table
+ * allocates at most four rows for each key.
  */
 const MIN_ROWS = 8;
 const DELETED = -1;

@@ -33,12 +33,12 @@ export class OpenTable {
   readonly #share: Share | undefined;
   readonly #stop = new AbortController();
   readonly #catchUp: CatchUp;
-  /** The view has all changes up to this position. */
+  /** The table's in-memory values include all changes up to this position. */
   #position = new Position();
   /** Whether the table has ever caught up with the keepers. */
   #isComplete = false;
 
-  /** The table reads its file after `fileIsFree` has resolved. */
+  /** The table does not read its cache file until `fileIsFree` has resolved. */
   constructor(topics: Topics, topic: Topic, limits: TableLimits, opening: Opening, fileIsFree?: Promise<void>) {
     this.#host = topics.host;
     this.#topic = topic;
@@ -101,7 +101,9 @@ export class OpenTable {
     try {
       await this.#catchUp.read(checkedTimeout(timeoutMs));
     } catch (error) {
-      // If the cache file was once complete but is now damaged, ignore the error: outdated values are better than none.
+      // Normally the table cannot open if it fails to catch up with the keepers. The exception is a table that had
+      // caught up in an earlier run, and whose damaged cache file still holds some values. Outdated values are better
+      // than none.
       if (!wasComplete || !hasChanges || this.#stop.signal.aborted) throw error;
     }
   }
@@ -130,7 +132,8 @@ export class OpenTable {
   }
 
   async #follow(): Promise<void> {
-    // `follow` needs no `onError` here, because the read itself reports the errors that an operator can fix.
+    // Pass no `onError` callback to `follow` below, because `Topic.read` already reports the errors that an operator
+    // can fix.
     const take = (events: readonly ReadEvent[]) => {
       this.#take(events, events.at(-1)!);
       this.#catchUp.onEvents();
@@ -184,7 +187,8 @@ export class OpenTable {
     const labels = checkedLabels(host.clock, { key, headers: options.headers });
     const text = body && jsonTextOf(body);
     // Refuse a client's value if it would push the table over its limits, because the table would then fail for all its
-    // readers. The node's own programs are not checked, because their limits may differ from those of other nodes.
+    // readers. Values from the node's own programs are not checked, because these programs may open the table with
+    // different limits than other nodes use.
     if (body !== undefined && this.#share !== undefined) this.view.checkRoom(key, body.length);
     await this.view.change(key, (changedAtMs) => {
       const onStored = ({ incarnation, n }: EventName) => {

@@ -1,13 +1,13 @@
 /**
- * Stores a table's changes as bytes in large buffers ("slabs") outside the JavaScript heap. As strings and objects, a
- * value of 200 bytes would take 450 bytes, and the garbage collector would reserve about as much again.
+ * Stores a table's changes as bytes in large buffers ("slabs") outside the JavaScript heap. On the heap, a value of 200
+ * bytes would take 450 bytes in strings and objects. The garbage collector would reserve about another 450 bytes.
  *
  * Stored bytes are never modified, so a list of changes stays valid while the table is updated.
  */
 import type { Change } from "./change.js";
 
 export interface HeldChange extends Change {
-  /** The size of the value in its event. */
+  /** The size of the value, as it is encoded in the event that made this change. */
   readonly bytes: number;
   readonly isDeletion: boolean;
 }
@@ -17,7 +17,10 @@ export interface HeldChange extends Change {
  */
 const MAX_PACKED_CHARS = 4_096;
 
-/** The offsets of the fields of a change. The value follows the key. */
+/**
+ * The byte offsets of the fields of a packed change. The change's value has no fixed offset, and is stored directly
+ * after its key.
+ */
 const AT = { kind: 0, changedAtMs: 1, n: 9, bytes: 15, source: 17, keyBytes: 19, textBytes: 21, key: 23 } as const;
 const N_BYTES = AT.bytes - AT.n;
 const MAX_FIELD = 0xffff;
@@ -43,7 +46,10 @@ export const heldChange = ({ key, changedAtMs, id, text }: Change, bytes: number
   isDeletion: text === undefined,
 });
 
-/** Returns the most bytes that the change takes in a slab, or undefined if it has to stay an object. */
+/**
+ * Returns the maximum number of bytes that the change needs in a slab. Returns undefined if the change cannot be packed
+ * into a slab.
+ */
 export function packedSizeOf({ key, id, text, bytes }: HeldChange): number | undefined {
   if (text === undefined || key.length + text.length > MAX_PACKED_CHARS || bytes > MAX_FIELD) return undefined;
   if (!EVENT_ID.test(id) || HALF_PAIR.test(key)) return undefined;

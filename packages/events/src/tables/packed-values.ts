@@ -6,14 +6,14 @@
  * 2. When a quarter of an older slab is outdated, its remaining values move to the newest slab. The older slab is then
  * dropped.
  *
- * A `TableView` owns this map. Because of rule 2, the filled parts of older slabs take at most 4/3 of the size of their
- * current values.
+ * A `TableView` owns this map. Because of rule 2, current values make up at least three quarters of the data in each
+ * older slab.
  */
 import type { ValueMap } from "../state/latest-values.js";
 import { KeyRows } from "./key-rows.js";
 import { type HeldChange, PackedChange, packedSizeOf, Slab } from "./packed-changes.js";
 
-/** The size of a table's first slab. It is small to suit small tables, and each further slab doubles it. */
+/** The size of a table's first slab, which is small to suit small tables. Later slabs grow with the table. */
 const FIRST_SLAB_BYTES = 1024;
 const MAX_SLAB_BYTES = 64 * 1024;
 const MIN_USED_SHARE = 3 / 4;
@@ -31,7 +31,10 @@ export class PackedValues implements ValueMap<HeldChange> {
   readonly #rows: KeyRows;
   /** Holds the slabs, and the values that are not packed, by their ids. */
   readonly #holders = new Map<number, UsedSlab | HeldChange>();
-  /** These ids can be used again, so that addresses stay small. */
+  /**
+   * The ids that are no longer used in `#holders`. They are reused to keep the addresses of values small, because an
+   * address is computed from an id.
+   */
   readonly #freeIds: number[] = [];
   #newest: UsedSlab | undefined;
 
@@ -90,7 +93,7 @@ export class PackedValues implements ValueMap<HeldChange> {
     return isSlab(holder) ? new PackedChange(holder.slab, address % MAX_SLAB_BYTES) : holder;
   }
 
-  /** Returns the address of the change. */
+  /** Stores the change, and returns the numeric address with which `#changeAt` finds it again. */
   #store(change: HeldChange): number {
     const size = packedSizeOf(change);
     if (size === undefined) {

@@ -16,7 +16,10 @@ import { linesOf } from "./file-lines.js";
 import { ChangeList } from "./packed-changes.js";
 
 const FLUSH_MS = 100;
-/** The position is written only at this interval, because it is long if the topic has many writers. */
+/**
+ * The table's position is written to the file only at this interval, because a position is a long string if the topic
+ * has many writers.
+ */
 const POSITION_MS = 5_000;
 const SPARE_BYTES = 1024 * 1024;
 /**
@@ -24,7 +27,10 @@ const SPARE_BYTES = 1024 * 1024;
  */
 const PART_CHARS = 16 * 1024;
 
-/** A change as earlier versions wrote it: the parsed value, plus its text if parsing would alter the value. */
+/**
+ * A change in the format of earlier meshwork versions. It holds the parsed value. If parsing would alter the value, it
+ * also holds the original JSON in `text`.
+ */
 type EarlierChange = Omit<Change, "text"> & { readonly value?: unknown; readonly text?: string };
 
 /** A value's JSON comes last in its line, after this marker, so it can be read and written without being parsed. */
@@ -39,9 +45,15 @@ interface Progress {
 }
 
 export interface StoredTable {
-  /** How far the table has read its topic. Undefined if the table has read nothing yet, or if a line is damaged. */
+  /**
+   * How far the table has read its topic. Undefined if the table has read nothing yet, or if a line of the table's file
+   * is damaged.
+   */
   readonly position: string | undefined;
-  /** Whether the table has ever caught up. This stays true if a line is damaged. */
+  /**
+   * Whether the table has ever caught up with the keepers. This stays true even if a line of the table's file is
+   * damaged.
+   */
   readonly wasComplete: boolean;
   readonly missedAt: string | undefined;
 }
@@ -54,7 +66,7 @@ export interface TableFileOptions {
   readonly step?: () => Promise<void> | undefined;
   /** Estimates the size that the file would have with only the newest change of each key. */
   readonly bytes: () => number;
-  /** Returns the winning change of each key. */
+  /** Returns the newest change of each key. */
   readonly changes: () => ChangeList;
 }
 
@@ -108,7 +120,10 @@ export class TableFile {
     this.#scheduleFlush();
   }
 
-  /** Call this after all changes up to the position were added. */
+  /**
+   * Saves how far the table has read. Call this only after passing all changes up to `progress.position` to
+   * `addChange`.
+   */
   setProgress(progress: Progress): void {
     this.#progress = progress;
     this.#scheduleFlush();
@@ -118,7 +133,7 @@ export class TableFile {
     this.#cancelFlush ??= this.#options.clock.inBackground(FLUSH_MS, () => this.#flush(false));
   }
 
-  /** Removes the file, because the table has failed. */
+  /** Removes the table's file. Called when an error has made the table permanently unusable. */
   discard(): void {
     const { folder, name } = this.#options;
     this.#isDiscarded = true;
@@ -160,7 +175,7 @@ export class TableFile {
     await folder.appendText(name, this.#partsOf(changes, progress));
   }
 
-  /** Yields the lines a few at a time, and adds them to the size of the file. */
+  /** Yields the changes as lines of text, several lines at a time. Adds their length to the tracked file size. */
   async *#partsOf(changes: ChangeList, progress: Progress | undefined): AsyncGenerator<string> {
     let part = "";
     for (const change of changes) {
@@ -192,11 +207,13 @@ function lineOf({ key, changedAtMs, id, text }: Change): string {
 function contentOf(line: string): Change | Progress | undefined {
   const json = jsonOfLine(line);
   if (json === undefined) return undefined;
-  // In the current format, the first `"value":` of the line belongs to `TEXT_MARK`. In the earlier format, `TEXT_MARK`
-  // can occur by chance inside the value. It cannot occur in a key or id, where quotes are escaped.
+  // Detect the line's format. In the current format, the first `"value":` of the line is the end of `TEXT_MARK`.
+  // Finding `TEXT_MARK` is not enough, because a line in the earlier format can contain it by chance inside the value.
+  // `TEXT_MARK` cannot occur in a key or id, where quotes are escaped.
   const at = json.indexOf(TEXT_MARK);
   if (at >= 0 && json.indexOf('"value":') === at + TEXT_MARK.indexOf('"value":'))
-    // Copy the value, because a slice of the string would keep a whole part of the file in memory.
+    // Copy the value. A mere slice would keep its parent string in memory, and that string is a large chunk of the
+    // file.
     return {
       ...JSON.parse(`${json.slice(0, at)}}`),
       text: Buffer.from(json.slice(at + TEXT_MARK.length, -1)).toString(),

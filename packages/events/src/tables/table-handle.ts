@@ -1,4 +1,7 @@
-/** The object that a program gets from `table`. All handles of a topic share one OpenTable. */
+/**
+ * A table handle is the object that a program gets from `node.table`. All handles of a topic share one `OpenTable`,
+ * which keeps the table's values up to date.
+ */
 import { MeshError, type Share } from "@meshwork/protocol";
 import type { TableSetOptions, TopicTable } from "../api/types.js";
 import { describe, toBody } from "../values/user-values.js";
@@ -13,13 +16,13 @@ import type { TableView } from "./table-view.js";
  */
 const TEXTS: unique symbol = Symbol.for("meshwork.tableTexts");
 
-/** The memory that a `ChangeList` takes for each change. */
+/** The memory that a list of a table's entries takes for each entry. */
 const REFERENCE_BYTES = 16;
 
 /** A table's values as JSON texts, for programs that are not written in JavaScript. */
 export interface TableTexts {
   get(key: string): string | undefined;
-  /** Lists the table as it is at the call. The list counts against `share`. */
+  /** Returns a snapshot of the table's entries. The snapshot's memory counts towards `share`. */
   entries(share?: Share): Iterable<[key: string, text: string]>;
   /**
    * Sets a key to `text`, which must be valid JSON. If `text` is undefined, the key is deleted. `whenStored` is called
@@ -126,8 +129,9 @@ export class TableHandle<T> implements TopicTable<T> {
 }
 
 /**
- * Returns access to a table's values as JSON strings. A command may run inside a node of an earlier version, whose
- * tables lack `TEXTS`. The strings are then built from the parsed values.
+ * Returns an object that reads and writes a table's values as JSON strings. Normally the table provides this object in
+ * its property `TEXTS`. But a `mesh` command may run inside a node of an earlier version, whose tables lack that
+ * property. The strings are then built from the parsed values.
  */
 export function textsOf(table: TopicTable): TableTexts {
   const ofValues: TableTexts = {

@@ -12,7 +12,7 @@ const HOUR_MS = 3_600_000;
 const KEYS = ["tea", "milk", "salt"];
 const LIMITS = { maxKeys: 1_000, maxBytes: 1e6 };
 
-/** No time passes in this mesh, so the views never write their files. */
+/** The virtual mesh's clock never advances here, so a `TableView` never saves its table to disk. */
 const { host } = new VirtualMesh().start("till");
 const newView = (wallMs = host.clock.wallMs, limits = LIMITS) =>
   new TableView({ ...host, clock: { ...host.clock, wallMs } }, "shop/prices", limits);

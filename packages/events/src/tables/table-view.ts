@@ -22,7 +22,7 @@ export interface TableLimits {
   readonly share?: Share | undefined;
 }
 
-/** A line of the file has about this many bytes besides its value. */
+/** A line in the table's cache file has about this many bytes in addition to the value that it stores. */
 const LINE_BYTES = 200;
 
 /** An entry takes at most this much memory besides its key and its value. */
@@ -97,14 +97,14 @@ export class TableView {
     return this.#error !== undefined;
   }
 
-  /** Counts values and tombstones. */
+  /** The number of keys that have a value, plus the number of deleted keys that the table still remembers. */
   get size(): number {
     return this.#latest.size;
   }
 
   /**
-   * Applies a change without writing it to the file or notifying listeners. Returns whether it is the key's newest
-   * change. `bytes` is the size of its value.
+   * Applies a change without writing it to the table's cache file or notifying listeners. Returns whether it is the
+   * key's newest change. `bytes` is the size of the change's value.
    */
   restore(change: Change, bytes: number): boolean {
     if (this.hasFailed || this.#latest.apply(change.key, heldChange(change, bytes)) !== "applied") return false;
@@ -116,7 +116,8 @@ export class TableView {
   }
 
   /**
-   * Applies a new change. If it is the key's newest change, it is also written to the file and passed to the listeners.
+   * Applies a new change. If it is the key's newest change, it is also written to the table's file and passed to the
+   * listeners.
    */
   apply(change: Change, bytes: number): void {
     if (!this.restore(change, bytes)) return;
@@ -169,8 +170,8 @@ export class TableView {
   }
 
   /**
-   * Calls `store` with a timestamp that is later than all known changes of the key, including changes that are still
-   * being stored.
+   * Calls `store` with the timestamp for a new change of the key. The timestamp is later than every change of the key
+   * that this table has applied or is still storing.
    */
   async change(key: string, store: (changedAtMs: number) => Promise<unknown>): Promise<void> {
     this.check();

@@ -34,7 +34,10 @@ export class Tables {
     topics.removals.addUser(() => this.#failDeleted());
   }
 
-  /** Fails the tables of deleted topics, and resolves when they have stopped writing their files. */
+  /**
+   * Puts each open table whose topic was deleted into an error state, and closes it. Resolves when these tables have
+   * stopped writing their files.
+   */
   async #failDeleted(): Promise<void> {
     const { removals } = this.#topics;
     for (const [key, shared] of [...this.#open]) {

@@ -13,7 +13,8 @@ import { type Restore, replace } from "./planted-faults.js";
 async function* nothing(): AsyncGenerator<never> {}
 
 /**
- * Disables `Rescue` while an injected bug is active. `Rescue` would upload the lost events again, and so hide the bug.
+ * Disables `Rescue` while an injected bug is active. `Rescue` uploads events again that have dropped out of the
+ * archive, and would therefore hide the bug.
  */
 function withoutRescue(restore: Restore): Restore {
   const restoreRescue = replace(Rescue, "isDue", () => () => false);

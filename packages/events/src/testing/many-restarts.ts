@@ -33,7 +33,10 @@ export interface RestartsOptions {
 export interface RestartsReport {
   /** The number of events that must not be lost. */
   readonly confirmed: number;
-  /** The number of events whose number `n` an earlier event has, too. Only restored backups cause such events. */
+  /**
+   * How many events reuse the sequence number `n` of an earlier event. That happens only after the writer was restored
+   * from a backup.
+   */
   readonly repeatedNumbers: number;
   /** The number of events on the writer's longest branch. */
   readonly longestBranch: number;
@@ -126,8 +129,8 @@ class Schedule {
   }
 
   /**
-   * Restores the newest backup, so that the writer's chain of incarnations grows long. Only the last restore uses the
-   * first backup.
+   * Normally restores the newest backup. That backup includes the most incarnations, so the writer's chain of
+   * incarnations keeps growing. Only the last restore of the test uses the first backup.
    */
   async #restoreBackup(isLast: boolean): Promise<void> {
     const backup = this.#backups.at(isLast ? 0 : -1)!;

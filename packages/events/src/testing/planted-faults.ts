@@ -40,7 +40,10 @@ export function replace<Owner extends object, Name extends keyof Owner>(
   return () => set(real);
 }
 
-/** Changes the jobs that the leader finds. A job for which `change` returns undefined is lost. */
+/**
+ * Applies `change` to each job that a group's leader reads from the topic. A job for which `change` returns undefined
+ * is lost.
+ */
 const changeJobs = (change: <Job extends CoreJob>(job: Job) => Job | undefined): Restore =>
   replace(GroupCore, "handle", (handle) => (event) => {
     if (event.kind !== "found") return handle(event);
@@ -49,8 +52,8 @@ const changeJobs = (change: <Job extends CoreJob>(job: Job) => Job | undefined):
   });
 
 /**
- * Forces `count` incremental updates after each write of a whole cursor. Simulated topics have so few writers that
- * their cursors would otherwise always be written whole.
+ * A cursor is stored either in full or as an incremental update. This function forces `count` incremental updates after
+ * each full write. Simulated topics have so few writers that their cursors would otherwise always be written in full.
  */
 export function forceIncrements(count: number): Restore {
   const restores = [
@@ -110,7 +113,8 @@ export const PLANTED_FAULTS = {
       if (!keeps && days.days !== undefined) log.expire(days.days * 86_400_000).catch(() => {});
     }),
   "forgo-deleted": () => {
-    // Disable `ageOf` too, because a keeper would otherwise still reject resent events as too old.
+    // This bug makes a keeper accept deleted events when they are sent again. Disabling `forgo` is not enough, because
+    // the keeper would still reject those events as too old. So make `ageOf` return 0 as well.
     const restores = [replace(Log, "forgo", () => async () => {}), replace(Log, "ageOf", () => () => 0)];
     return () => {
       for (const restore of restores) restore();

@@ -3,7 +3,7 @@ import type { ReadTopicOptions } from "../api/types.js";
 import type { VirtualMesh } from "./virtual-mesh.js";
 import type { VirtualNode } from "./virtual-node.js";
 
-/** Returns the events that a node can read of a topic now, as strings. */
+/** Reads the events that the topic has now through `node`, and returns their bodies as strings. */
 export async function textsOf(node: VirtualNode, topic: string, options: ReadTopicOptions = {}): Promise<string[]> {
   const texts: string[] = [];
   for await (const event of node.read(topic, { live: false, ...options })) texts.push(event.text());

@@ -42,7 +42,9 @@ export class VirtualBucket {
   downloadedBytes = 0;
   /** The range of the one-way latency between a node and the bucket. */
   delayMs: readonly [number, number] = [5, 45];
-  /** During an outage, each request fails at once or after a minute. */
+  /**
+   * Simulates an outage. With `refuses`, each request fails at once. With `silent`, each request fails after a minute.
+   */
   outage: "refuses" | "silent" | undefined;
   /** The bucket refuses this method, as if the access key lacked the permission. */
   forbidden: Method | undefined;

@@ -18,8 +18,9 @@ interface Directory {
 export class VirtualDrive {
   space: DiskSpace = { freeBytes: 50 * GIB, sizeBytes: 100 * GIB };
   /**
-   * If positive, writes are synced only at this interval, as a leaf can be configured to do. The value applies to
-   * topics that are opened afterwards. On a virtual drive, tables do not force a sync of their logs.
+   * If positive, writes are synced only at this interval, which simulates a leaf that is configured to delay its syncs.
+   * A new value applies only to topics that are opened after it was set. On a virtual drive, the delay also applies to
+   * the logs of tables.
    */
   syncEveryMs = 0;
   readonly #clock: VirtualClock;
@@ -80,7 +81,10 @@ export class VirtualDrive {
     return directory;
   }
 
-  /** Returns a folder as one process sees it. */
+  /**
+   * Returns a folder for use by the simulated process `life`. Once that process has ended, its writes no longer reach
+   * the drive.
+   */
   folderAt(given: string, life: VirtualProcess): Folder {
     const path = given.replace(/\/$/, "");
     const found = () => this.#directories.get(path);

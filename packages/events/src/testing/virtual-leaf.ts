@@ -15,7 +15,10 @@ export const LEAF_SILENCE_MS = 15_000;
 export interface VirtualLeafOptions {
   readonly clock: VirtualClock;
   readonly random: () => number;
-  /** Returns the latest process of each full member. All of them are seeds. */
+  /**
+   * Returns all full members. If a member has restarted, only its latest process is listed. The leaf can use every full
+   * member as a seed.
+   */
   readonly members: () => readonly VirtualNode[];
   /** Whether the node `to` is running, is reachable from `from`, and accepts connections from `from`. */
   readonly answers: (from: VirtualNode, to: VirtualNode) => boolean;

@@ -28,11 +28,14 @@ const MAX_TEST_MS = 30 * 86_400_000;
 
 export interface MachineOptions {
   readonly keep?: readonly string[] | Readonly<Record<string, KeepLimits>>;
-  /** The size of a log file. Unlike a real node, a virtual node accepts tiny files and limits. */
+  /**
+   * The size limit of one log file. Unlike a real node, a virtual node accepts tiny file sizes and tiny retention
+   * limits.
+   */
   readonly fileBytes?: number;
   readonly archiveEveryMs?: number;
   readonly leaf?: { readonly sendEveryMs?: number; readonly hasBadUplink?: boolean };
-  /** Default: the mesh's setting for a full member, and "on" for a leaf. */
+  /** By default, a full member uses the mesh's compression setting, and a leaf uses "on". */
   readonly compression?: Network["compression"];
 }
 
@@ -47,10 +50,13 @@ export class VirtualMachine {
   clockErrorMs = 0;
   /** The newest rules that have reached the machine. They outlive its processes. */
   rules: Rules | undefined;
-  /** The running process, or the last one. */
+  /** The node that runs on this machine now, or that ran on it last. */
   node: VirtualNode | undefined;
   leaf: VirtualLeaf | undefined;
-  /** Holds the newest charter that has reached the machine. It decides only which connections the machine accepts. */
+  /**
+   * Holds the newest charter that has reached the machine. The simulation uses that charter only to decide which
+   * connections the machine accepts.
+   */
   readonly admission = new Admission({ mesh: "shop", root: testId(0), verify: testVerify });
 
   constructor(id: string, name: string, drive: VirtualDrive, options: MachineOptions) {

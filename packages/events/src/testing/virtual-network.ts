@@ -24,7 +24,7 @@ export interface VirtualNetworkOptions {
   readonly life: VirtualProcess;
   readonly self: Peer;
   readonly compression: Network["compression"];
-  /** Whether this node accepts a connection from that node. */
+  /** Whether this node accepts a connection from the node `id`. */
   readonly admits: (id: string) => boolean;
   readonly handlers: () => PeerHandlers;
   /** Returns the simulated connection to a node, and that node's `VirtualNetwork` if the node is running. */
@@ -126,7 +126,10 @@ export class VirtualNetwork implements Network {
     end.onWire = asSeenByPeer;
   }
 
-  /** Resets all streams to the node `id`, except for streams whose other end is the network `stays`. */
+  /**
+   * Resets the streams to the node `id`. If that node has restarted, pass the `VirtualNetwork` of its new process as
+   * `stays`. The streams to the new process then stay open.
+   */
   peerLost(id: string, stays?: VirtualNetwork): void {
     for (const [end, { peer }] of this.#streams)
       if (peer.#options.self.id === id && peer !== stays) end.reset("the peer is lost");

@@ -1,6 +1,6 @@
 /**
- * One run of a node on a virtual machine. It runs the same `Events` as a real node, and offers the same calls to its
- * program.
+ * One run of a node on a simulated machine. It uses the same `Events` class as a real node, and offers programs the
+ * same API.
  */
 import { testSign, testVerify, type VirtualClock } from "@meshwork/log/testing";
 import {

@@ -26,7 +26,10 @@ const complaintsOf = ({ notices }: VirtualNode) =>
       : [],
   );
 
-/** Returns keeper options with which an object holds six events, and the disk about twenty. */
+/**
+ * Returns the options of a keeper with an archive. Each archive object holds six events, and the keeper's disk holds
+ * about twenty.
+ */
 const keeping = (limits: KeepLimits = {}, name = "sales"): MachineOptions => ({
   keep: { [name]: { archive: true, bytes: 4_000, ...limits } },
   fileBytes: 1_000,

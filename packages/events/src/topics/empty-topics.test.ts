@@ -25,7 +25,8 @@ test("keepers rest after a read of a topic without events", () =>
   VirtualMesh.test(async (mesh) => {
     const keepers = [mesh.start("office", { keep }), mesh.start("cloud", { keep })];
     const till = mesh.start("till");
-    // Wait until the keepers have replicated the roster, so that those requests are not counted below.
+    // Wait until the keepers have replicated the roster, so that the requests for this replication are not counted
+    // below.
     await mesh.sleep(20_000);
     expect(await textsOf(till, "sales")).toEqual([]);
     await askAbout("sales", till, keepers[0]!);

@@ -1,7 +1,8 @@
 /**
  * Uses the directory to track which nodes keep which topics. A node can keep all topics of its mesh (`shop/*`) or of a
  * linked mesh (`shop/@acme/*`). The keeper of a topic also keeps its companions, such as `shop/mesh.groups.sales`.
- * Keepers in linked meshes are in no directory, so each replica searches for them by itself.
+ * Keepers in linked meshes are not in this node's directory. Each replica (this node's copy of a topic) searches for
+ * those keepers by itself.
  *
  * `Topics` owns this class. Its size is limited by the number of members in the node's meshes.
  */
@@ -21,7 +22,10 @@ interface KnownKeeper extends Keeper {
 export class Keepers {
   readonly #host: EventsHost;
   readonly #rights: TopicRights;
-  /** Holds the keepers by the key or pattern that they keep, and then by their id. */
+  /**
+   * Maps each topic key (`shop/sales`) or pattern (`shop/*`) to its keepers. The keys of the inner map are the keepers'
+   * ids.
+   */
   readonly #byName = new Map<string, Map<string, KnownKeeper>>();
   /** Holds the name of the last keeper of each topic that has no keeper now. */
   readonly #gone = new Map<string, string>();
@@ -37,7 +41,10 @@ export class Keepers {
     });
   }
 
-  /** Returns the keepers of a topic, without this node. On a leaf, the best keeper comes first. */
+  /**
+   * Returns the keepers of a topic, without this node. On a leaf, they are in the order of the leaf's member list,
+   * which starts with its home.
+   */
   of(key: string): readonly KnownKeeper[] {
     const { leaf, members } = this.#host;
     const keepers = this.#trusted(key, new Map([...this.#ofOwner(key), ...this.#listedFor(key)]));
@@ -74,7 +81,10 @@ export class Keepers {
     return names.length > 0 || gone === undefined ? names : [gone];
   }
 
-  /** Returns the keys and patterns whose keepers have changed. */
+  /**
+   * Applies a change of the directory. Returns the topic keys (`shop/sales`) and patterns (`shop/*`) whose keepers have
+   * changed.
+   */
   #apply(change: DirectoryChange): readonly string[] {
     const { kind, entry } = change;
     if (kind === "lagged") {

@@ -29,8 +29,8 @@ export class KeptSet {
   /** Returns undefined if this node does not keep the topic. */
   limitsOf(key: string): KeepLimits | undefined {
     const limits = this.#listedLimitsOf(key);
-    // The roster is only compacted. It ignores the retention limits of the pattern `*`, which are meant for application
-    // topics.
+    // The topic that stores the roster is compacted. It does not inherit the retention limits of the pattern `*`, which
+    // are meant for application topics.
     if (limits !== undefined && isSitesTopic(key)) return { ...this.#kept.get(key), ...ROSTER_LIMITS };
     // An MQTT hub adds its companion topics to `keep` explicitly, but they still inherit `writers` and `readers` from
     // the main topic.
@@ -47,8 +47,8 @@ export class KeptSet {
     if (ofOwner === undefined) return own ?? this.#kept.get(patternOf(key));
     // A dead-letter topic inherits the limits of its main topic, except for compaction.
     if (!isGroupsTopic(key)) return { ...ofOwner, compact: undefined };
-    // Group records are compacted, because only the newest record of each group matters. Readers may write here,
-    // because named readers store their own cursors.
+    // This companion topic stores the progress of groups. It is compacted, because only the newest record of each group
+    // matters. The main topic's readers may write to it, because named readers store their own cursors there.
     return { compact: true, writers: ofOwner.readers, readers: ofOwner.readers };
   }
 
@@ -68,18 +68,21 @@ export class KeptSet {
     return (bytes ?? days) === undefined && !compact && whenFull !== "delete" ? "everything" : "within limits";
   }
 
-  /** The keys and patterns that the operator has listed. */
+  /** The topics and patterns that the option `keep` lists, each with the prefix `<mesh>/`. */
   get names(): readonly string[] {
     return [...this.#kept.keys()];
   }
 
-  /** Like `names`, but without patterns. */
+  /** The topics that the option `keep` lists by name, each as `<mesh>/<topic>`. Patterns such as `*` are left out. */
   get named(): string[] {
     return this.names.filter((key) => !key.endsWith("/*"));
   }
 }
 
-/** Whether a node that keeps `name`, which is a key or a pattern, keeps the topic with this key. */
+/**
+ * Whether `name`, an entry of a node's option `keep`, makes the node keep the topic `key`. The entry is one topic, such
+ * as `shop/sales`, or a pattern, such as `shop/*`.
+ */
 export function covers(name: string, key: string): boolean {
   const owner = ownerOfTopic(key);
   return key === name || patternOf(key) === name || (owner !== undefined && covers(name, owner));

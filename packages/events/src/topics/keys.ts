@@ -1,4 +1,8 @@
-/** The parts of a topic's key. The key `shop/@acme/orders` names the topic `orders` of acme at the keepers of shop. */
+/**
+ * Functions that extract the parts of a topic's key, which is the topic's full name. For example, the key
+ * `shop/@acme/orders` names the topic `orders` that belongs to the mesh acme and is stored by the keepers of the mesh
+ * shop.
+ */
 import { parseTopicKey } from "@meshwork/protocol";
 
 /** Returns the mesh of the topic's keepers, such as `shop` for `shop/@acme/orders`. It also accepts a realm. */

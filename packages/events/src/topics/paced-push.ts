@@ -1,29 +1,30 @@
 /**
- * Charges a writer's share for the batches that the writer pushes, from a batch's first byte until the batch is on
- * disk.
+ * Counts the batches that a writer pushes against that writer's share. A batch counts from the arrival of its first
+ * byte until it is on disk.
  *
  * Some batches cost far more CPU time than their size suggests, so each batch has a "weight" that estimates its cost.
- * Batches are stored in steps of limited total weight, so that other peers and clients can run in between.
+ * Batches are stored in steps of limited total weight, so that other peers and clients can be served in between.
  *
- * The charged bytes are released when the writer's stream ends.
+ * When the writer's stream ends, any bytes that are still counted for the stream are released.
  */
 import { type Batch, type Log, MAX_BATCH_BYTES, POSITION_LIMITS, type Position, QUESTION } from "@meshwork/log";
 import { isThenable, type Share } from "@meshwork/protocol";
 import type { Channel, Receiver } from "@meshwork/replicator";
 
 /**
- * The maximum total weight of the batches that are stored in one step. A weight expresses CPU cost as a number of
- * bytes, and this weight corresponds to about 5 ms.
+ * The maximum total weight of the batches that are stored in one step. A batch's weight estimates its CPU cost: it is
+ * the batch's size in bytes, plus extra bytes for costly checks. This maximum corresponds to about 5 ms.
  */
 const PORTION_WEIGHT = 2 * 2 ** 20;
 /**
- * The extra CPU cost, expressed in bytes, of a batch that does not continue the previous batch and so needs its own
- * signature check.
+ * A batch that does not continue the previous batch needs its own signature check. That check counts as much CPU time
+ * as storing this many bytes.
  */
 const SIGNATURE_WEIGHT = 16 * 1024;
 /**
- * The extra CPU costs, expressed in bytes, if a writer has several incarnations. The batch is then compared with each
- * branch of the log, one incarnation at a time.
+ * If a writer has several incarnations, its batch is compared with each branch of the log, one incarnation at a time.
+ * Each branch counts as much CPU time as storing `BRANCH_WEIGHT` bytes, and each compared incarnation adds
+ * `STEP_WEIGHT`.
  */
 const BRANCH_WEIGHT = 1_024;
 const STEP_WEIGHT = 200;
@@ -50,8 +51,8 @@ function portionOf(seen: Position, batches: readonly Batch[], from: number) {
 const sizeOf = (batches: readonly Batch[]): number => batches.reduce((sum, { bytes }) => sum + bytes.length, 0);
 
 /**
- * Adds flow control to a writer's stream and to the receiver that stores its events in `log`. The stream fails if it
- * exceeds the writer's share.
+ * Adds flow control to a writer's stream and to the receiver that stores its events in `log`. The stream fails if the
+ * bytes that are received but not yet stored exceed the writer's share.
  */
 export function pacedPush(channel: Channel, receive: Receiver, share: Share, log: Log): readonly [Channel, Receiver] {
   const unstored = share.count("pushedBatches");
@@ -88,8 +89,8 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
       at += portion.length;
       await receiveInTurn(portion, weight, store);
     }
-    // Release the bytes of the batches, plus those of a confirmation request (`QUESTION`), which the writer may have
-    // sent after the batches.
+    // Subtract the batches from the count of bytes that are received but not yet stored. Also subtract one confirmation
+    // request (`QUESTION`), which the writer may have sent after the batches.
     unstored.set(Math.max(0, unstored.amount - sizeOf(batches) - QUESTION.length));
   };
   const receivePaced: Receiver = (batches, store) => {

@@ -101,12 +101,13 @@ export class TopicPeerHandlers {
       await share.turn();
       share.checkOpen();
       const theirs = replica.log.admit(offered);
-      // A writer that pushes its own events needs the right to write. A closing keeper pushes the events of other
-      // writers, whose rights are checked later for each batch.
+      // A writer that pushes its own events needs the right to write. A keeper that is shutting down also pushes the
+      // events of other writers. The rights of those writers are checked later, for each batch.
       const isOnlyOwn = [...theirs.writers].every((writer) => writer === writerOf(from.id));
       if (isOnlyOwn || source !== undefined) rights.check(key, from, "writers");
       share.hold("overhead", memoryOf(theirs));
-      // Store the pass of a known writer now. The pass of a new writer is stored with its first event.
+      // If this keeper already has events of the writer, store the writer's pass now. Otherwise the pass is stored with
+      // the writer's first event.
       if (replica.hasEventsOf(from.id)) passes.remember(key, from.id);
       const guarded = intake.guarded(key, from, replica.log, receivers.forWriter(key, call));
       const isFramed = agreesToFrames(host.network, from.id, frames);
@@ -122,8 +123,8 @@ export class TopicPeerHandlers {
         if (claim !== undefined) await claim.ready();
         await share.turn();
         share.checkOpen();
-        // Never finish a guest's stream cleanly. A guest has no directory of this mesh, so only a failed stream tells
-        // it that this keeper has gone.
+        // Keep a guest's stream open instead of finishing it, so that the stream fails if this keeper goes away. A
+        // guest has no directory of this mesh, and would not notice otherwise.
         const { finish: _, ...ofGuest } = channel;
         await replica.server.acceptPush(
           from.guest === undefined ? channel : ofGuest,
@@ -148,8 +149,9 @@ export class TopicPeerHandlers {
     const waiting = isKeeper ? undefined : this.#topics.groupCopies?.beforeRead(key, signal, share);
     if (waiting !== undefined) await waiting;
     await this.#serve(key, share, async (replica) => {
-      // Another keeper can start pulling without comparing positions first. If that keeper has events, keep the local
-      // replica open, so that this node pulls them in return.
+      // Keepers normally learn of each other's events by comparing positions, but another keeper can start pulling
+      // without a comparison. If its request shows that it has events, keep this node's copy of the topic open, so that
+      // this node pulls those events in return.
       const hasEvents = isKeeper && after.length > EMPTY_POSITION_BYTES;
       if (hasEvents && replicas.ready(key) === undefined && keepers.of(key).some(({ id }) => id === from.id))
         await replicas.open(key, share);
@@ -220,8 +222,9 @@ export class TopicPeerHandlers {
       return replica.server.compare(body, from.id);
     }
     rights.check(key, from, "readers");
-    // If neither keeper has events, answer without opening the replica. An opening replica sends its own comparison to
-    // all keepers, and an empty replica closes again at once. The keepers would therefore trigger each other endlessly.
+    // If neither keeper has events, answer without opening this node's copy of the topic (its replica). A replica that
+    // opens asks all keepers to compare positions, and closes again at once if it is empty. If that request opened the
+    // other keepers' replicas, the keepers would trigger each other endlessly.
     if (EMPTY_DIGEST.equals(digest) && (await replicas.isUnused(key))) {
       tenants.check(key);
       return EMPTY_DIGEST;
@@ -247,8 +250,8 @@ export class TopicPeerHandlers {
   }
 
   /**
-   * Appends an event on behalf of a member without a disk. If that member appended the event itself, each of its runs
-   * would add a new writer to the topic.
+   * Appends an event on behalf of a member without a disk. Such a member gets a new identity at each start. If it
+   * appended events itself, each of its runs would add a new writer to the topic.
    */
   async #appendFor({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, rights, reserve, replicas, programs, intake } = this.#topics;
@@ -263,14 +266,14 @@ export class TopicPeerHandlers {
     if (rights.ownRefusal(key, "writers") !== undefined)
       throw new MeshError("MESH_E_REFUSED", `the rule for ${key} names no keepers, so this one may not append to it`);
     const topic = this.#topics.at(key);
-    // A peer may open only a limited number of topics at a time. If the log is not open yet, this append opens it, so
-    // hold one of those slots until the call ends.
+    // Each peer has a limited number of slots for opening topics. If the topic is not open yet, this append opens it,
+    // so hold one of the peer's slots until the call ends.
     if (replicas.ready(key) === undefined) await share.queue("topicOpenings", 1);
     share.checkOpen();
     await reserve.check(key);
     await topic.claim(share);
     const hold = await share.account.queue("diskQueue", given.length);
-    // Count the event's memory again, because the log holds a copy.
+    // Charge the event's memory to the peer a second time, because the log holds its own copy of the event.
     const copy = share.account.count("memory", given.length);
     const append = async () => appendTo(programs.viewOf(topic), this.#labelled(key, given, from));
     try {
@@ -297,14 +300,14 @@ export class TopicPeerHandlers {
     const event = { body, key: name, headers, expiresAtMs, changedAtMs };
     if (!this.#topics.realms.isClosed(realmOf(key)) || this.#isFromAuthority(key, from))
       return isLabelled(given) ? encodeEvent({ ...event, ...labelsForHeaders(headers) }) : new Uint8Array(given);
-    // Leave room for one header, because readers receive `appendedFor` as an additional header.
+    // Leave room for one header, because readers receive the peer's id (`appendedFor`) as an additional header.
     if (Object.keys(headers ?? {}).length >= EVENT_LIMITS.headers)
       throw new MeshError("MESH_E_REFUSED", `the event has more than ${EVENT_LIMITS.headers - 1} headers`);
     return encodeEvent({ ...event, appendedFor: from.id });
   }
 }
 
-/** Answers a peer's requests for figures one at a time, because figures take long to collect. */
+/** Answers a peer's requests for topic statistics one at a time, because the statistics take long to collect. */
 async function inTurn(call: SharedCall, collect: () => Promise<unknown>): Promise<Uint8Array> {
   return asJson(await inSlot(call, "topicFigures", collect));
 }

@@ -7,8 +7,8 @@ export interface SharedCall extends PeerCall {
 }
 
 /**
- * Runs the handler with a share of the calling peer. The share closes when the handler has ended, or as soon as the
- * peer is gone.
+ * Opens a share of this node's resources for the calling peer, and passes it to the handler. The share closes when the
+ * handler has ended, or as soon as the call is aborted, for example because the peer is gone.
  */
 export async function withShare<T>(
   shares: Shares,
@@ -28,9 +28,11 @@ export async function withShare<T>(
 }
 
 /**
- * Waits for a slot in the pool, and holds the slot until `work` has ended. The slot belongs to the peer's long-lived
- * share. The call's own share closes when the call times out. A peer could then use short timeouts to free slots while
- * `work` is still running.
+ * Waits for a slot in the pool, and holds the slot until `work` has ended.
+ *
+ * The slot is charged to the peer's long-lived share (`share.account`). The call's own share is not suitable, because
+ * it frees its slots when the call times out. With short timeouts, a peer could free those slots while `work` is still
+ * running.
  */
 export async function inSlot<T>({ share, signal }: SharedCall, pool: PoolName, work: () => Promise<T>): Promise<T> {
   const slot = await share.account.queue(pool, 1, signal);

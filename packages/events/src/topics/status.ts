@@ -83,7 +83,8 @@ export class Status {
     const writers = new Set<string>();
     for (const key of await folders.keysIn(mesh)) {
       await share.turn();
-      // Skip internal topics: the records of groups are written by readers, and the roster by witnesses.
+      // Skip internal topics, because ordinary writers do not append to them. Readers write the records of groups, and
+      // witnesses write the roster.
       if (!kept.has(key) || isOfMesh(key) || !isCovered(nameOf(key))) continue;
       // Skip a log that cannot be opened. That failure has already been reported to the operator.
       const replica = await replicas.open(key).catch(() => undefined);
@@ -107,8 +108,8 @@ export class Status {
         return undefined;
       });
     const opened = (await Promise.all(keys.map(open))).filter((replica) => replica !== undefined);
-    // A leaf does not wait for confirmations, because each poll of the figures would then make it send its buffered
-    // events early.
+    // Wait for keepers to confirm this node's events. A leaf skips this wait, because each status query would otherwise
+    // make the leaf send its buffered events early.
     if (host.leaf === undefined) await Promise.all(opened.map((replica) => replica.awaitConfirmation()));
     for (const replica of opened) {
       const isRoster = isSitesTopic(replica.key);
@@ -128,11 +129,13 @@ export async function ownLogEnd({ host, replicas }: Topics, key: string): Promis
   const replica = await replicas.existing(key);
   if (replica === undefined) return { nowMs, position: "" };
   const { log, replicator } = replica;
-  // Flush first: an event gets its time when its write begins, but enters the position only when the write has ended.
+  // Flush first, so that the position includes all events from before `nowMs`. An event gets its timestamp when its
+  // write begins, but enters the position only when the write has ended.
   await log.flush();
   const position = positionToText(log.seen.onlyWriter(writerOf(host.self.id)));
   if (host.leaf !== undefined) {
-    // Sync first: the keeper will wait for each reported event, so a power cut must not lose any of them.
+    // Sync the log to disk before reporting the position. The keeper will wait for each event in that position, so a
+    // power cut must not lose any of them.
     await log.sync();
     replicator.sendNow();
   }

@@ -22,19 +22,27 @@ import type { Readings } from "./reading/readings.js";
 import type { Appends } from "./storage/appends.js";
 import type { Replicas } from "./storage/replicas.js";
 
-/** A topic is a cheap handle. It holds no log open, and needs no `close`. */
+/**
+ * A `Topic` object is only a reference to a topic, and is cheap to create. It holds no log open, and needs no `close`.
+ */
 export interface Topic {
   /** Identifies the topic across all meshes, such as `shop/sales`. */
   readonly key: string;
-  /** The key's first part: `shop`. */
+  /** The name of the topic's mesh, such as `shop`. It is the first part of the field `key`. */
   readonly mesh: string;
-  /** The topic's key without its mesh: `sales`, or `@acme/orders` for the topic of a linked mesh. */
+  /** The topic's name within its mesh: `sales`, or `@acme/orders` for the topic of a linked mesh. */
   readonly name: string;
   /** Whether this node is a keeper of the topic. */
   readonly isKept: boolean;
-  /** Whether meshwork may store internal records in the topic. */
+  /**
+   * Whether the topic may hold meshwork's internal records. That is true of the roster's topic, of companion topics,
+   * and of any topic that is named like a dead-letter topic.
+   */
   readonly mayBeCompanion: boolean;
-  /** For a companion topic, the key of its main topic. Otherwise undefined. */
+  /**
+   * For a companion topic, this identifies the topic to which it belongs, such as `shop/sales`. Otherwise it is
+   * undefined.
+   */
   readonly owner: string | undefined;
   /**
    * Stores an event that `encodeEvent` has produced, and calls `done` with its incarnation and number. It takes a
@@ -48,15 +56,24 @@ export interface Topic {
   claim(share: Share): Promise<void> | undefined;
   /** Resolves with a validator for the positions that clients send. */
   gate(share?: Share): Promise<PositionGate>;
-  /** Like `gate`, for positions inside stored events. Only a keeper can check those positions against its log. */
+  /**
+   * Resolves with a validator for positions that are stored inside events, such as a group's progress. The validator
+   * checks them against the topic's log only if this node keeps the topic.
+   */
   gateOfRecords(): Promise<PositionGate>;
   /** Throws MESH_E_NOT_ADMITTED if a rule forbids this node to read the topic. */
   checkReadable(): void;
   /** Returns the events in batches. No batch is empty. */
   read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]>;
-  /** Resolves with all events that this node has or had. */
+  /**
+   * Resolves with a position that covers all events that this node has stored, including those that it has since
+   * deleted.
+   */
   position(share?: Share): Promise<Position>;
-  /** Resolves with the events that this disk has deleted. An archive may still have them. */
+  /**
+   * Resolves with a position that covers the events that this node has deleted from its disk. An archive may still have
+   * them.
+   */
   deleted(): Promise<Position>;
   /** Returns the last events that this node has appended and still has on its disk. */
   ownEvents(last: number, share?: Share): AsyncIterable<OwnEvent>;
@@ -69,7 +86,7 @@ export interface Topic {
 
 export interface OwnEvent {
   readonly name: EventName;
-  /** The bytes that `encodeEvent` has written. */
+  /** The event, as encoded by `encodeEvent`. */
   readonly event: Uint8Array;
 }
 
@@ -90,7 +107,7 @@ export function checkWritable({ key, name }: Topic): void {
   if (name.startsWith("@")) throw new MeshError("MESH_E_REFUSED", `only nodes of ${tenantOf(key)} append to ${name}`);
 }
 
-/** All handles of a node share these parts. */
+/** The objects that all `TopicHandle`s of a node share. */
 export interface TopicParts {
   readonly self: string;
   readonly appends: Appends;
@@ -186,8 +203,8 @@ export class TopicHandle implements Topic {
         let { first: n } = batch;
         for (const event of eventsOf(batch)) yield { name: { incarnation: batch.incarnation, n: n++ }, event };
       }
-      // Stop once this node's events are read. The end of the log may never come, because other writers can outpace
-      // this loop.
+      // Stop once all of this node's own events have been read. The loop might never reach the end of the topic,
+      // because other writers can append faster than it reads.
       if (position.contains(all)) return;
     }
   }

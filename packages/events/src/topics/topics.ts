@@ -47,8 +47,8 @@ export interface TopicsOptions {
   /** The topic of this node's MQTT hub. */
   readonly mqttTopic?: string | undefined;
   /**
-   * The size of a log file. The simulator uses small files, so that a few events fill many of them. Default: as
-   * `fileBytesFor` says.
+   * The size limit of one log file. The simulator uses small files, so that a few events fill many files. By default,
+   * `fileBytesFor` computes the limit for each topic.
    */
   readonly fileBytes?: number | undefined;
   /** An archive uploads events after this time, even if they do not fill an object. Default: an hour. */
@@ -56,10 +56,13 @@ export interface TopicsOptions {
 }
 
 const MAX_CACHED_HANDLES = 100;
-/** How long a starting node waits for the mesh's rules before it warns about mismatches with its option `keep`. */
+/**
+ * How long a starting node waits to receive the mesh's rules. It then warns if its option `keep` conflicts with the
+ * rules.
+ */
 const RULES_MS = 2_000;
 const TICK_MS = 10_000;
-/** The node checks for deleted files on every sixth tick. */
+/** On every sixth tick of its periodic timer, the node checks whether somebody has deleted its topic files. */
 const CHECK_FILES_EVERY = 6;
 
 export class Topics {
@@ -81,15 +84,21 @@ export class Topics {
   readonly family: FamilyBytes;
   readonly programs: ProgramEvents;
   readonly intake: CompanionIntake;
-  /** Backs up the records of groups to the bucket. Undefined unless this node keeps a topic with `archive`. */
+  /**
+   * Backs up the progress of groups and named readers to the archive's bucket. Undefined unless this node keeps a topic
+   * with `archive`.
+   */
   readonly groupCopies: GroupCopies | undefined;
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;
   readonly #indexCache = new IndexCache();
   readonly #parts: TopicParts;
-  /** Caches topics of the node's own mesh by name, because every append needs one. */
+  /** Caches the `Topic` objects of the node's own mesh by name, because every append looks up its topic. */
   readonly #handles = new Map<string, Topic>();
-  /** The replicas that are being opened in the background, so that they can push any events that a keeper lacks. */
+  /**
+   * Holds a promise for each topic that is being opened in the background. These topics are opened so that the node can
+   * push any events that a keeper lacks.
+   */
   readonly #openingToPush = new Set<Promise<unknown>>();
   readonly #stopTicking: () => void;
   #ticks = 0;
@@ -188,24 +197,28 @@ export class Topics {
     return topic;
   }
 
-  /** Returns the topic with a key that is known to be valid. */
+  /** Returns the topic for an internal key (`<mesh>/<topic>`). The caller must have validated the key. */
   at(key: string): Topic {
     return new TopicHandle(key, this.#parts);
   }
 
-  /** Opens the topics that this node keeps, and those whose events a keeper may lack. */
+  /**
+   * Opens the topics that this node keeps. Also opens the other topics on its disk that may have events to push to a
+   * keeper.
+   */
   async start(): Promise<void> {
     const mistake = this.rights.mistakeIn(this.host.self.mesh);
     if (mistake !== undefined) this.#cannotKeep(mistake);
     if (this.kept.names.length > 0)
       this.#cancelReport = this.host.clock.inBackground(RULES_MS, () => this.rights.reportGaps());
-    // Open the logs in the background, because large logs take seconds. Calls wait for them, and retry after a failure.
+    // Open the logs in the background, because opening a large log takes seconds. An append or read waits until its log
+    // is open. If the opening has failed, the next append or read tries again.
     for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotKeep(error));
     const keys = await this.folders.keys();
     this.replicas.inherit(keys);
     this.groupCopies?.start();
-    // Open archived topics even if only a pattern in `keep` matches them, because they may have events to upload or to
-    // expire.
+    // A topic that matches only a wildcard in `keep` is normally opened on first use. Open it now if it has an archive,
+    // because it may have events to upload or to expire.
     for (const key of keys) if (this.kept.limitsOf(key)?.archive) this.#openToPush(key);
     // On a leaf, announce each stored topic to the home. Otherwise the home may not report that topic's keepers.
     for (const key of keys) this.host.leaf?.uses(nameOf(key));
@@ -218,8 +231,8 @@ export class Topics {
   }
 
   /**
-   * Opens kept topics whose disk is low on space, so that their limits apply. A topic kept by a pattern otherwise opens
-   * only on use.
+   * Opens the kept topics whose disk is low on space, because retention deletes events only in open topics. A topic
+   * that matches only a wildcard in `keep` would otherwise stay closed until its first use.
    */
   async #openOnShortDisks(keys: readonly string[]): Promise<void> {
     for (const key of keys) {
@@ -237,8 +250,8 @@ export class Topics {
   }
 
   /**
-   * Opens kept topics after a change of the rules, because a deletion may have been lifted, or events may have to
-   * expire.
+   * Opens kept topics after a change of the rules. The new rules may allow a deleted topic again, or may set a
+   * retention time that makes events expire.
    */
   async #openForRules(): Promise<void> {
     const expiring = (await this.folders.keys()).filter((key) => this.kept.has(key) && this.rules.of(key)?.days);
@@ -263,7 +276,7 @@ export class Topics {
     this.#openingToPush.add(opening);
   }
 
-  /** `name` is the key of a topic, or a pattern for several topics. */
+  /** `name` is a topic's internal key (`<mesh>/<topic>`), or a pattern that matches several such keys. */
   async #keepersChanged(name: string): Promise<void> {
     for (const replica of this.replicas.opened)
       if (covers(name, replica.key) && !replica.isRemote) replica.setKeepers(this.keepers.of(replica.key));
@@ -277,14 +290,14 @@ export class Topics {
     for (const replica of this.replicas.opened) {
       if (replica.isRemote) continue;
       const keepers = this.keepers.of(replica.key);
-      // The new rules may allow what a keeper has refused. Clearing `boot` makes the replicator treat the keepers as
-      // restarted, so that it asks them again at once.
+      // The new rules may allow a request that a keeper has refused. `boot` identifies a keeper's current run. Clearing
+      // it makes the replicator treat the keepers as restarted, and retry its requests at once.
       if (replica.replicator.refusals.size > 0) replica.setKeepers(keepers.map(({ boot: _, ...keeper }) => keeper));
       replica.setKeepers(keepers);
       replica.reader.leaveFormerKeepers();
     }
-    // The new rules may give a topic its first usable keeper. Disk errors are ignored here, because the next append
-    // reports them.
+    // A topic that had no allowed keeper may have one under the new rules, so open such topics to push their events.
+    // Disk errors are ignored here, because the next append reports them.
     for (const key of await this.folders.keys().catch(() => []))
       if (this.keepers.of(key).length > 0 && this.replicas.ready(key) === undefined) this.#openToPush(key);
   }

@@ -39,7 +39,10 @@ export function checkedCopies({ copies = 0, timeoutMs }: Pick<AppendOptions, "co
   return { copies, timeoutMs: checkedTimeout(timeoutMs) ?? COPIES_MS };
 }
 
-/** The HTTP server sets this option of an append if it has added the header `idempotency-key` itself. */
+/**
+ * An internal option of `append`. The HTTP server sets it if the server itself has added the header `idempotency-key`
+ * to the event.
+ */
 export const HAS_OWN_REQUEST_NAME = Symbol("hasOwnRequestName");
 
 export function checkedLabels(
@@ -77,7 +80,7 @@ export function checkedFilter(key: string | null | undefined): string | undefine
 
 function checkedHeaders(headers: unknown): Readonly<Record<string, string>> {
   const { headers: max, headerNameBytes, headerBytes } = EVENT_LIMITS;
-  // Two headers are reserved for the trace.
+  // A program may set two headers fewer than the maximum, because two are reserved for the trace context.
   const expected = `up to ${max - 2} texts by their names, of at most ${headerBytes} bytes each`;
   if (typeof headers !== "object" || headers === null || Array.isArray(headers))
     throw badOption("headers", headers, expected);
@@ -91,7 +94,7 @@ function checkedHeaders(headers: unknown): Readonly<Record<string, string>> {
   return Object.fromEntries(pairs as [string, string][]);
 }
 
-/** Returns undefined if the program has given no time. */
+/** Validates the option `timeoutMs`. Returns undefined if it is not set. */
 export function checkedTimeout(timeoutMs: number | null | undefined): number | undefined {
   if (timeoutMs === undefined || timeoutMs === null) return undefined;
   if (typeof timeoutMs === "number" && timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS) return timeoutMs;
@@ -108,8 +111,8 @@ export function eventBody(value: unknown): Uint8Array {
   if (body.length > MAX_EVENT_BYTES) {
     throw new MeshError("MESH_E_BODY_TOO_LARGE", `an event of ${body.length} bytes, at most ${MAX_EVENT_BYTES}`);
   }
-  // Bytes that were just encoded need no copy. `Buffer.from` is a cheap way to copy, because Node allocates small
-  // Buffers from a shared pool.
+  // Copy only bytes that the program passed in. A body that was just encoded from another value needs no copy.
+  // `Buffer.from` is a cheap way to copy, because Node.js allocates small Buffers from a shared pool.
   return ArrayBuffer.isView(value) || isAnyArrayBuffer(value) ? Buffer.from(body) : body;
 }
 

@@ -34,7 +34,8 @@ export function textOf(thrown: unknown): string {
     // Read the fields directly, because `instanceof Error` is false for errors from another JavaScript context, such as
     // `vm`.
     const { message, code, name } = thrown as { message?: unknown; code?: unknown; name?: unknown };
-    // Node's AggregateError of a failed connection has a code, but no message.
+    // Fall back to the error's code. When a connection fails, Node.js can throw an AggregateError that has a code but
+    // no message.
     for (const text of [message, code, name]) if (typeof text === "string" && text !== "") return text;
   } catch {
     // Reading the fields throws for undefined and null, and if a getter throws. Fall back to describing the value.
@@ -68,8 +69,9 @@ function isErrorLike(thrown: unknown): thrown is Error {
 }
 
 /**
- * Returns the bytes of a body: strings and bytes as they are, and any other value as JSON. If JSON would lose the
- * content, it returns a string that completes the sentence "the body is …".
+ * Returns the bytes of a body: strings and bytes as they are, and any other value as JSON. If JSON cannot express the
+ * value, the function returns a string for an error message instead. That string completes the sentence "the body is
+ * …".
  */
 export function toBody(value: unknown): Uint8Array | string {
   const bytes = toBytes(value);
@@ -114,7 +116,8 @@ function hasMembers(value: object): boolean {
   if ("toJSON" in value) return false;
   if (Object.values(value).some((field) => field !== undefined)) return true;
   const prototype: object | null = Object.getPrototypeOf(value);
-  // In every JavaScript context, the prototype of a plain object has no prototype itself.
+  // A plain object has no class with methods. Recognise it by the fact that its prototype has no further prototype.
+  // This test also works for objects from other JavaScript contexts.
   if (prototype === null || Object.getPrototypeOf(prototype) === null) return false;
   return Reflect.ownKeys(prototype).length > 1 || hasMembers(prototype);
 }
@@ -137,7 +140,10 @@ export function readersOf(body: Uint8Array): { readonly text: () => string; read
   return { text: () => new TextDecoder().decode(body), json: <T>() => jsonOf(body) as T };
 }
 
-/** Returns the bytes of a string, bytes, a number or a boolean. Returns undefined for any other value. */
+/**
+ * Converts a value to bytes. Binary data keeps its bytes, and strings, numbers and booleans become UTF-8 text. Null and
+ * undefined become an empty array. Returns undefined for any other value.
+ */
 export function toBytes(value: unknown): Uint8Array | undefined {
   if (value === undefined || value === null) return EMPTY;
   if (typeof value === "string") return encoder.encode(value);
@@ -150,8 +156,8 @@ export function toBytes(value: unknown): Uint8Array | undefined {
 }
 
 /**
- * Validates a program's signal, and turns off Node's leak warning for it. Many calls may share one signal, and each
- * removes its listener again.
+ * Validates an `AbortSignal` from a user's program, and stops Node.js from warning that the signal has too many
+ * listeners. The warning would be false: many calls may share one signal, and each call removes its listener again.
  */
 export function checkedSignal(signal: AbortSignal | undefined | null): AbortSignal | undefined {
   if (signal === undefined || signal === null) return undefined;

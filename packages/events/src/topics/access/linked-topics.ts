@@ -42,7 +42,7 @@ export interface LinkedTopicsOptions {
 
 interface Refusal {
   readonly error: MeshError;
-  /** The refusal is final when it has lasted this long. */
+  /** The refusal is treated as final once the linked mesh has kept refusing for this long. */
   readonly limitMs: number;
 }
 
@@ -54,7 +54,7 @@ type Answer = readonly KeeperRef[] | "none" | "silent" | MeshError;
 
 export class LinkedTopics {
   readonly #options: LinkedTopicsOptions;
-  /** The keys of topics that are known to belong to this mesh, although a linked mesh stores them. */
+  /** Caches the keys of this mesh's own topics that are stored in a linked mesh. */
   readonly #own = new Set<string>();
 
   constructor(options: LinkedTopicsOptions) {
@@ -66,8 +66,8 @@ export class LinkedTopics {
   }
 
   /**
-   * Resolves a topic name in a linked mesh to a key. The name can mean this mesh's own topic that is stored there, or a
-   * topic that the linked mesh offers. Rejects if this mesh may read neither topic.
+   * Returns the internal key of the topic that a name in a linked mesh refers to. The name can mean this mesh's own
+   * topic that is stored there, or a topic that the linked mesh offers. Rejects if this mesh may read neither topic.
    */
   async keyToRead(key: string, signal: AbortSignal, timeoutMs: number): Promise<string> {
     const { host, realms } = this.#options;
@@ -118,8 +118,9 @@ export class LinkedTopics {
   }
 
   /**
-   * Asks the linked mesh whether the name refers to this mesh's topic (`key`) or to the linked mesh's topic
-   * (`offered`). Resolves with the matching key, with a refusal, or with undefined if the answer is not known yet.
+   * Asks the linked mesh whether a topic name refers to this mesh's topic (`key`) or to the linked mesh's topic
+   * (`offered`). Resolves with `key` or `offered`, with the linked mesh's refusal, or with undefined if the linked mesh
+   * has not given a clear answer yet.
    */
   async #meaning(key: string, offered: string): Promise<string | Refusal | undefined> {
     const [own, theirs] = await Promise.all([this.#ask(key), this.#ask(offered)]);
@@ -131,8 +132,8 @@ export class LinkedTopics {
     if (Array.isArray(theirs) || theirs === "none") return offered;
     if (isKept) return key;
     if (theirs instanceof MeshError) {
-      // A starting node refuses everybody for a while, but does not mention a missing offer then. So a refusal that
-      // does mention a missing offer is treated as final sooner.
+      // A refusal can be temporary, because a starting node refuses everybody for a while. Such a refusal never says
+      // that an offer is missing. A refusal that does say so is therefore treated as final sooner.
       const isSure = own instanceof MeshError && theirs.detail.includes(OFFER);
       return { error: theirs, limitMs: isSure ? OFFER_KNOWN_MS : REFUSED_MS };
     }

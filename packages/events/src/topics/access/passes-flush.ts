@@ -9,8 +9,8 @@ import { FreshRun } from "../../archive/fresh-run.js";
 export class PassesFlush {
   readonly #runs: FreshRun;
   /**
-   * The latest sync, or undefined if the file needs one. It starts undefined, because the last process may have been
-   * killed before its sync.
+   * The latest sync of the file `.passes` to disk, or undefined if the file needs a sync. It starts undefined, because
+   * the node's previous process may have been killed before it synced the file.
    */
   #flushed: Promise<void> | undefined;
 

@@ -32,7 +32,9 @@ export class TopicRealms {
   readonly #ownType: string;
   readonly #ownId: string;
   readonly #isLeaf: boolean;
-  /** Caches whether a pass names a type, because each append under a rule needs this node's type. */
+  /**
+   * Caches whether a pass names a type, because this node's type is needed for each append to a topic that has a rule.
+   */
   readonly #namesType = new WeakMap<Uint8Array, boolean>();
 
   constructor({ self, access, leaf }: EventsHost) {
@@ -44,8 +46,8 @@ export class TopicRealms {
   }
 
   /**
-   * Returns the internal key (`<mesh>/<topic>`) for a topic name from a program or a member. Throws if the name is not
-   * valid, or if this node has no access to the mesh.
+   * Converts a topic name, given by a program or a member, into the internal key `<mesh>/<topic>`. Throws if the name
+   * is not valid, or if this node has no access to the mesh.
    */
   keyOf(topic: string, mesh: string = this.#ownMesh): string {
     const name = typeof topic === "string" ? parseKeptName(topic) : undefined;
@@ -63,8 +65,8 @@ export class TopicRealms {
   }
 
   /**
-   * Returns the internal key for a topic name in a peer's request. A guest's request refers to a topic of the guest's
-   * own mesh, unless it reads a topic that this mesh offers, such as `@shop/toys`.
+   * Returns the internal key for a topic name in a peer's request. A guest's request normally refers to a topic of the
+   * guest's own mesh. A guest can also read a topic that this mesh offers, by a name such as `@shop/toys`.
    */
   keyFor({ guest }: Peer, topic: string, use: "read" | "write"): string {
     if (guest === undefined) return this.keyOf(topic);
@@ -79,7 +81,7 @@ export class TopicRealms {
     throw new MeshError("MESH_E_REFUSED", `${guest.mesh} has no topic ${topic} here`);
   }
 
-  /** Whether the keepers are in a linked mesh. */
+  /** Whether the topic's keepers are in a linked mesh. */
   isRemote(key: string): boolean {
     return !this.#access.meshes.includes(meshOf(key));
   }
@@ -109,8 +111,8 @@ export class TopicRealms {
   }
 
   /**
-   * Returns the authority's key of the linked mesh that owns or keeps the topic. Returns undefined for all other
-   * topics, and if the link has ended.
+   * Returns the public key of a linked mesh's authority. That mesh is the tenant that owns the topic, or the mesh that
+   * keeps the topic for this mesh. Returns undefined for all other topics, and if the link has ended.
    */
   ownerOf(key: string): string | undefined {
     const tenant = tenantOf(key);
@@ -132,7 +134,10 @@ export class TopicRealms {
     return standing.admitted && (standing.pass?.types.length ?? 0) > 0 ? type : undefined;
   }
 
-  /** Like `provenTypeOf`, for this node. Until the node has a pass, this returns its configured type. */
+  /**
+   * Returns this node's type if its pass names a type, and undefined if the pass names none. Until the node has a pass,
+   * this returns its configured type.
+   */
   ownTypeIn(mesh: string): string | undefined {
     const pass = this.#access.credentialOf(mesh, this.#ownId);
     if (pass === undefined) return this.#ownType;

@@ -56,13 +56,15 @@ export class Receivers {
     const { host, realms, rights, passes, tenants, kept, replicas } = this.#options;
     const sender = { id: from.id, name: from.name ?? from.id };
     const topic = realms.signedNameOf(key);
-    // For each incarnation of the peer, verify only the first batches and the pass. The authenticated connection then
-    // proves that further events come from the peer. Verifying every signature would be a third of a keeper's work.
+    // Verify the signatures and the peer's pass only for the first batches of each incarnation of the peer. The
+    // authenticated connection then proves that further events come from the peer. Verifying every signature would be a
+    // third of a keeper's work.
     let provenIncarnation: string | undefined;
     const isProven = ({ id, incarnation }: Batch) => id === from.id && incarnation === provenIncarnation;
     const prove = async (batches: readonly Batch[]): Promise<readonly Batch[]> => {
       const own = batches.filter(({ id }) => id === from.id);
-      // Check the current right: a former writer's events stay readable, but it may not add new events.
+      // Check that the peer may still write to the topic. A peer that has lost this right may not add new events,
+      // although its earlier events stay readable.
       if (own.length > 0) rights.check(key, from, "writers");
       const unproven = own.filter(({ incarnation }) => incarnation !== provenIncarnation);
       if (!areSigned(topic, unproven, host.self.verify))

@@ -34,9 +34,9 @@ export interface TopicRightsOptions {
 }
 
 /**
- * The purpose for which events are checked. `relay` means that they were forwarded by a node that is not allowed to
- * keep the topic. Events of former writers are then refused, because they could have been written after the right was
- * withdrawn.
+ * Says why the node checks the writers of events: to `read` the events, or to `store` them. `relay` is used instead if
+ * the events were forwarded by a node that is not allowed to keep the topic. Events of former writers are then refused,
+ * because they could have been written after the right to write was withdrawn.
  */
 export type EventUse = "read" | "store" | "relay";
 
@@ -146,7 +146,10 @@ export class TopicRights {
     return this.#byOption(key, "writers");
   }
 
-  /** Returns the types whose dead letters are accepted for a topic, or undefined if all types are. */
+  /**
+   * Returns the node types that keep or have kept the topic. Only dead-lettered events written by these types are
+   * accepted. Undefined means that all types are accepted.
+   */
   pastKeepersOf(key: string): Types {
     const rule = this.ruleOf(key);
     return rule && typesThatKept(rule);

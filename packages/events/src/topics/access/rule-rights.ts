@@ -29,8 +29,9 @@ export function typesWith(rule: Rule, right: Right, kind: TopicKind, keeperType?
 }
 
 /**
- * Returns the node types whose stored events are accepted, including former writers and keepers. Group records are
- * accepted from all types, because a keeper has already checked them when they were pushed.
+ * Returns the node types whose stored events are accepted, including former writers and keepers. For
+ * `mesh.groups.<topic>` (the kind "records"), all types are accepted, because a keeper has already checked those events
+ * when they were pushed.
  */
 export function typesThatWrote(rule: Rule, kind: TopicKind): string[] | undefined {
   const { writers, keepers = [], formerWriters = [], formerKeepers = [] } = rule;

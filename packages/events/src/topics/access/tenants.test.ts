@@ -66,6 +66,7 @@ test("events whose stream ends, or that cannot be stored, do not delay other eve
       outcomes.add(await tenants.run("shop/@acme/x", 50, limits, full, signal).catch((error) => error));
     expect([...outcomes]).toEqual([noSpace]);
     expect(stored).toHaveBeenCalledTimes(1);
-    // If the lost or the failed events counted against the rate, this would have taken at least 40 minutes.
+    // If the events of aborted or failed writes counted against the tenant's rate limit, the writes above would have
+    // taken at least 40 minutes.
     expect(mesh.clock.nowMs()).toBeLessThan(1_000);
   }));

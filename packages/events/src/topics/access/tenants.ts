@@ -31,7 +31,7 @@ interface Tenant {
 
 export class Tenants {
   readonly #options: TenantsOptions;
-  /** Holds the tenants by their realms. */
+  /** Maps each realm to its tenant. */
   readonly #tenants = new Map<string, Promise<Tenant>>();
 
   constructor(options: TenantsOptions) {
@@ -54,7 +54,10 @@ export class Tenants {
     folders.checkOwner(key, "MESH_E_REFUSED");
   }
 
-  /** Counts a topic before its first event is stored. Rejects if the tenant may have no further topic. */
+  /**
+   * Counts a topic against its tenant's limit of topics. Call this before the topic's first event is stored. Rejects if
+   * a new topic would exceed that limit.
+   */
   async add(key: string, { topics: maxTopics = MAX_TOPICS }: KeepLimits): Promise<void> {
     if (tenantOf(key) === undefined) return;
     const { topics } = await this.#of(realmOf(key));
@@ -116,7 +119,7 @@ const BURST_MS = 1_000;
  */
 class RateLimit {
   readonly #clock: Clock;
-  /** The next event may pass at this time. */
+  /** The time from which the rate limit allows further events. */
   #freeAtMs = Number.NEGATIVE_INFINITY;
   #last: Promise<void> = Promise.resolve();
 
@@ -124,7 +127,10 @@ class RateLimit {
     this.#clock = clock;
   }
 
-  /** Resolves when the events may be stored, with a function that the caller runs if they were not stored. */
+  /**
+   * Resolves when the rate limit allows the events to be stored. If storing fails, call the returned function, so that
+   * the events do not count against the rate.
+   */
   async enter(events: number, eventsPerSecond: number, signal: AbortSignal): Promise<() => void> {
     const before = this.#last;
     let leave = () => {};

@@ -2,7 +2,7 @@
  * Finds the signed rule of a topic, and the main topic to which a companion topic belongs. Neither lookup applies to
  * topics of linked meshes.
  *
- * `Topics` owns this class, which caches the rules of the last `MAX_CACHED` topics.
+ * `Topics` owns this object. The object caches the rules of up to `MAX_CACHED` recent topics.
  */
 import { ownerUnder, type Rule, rightsRuleFor, setNewest } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";

@@ -85,8 +85,8 @@ export class WriterPasses {
   }
 
   /**
-   * Returns the batches that a keeper may store. Every signature is checked, because the keeper may later forward any
-   * batch alone.
+   * Returns the batches that a keeper may store. Each batch's own signature is checked, because the keeper may later
+   * forward that batch without the others.
    */
   storable(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
     return this.permitted(key, keeper, this.signed(key, keeper, batches));
@@ -128,8 +128,8 @@ export class WriterPasses {
   }
 
   /**
-   * Returns whether a refused batch lacks a pass or a valid signature. Returns undefined if the batch was refused on
-   * purpose, because its writer is revoked or may not write to the topic.
+   * Returns what a refused batch lacks: its writer's pass or a valid signature. Returns undefined if the batch was
+   * refused because its writer is revoked or may not write to the topic.
    */
   lackingProofOf(key: string, batch: Batch): "pass" | "signature" | undefined {
     const { realms, host } = this.#options;
@@ -140,8 +140,8 @@ export class WriterPasses {
   }
 
   /**
-   * Whether the writer is a keeper of the group's topic, and its batches hold only dead letters. Such batches need no
-   * right to write.
+   * Whether these batches hold only failed events that a keeper of the original topic wrote to a group's dead-letter
+   * topic. Such batches need no right to write.
    */
   #hasOnlySetAside(key: string, id: string, batches: readonly Batch[]): boolean {
     if (groupOfFailed(key) === undefined || tenantOf(key) !== undefined) return false;
@@ -155,7 +155,7 @@ export class WriterPasses {
     );
   }
 
-  /** Whether a known pass of a writer names one of these types. */
+  /** Whether this node has a pass of the writer `id` that names one of these node types. */
   isAmong(key: string, id: string, types: readonly string[]): boolean {
     return this.#allPassesOf(realmOf(key), id).some((proof) => this.#names(proof, types));
   }
@@ -187,8 +187,8 @@ export class WriterPasses {
   }
 
   /**
-   * Makes `proof` the writer's newest pass. Passes for other types are kept, because the writer's earlier events need
-   * them.
+   * Makes `proof` the writer's newest pass. The writer's older passes are kept if they name other node types, because
+   * they prove that the writer was allowed to write its earlier events.
    */
   #replace(passes: Map<string, WriterPass>, id: string, proof: WriterPass): void {
     const all = this.#withEarlier(passes.get(id));
@@ -210,7 +210,7 @@ export class WriterPasses {
     return this.#types.get(proof)!;
   }
 
-  /** Returns the batches that their writers have signed. */
+  /** Returns only the batches that have a valid signature of their writer. */
   signed(key: string, keeper: KeeperRef, batches: readonly Batch[]): readonly Batch[] {
     const { realms, host } = this.#options;
     const topic = realms.signedNameOf(key);
@@ -293,7 +293,8 @@ export class WriterPasses {
     const passes = this.#passesOf(realm);
     const known = passes.get(id);
     if (known !== undefined && !this.#unverified.has(known)) return known;
-    // Verify a pass from the disk at its first use, because a crash may have cut off its line.
+    // A pass that was read from disk is verified at its first use, because a crash may have truncated its line in the
+    // file.
     if (known !== undefined && this.#proves(realm, id, known)) {
       this.#unverified.delete(known);
       return known;
@@ -306,7 +307,10 @@ export class WriterPasses {
     return this.#options.realms.admissionOf(realm)?.hasAdmitted(id, pass, charter) === true;
   }
 
-  /** Like `#learn`, for the pass that the writer currently presents. */
+  /**
+   * Verifies and stores the pass that the writer currently presents. Returns false if the writer presents no valid
+   * pass.
+   */
   #learnShown(realm: string, id: string): boolean {
     const { realms } = this.#options;
     const pass = realms.credentialOf(realm, id);
@@ -396,15 +400,15 @@ export class WriterPasses {
 }
 
 /**
- * Rewrites the file of passes with only these lines. It would otherwise grow for ever, for example with containers that
- * get a new key at each start.
+ * Rewrites the file of passes with only these lines. The file would otherwise grow for ever, for example if writers run
+ * in containers that get a new identity at each start.
  */
 function shorten(folder: Folder, lines: readonly string[]): void {
   try {
     folder.replaceTextSync(FILE, `${lines.join("\n")}\n`, { isDurable: true });
   } catch {
-    // Ignore the error, such as a full disk. The long file is still valid, and the node tries again after its next
-    // start.
+    // Ignore the error, such as a full disk. The existing file of passes is still valid, and the node tries to shorten
+    // it again after the next restart.
   }
 }
 

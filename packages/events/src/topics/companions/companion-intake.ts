@@ -23,7 +23,7 @@ import { WriterBytes } from "./writer-bytes.js";
 
 /**
  * In a compacted companion topic, each writer's quota is a quarter of the main topic's limit `bytes`, clamped to this
- * minimum and maximum. The minimum leaves room for a reader's position of 1 MiB.
+ * minimum and maximum. The minimum is large enough to store a reader's position even if that string is 1 MiB long.
  */
 const MIN_SHARE_BYTES = 2 * 2 ** 20;
 const MAX_SHARE_BYTES = 32 * 2 ** 20;
@@ -84,7 +84,8 @@ export class CompanionIntake {
   }
 
   /**
-   * Like `guarded`, for an event that this keeper appends for a peer. All such events count against this node's quota.
+   * Enforces a companion topic's size limits for an event that this keeper appends on behalf of a peer. All such events
+   * count against this keeper's quota, not against the peer's quota.
    */
   async forAppend<T>(key: string, from: Peer, bytes: number, append: () => Promise<T>): Promise<T> {
     const { rules, replicas, host } = this.#options;
@@ -94,7 +95,10 @@ export class CompanionIntake {
     return this.#withinShare(key, log, () => [{ writer: host.self.id, growth: bytes }], append);
   }
 
-  /** Leaves out the batches with records that only keepers may write. */
+  /**
+   * Filters the batches that a peer sends to the companion topic that stores the state of groups. A batch is left out
+   * if it contains an event that only keepers may write.
+   */
   #allowed(key: string, from: Peer, batches: readonly Batch[]): readonly Batch[] {
     const { host, rights, rules } = this.#options;
     if (!isGroupsTopic(key) || rights.ruleOf(key) === undefined) return batches;

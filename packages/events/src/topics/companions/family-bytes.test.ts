@@ -9,7 +9,10 @@ const FILE_BYTES = 4_000;
 const GROUPS = ["fraud", "tax"];
 const FAILED = GROUPS.map((group) => `sales.${group}.failed`);
 const FAMILY = ["sales", ...FAILED];
-/** A log deletes only whole files, so each log can be one file larger or smaller than its part of the limit. */
+/**
+ * The topics share one size limit. A log deletes only whole files, so each log can be one file larger or smaller than
+ * its part of that limit.
+ */
 const TOLERANCE_BYTES = FAMILY.length * FILE_BYTES;
 
 /** Returns the size of the logs of these topics on the keeper's drive. */
@@ -30,14 +33,17 @@ async function expectNear(mesh: VirtualMesh, topics: readonly string[], bytes: n
   });
 }
 
-/** Appends enough events to fill the limit, and returns the text of the last event. */
+/** Appends enough events to reach the topic's size limit, and returns the text of the last event. */
 async function appendSales(till: VirtualNode, name: string): Promise<string> {
   const texts = Array.from({ length: 120 }, (_, n) => `${name} ${n}`.padEnd(1_000, "."));
   for (const text of texts) await till.append("sales", text, { copies: 1 });
   return texts.at(-1)!;
 }
 
-/** Starts a keeper, and lets every event fail in both groups until the limit is reached. The groups then stop. */
+/**
+ * Starts a keeper, and fills the topic up to its size limit with events that fail in both groups. It then stops the
+ * groups' workers.
+ */
 async function startFull(mesh: VirtualMesh) {
   const office = mesh.start("office", { keep: { sales: { bytes: LIMIT_BYTES } }, fileBytes: FILE_BYTES });
   const till = mesh.start("till");

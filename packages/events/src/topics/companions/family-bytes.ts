@@ -1,9 +1,9 @@
 /**
- * Divides a topic's limit `bytes` between the topic and its companions. The companions together may use up to half of
- * the limit, and the main topic may use whatever they leave. A companion that the operator has listed in `keep` has its
- * own limits instead.
+ * Divides a topic's size limit (`bytes`) between the topic and its companions. The companions together may use up to
+ * half of the limit, and the main topic may use whatever they leave. A companion that the operator has listed in the
+ * option `keep` has its own limits instead.
  *
- * `Topics` owns this class, which has at most one entry for each open replica.
+ * `Topics` owns this class, which has at most one entry for each topic that is open on this node.
  */
 
 import type { Log } from "@meshwork/log";
@@ -24,18 +24,21 @@ export class FamilyBytes {
     this.#rules = rules;
   }
 
-  /** Returns the topic whose `bytes` this companion shares, or undefined. */
+  /**
+   * Returns the main topic whose size limit (`bytes`) this companion topic shares. Returns undefined if the topic
+   * shares no other topic's limit.
+   */
   sharedOwnerOf(key: string): string | undefined {
     const owner = this.#rules.rootOf(key);
     if (owner === key || this.#kept.limitsOf(owner)?.bytes === undefined) return undefined;
-    // A compacted companion shares the limit even if `keep` lists it, because MQTT hubs add their companions to `keep`
-    // themselves.
+    // A companion that is listed in the option `keep` normally has its own limits. A compacted companion shares the
+    // main topic's limit even then, because MQTT hubs add their companions to `keep` automatically.
     return this.hasShares(key) || !this.#kept.names.includes(key) ? owner : undefined;
   }
 
   /**
-   * Whether a companion holds compacted records, with a quota for each writer. A compacted topic with a name like
-   * `jobs.import.failed` is an ordinary topic.
+   * Whether a companion topic is compacted, and therefore has a quota for each writer. Returns false for a compacted
+   * topic that is named like a dead-letter topic, such as `jobs.import.failed`, because that is an ordinary topic.
    */
   hasShares(key: string): boolean {
     return groupOfFailed(key) === undefined && this.#kept.limitsOf(key)?.compact === true;
@@ -66,16 +69,16 @@ export class FamilyBytes {
     if (this.#logs.size === 0) return bytes;
     const owner = this.sharedOwnerOf(key);
     if (owner === undefined) return bytes - Math.min(this.#bytesBeside(key), COMPANIONS_PART * bytes);
-    // Each companion may keep at least an equal part, so that one large companion cannot push out the history of the
-    // others.
+    // Each companion may use at least an equal part of the space for all companions, so that one large companion cannot
+    // push out the history of the others.
     const fair = (COMPANIONS_PART * bytes) / (this.#logs.get(owner)?.size ?? 1);
     return Math.max(fair, COMPANIONS_PART * bytes - this.#bytesBeside(owner, key));
   }
 
   /**
-   * Whether a companion topic may grow by `arrivingBytes`. Deleting old events does not always keep the companions
-   * within their limit. A log never deletes its newest file, and there can be many logs. Compacted companions are not
-   * counted, because they have a quota for each writer.
+   * Whether a companion topic may grow by `arrivingBytes`. This check is needed because deleting old events does not
+   * always keep the companions within their size limit: each companion's log keeps its newest file, and there can be
+   * many companions. Compacted companions are not counted, because they have a quota for each writer.
    */
   hasRoom(key: string, arrivingBytes: number): boolean {
     const owner = this.sharedOwnerOf(key);

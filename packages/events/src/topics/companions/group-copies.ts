@@ -59,19 +59,22 @@ export interface GroupCopiesOptions {
 }
 
 interface State {
-  /** Whether this process has stored the records that the bucket had. */
+  /** Whether this process has restored the topic's group records from the backups in the bucket. */
   isRestored: boolean;
   /** Whether a read has already waited for the backup in the bucket without receiving it. */
   hasWaited: boolean;
   fetching?: Promise<Found> | undefined;
   round?: Promise<void> | undefined;
-  /** The name of the newest backup after the last run, and the digest of the log's position at that time. */
+  /**
+   * Describes the last synchronisation with the bucket: the name of the newest backup, and the digest of the log's
+   * position at that time.
+   */
   last?: { readonly name: string; readonly digest: Buffer };
 }
 
 /**
- * The outcome of restoring each backup in the bucket, sorted by name. "stored" means that all its records are now
- * stored locally.
+ * Maps the name of each backup in the bucket to the outcome of restoring that backup. The entries are sorted by name.
+ * "stored" means that all records of the backup are now stored locally.
  */
 type Found = ReadonlyMap<string, "stored" | "refused" | "unreadable">;
 

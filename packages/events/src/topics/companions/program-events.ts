@@ -49,8 +49,9 @@ export class ProgramEvents {
   }
 
   /**
-   * Like `Topic.append`, but guards companion topics against appends by programs. `PackedEvents` need no marking,
-   * because they have no key or headers.
+   * Like `Topic.append`, but guards companion topics against appends by programs. Such an append is either refused, or
+   * its event is flagged so that it cannot be mistaken for an internal record. `PackedEvents` need no flag: unlike
+   * internal records, they have no key or headers.
    */
   append(topic: Topic, events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     const { key } = topic;
@@ -59,7 +60,7 @@ export class ProgramEvents {
     const earlier = this.#waiting.get(key);
     if (earlier === undefined && this.#options.rights.ruleOf(key) === undefined && !isSitesTopic(key))
       return void topic.append(marked, how, done);
-    // Appends that arrive together share one check.
+    // If an earlier append to this topic is still waiting for its permission check, wait for the same check.
     const checked = (earlier ?? this.check(key)).then(() => topic.append(marked, how, done));
     this.#waiting.set(key, checked);
     checked

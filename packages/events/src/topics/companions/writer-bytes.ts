@@ -2,8 +2,8 @@
  * Counts, for each writer, the bytes of a topic that survive compaction: events without a key, and the newest event of
  * each key.
  *
- * `CompanionIntake` owns this class, which has one entry for each key of the topic. Each key counts as `ENTRY_BYTES`
- * against its writer's quota.
+ * `CompanionIntake` owns this class, which has one entry for each key of the topic. Each surviving event counts against
+ * its writer's quota with its own size plus `ENTRY_BYTES`.
  */
 import { type Batch, eventsOf } from "@meshwork/log";
 import { decodeEvent, MAX_TIME_MS } from "@meshwork/protocol";
@@ -34,7 +34,7 @@ export class WriterBytes {
     }
   }
 
-  /** Returns about how many bytes the batch would add to those of its writer. */
+  /** Estimates by how much the batch would increase its writer's byte count. */
   growthBy(batch: Batch): number {
     const growths = new Map<string | symbol, number>();
     for (const { name, newest } of entriesOf(batch)) {

@@ -6,7 +6,10 @@ import { VirtualMesh } from "../../testing/virtual-mesh.js";
 
 const EMPTY = new Uint8Array(0);
 
-/** Starts a keeper, a writer and a reader. The writer also asks the keeper for its figures. */
+/**
+ * Starts a keeper, a writer and a reader. The returned helpers use the writer's node to request the keeper's statistics
+ * about `sales`.
+ */
 async function startShop(mesh: VirtualMesh) {
   const [office, till, page] = [mesh.start("office", { keep: ["sales"] }), mesh.start("till"), mesh.start("page")];
   await listEachOther(mesh, office, till, page);

@@ -26,7 +26,10 @@ const MAX_WRITERS = 1_000;
 const SHOWN_WRITERS = 100;
 const STORE_MS = 60_000;
 const [LEAST_RATE_MS, RATE_MS] = [60_000, 300_000];
-/** A program that has read live for this long counts as a permanent reader, whose absence is a problem. */
+/**
+ * A program whose live read has lasted this long counts as a permanent reader. Such a reader is expected to stay
+ * connected and to keep up.
+ */
 const CONSTANT_MS = 60_000;
 
 /**
@@ -54,7 +57,10 @@ export interface TrackedReader {
   readonly client?: string | undefined;
   /** Whether the reader waits for further events. */
   readonly isLive: boolean;
-  /** Counts the events that the program got and has not finished. A reader on another node reports this itself. */
+  /**
+   * Counts the events that a reader on this node has received but not yet processed. A reader on another node reports
+   * its progress itself.
+   */
   readonly untaken?: (() => number) | undefined;
 }
 

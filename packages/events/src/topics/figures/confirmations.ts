@@ -21,8 +21,8 @@ const FILE = "confirmed";
  */
 const STORE_MS = 60_000;
 /**
- * Like `STORE_MS`, for a leaf, which writes rarely to spare its SD card. A leaf also skips the write on losing its
- * keepers, because that happens with every gap in network coverage.
+ * Like `STORE_MS`, but for a leaf, which writes rarely to spare its SD card. Other nodes also write the file when they
+ * lose contact with all keepers. A leaf does not, because it loses contact with every gap in network coverage.
  */
 const LEAF_STORE_MS = 3_600_000;
 
@@ -32,8 +32,8 @@ export class Confirmations {
   readonly #clock: HostClock;
   #positions: readonly Position[];
   /**
-   * The keepers' positions as last stored in the file `confirmed`. The file holds only this node's events of each
-   * position.
+   * The keepers' positions as last stored in the file `confirmed`. Each stored position covers only the events that
+   * this node wrote.
    */
   #stored: readonly Position[];
   #hasChanged = false;
@@ -47,11 +47,12 @@ export class Confirmations {
     this.#positions = this.#stored;
   }
 
-  /** Fetches the keepers' latest answers from the replicator, and returns the positions that they have confirmed. */
+  /** Returns the position that each keeper has most recently confirmed to this node. */
   update(): readonly Position[] {
     const replicator = this.#replicator;
     const answers = replicator.keepers.flatMap(({ id }) => replicator.toldBy(id) ?? []);
-    // Each answer is a new object, so comparing identities here detects changes without adding work to appends.
+    // Each new answer of a keeper is a new object, so comparing references detects a change. Checking here means that
+    // appends need not track changes.
     if (answers.every((answer) => this.#positions.includes(answer))) return this.#positions;
     this.#positions = answers;
     this.#hasChanged = true;
@@ -59,8 +60,8 @@ export class Confirmations {
   }
 
   /**
-   * Call this every few seconds. The file is written early if no keeper runs, or if it lists events that no keeper
-   * confirms any more.
+   * Writes the file `confirmed` when its write interval has passed. Call this every few seconds. The file is written
+   * sooner if it lists events that no keeper confirms any more. A full member also writes it sooner if no keeper runs.
    */
   storeIfDue(): void {
     const positions = this.update();

@@ -31,7 +31,7 @@ export class Growth {
     if (this.#points.length > MAX_POINTS) this.#points.splice(this.#leastUseful(atMs), 1);
   }
 
-  /** Returns the count at a time, or undefined for a time before the first point. */
+  /** Returns the count as it was at `atMs`, or undefined if `atMs` is before the oldest recorded point. */
   at(atMs: number): number | undefined {
     return this.#points.findLast((point) => point[0] <= atMs)?.[1];
   }

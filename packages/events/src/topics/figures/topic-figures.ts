@@ -86,8 +86,8 @@ export function mostImportantGroups(groups: readonly GroupFigures[]): GroupFigur
 }
 
 /**
- * Chooses the topics that the console shows. Troubled topics come first. Topics of linked meshes come last, because
- * there may be many of them.
+ * Chooses the topics that the console shows. Topics with problems, such as damaged files or lagging readers, come
+ * first. Topics of linked meshes come last, because there may be many of them.
  */
 export function mostImportant(figures: readonly TopicFigures[]): TopicFigures[] {
   const isOfGuests = ({ topic }: TopicFigures) => Number(topic.startsWith("@"));
@@ -112,7 +112,8 @@ export function isLate(
 ): boolean {
   // A late reader of a compacted topic still gets the newest value of each key.
   if (compact) return false;
-  // With an archive, the events that leave the disk stay readable.
+  // The size limit matters only without an archive. With an archive, events stay readable after they are deleted from
+  // the disk.
   if (!archive && bytes !== undefined && log.bytesSince(file) > LATE_SHARE * bytes) return true;
   return days !== undefined && timeMs > 0 && clock.wallMs() - timeMs > LATE_SHARE * days * DAY_MS;
 }

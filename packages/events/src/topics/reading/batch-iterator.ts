@@ -4,15 +4,17 @@
  */
 
 interface BatchHooks<T> {
-  /** Called when a loop begins. */
+  /** Called when a `for await` loop over the iterator begins. */
   readonly onBegin?: () => void;
-  /** Called before the loop gets an element. If the hook returns false, the element is skipped. */
+  /** Called before the consumer gets an element. If the hook returns false, the element is skipped. */
   readonly onNext?: (element: T) => boolean;
-  /** Called when the loop has finished the elements that it got. */
+  /**
+   * Called when the consumer has processed the elements that it got, that is, when it asks for more or stops iterating.
+   */
   readonly onDone?: () => void;
   /**
-   * Called when the loop ends early. The hook must cancel any pending wait for the next batch, because calling `return`
-   * on the source generator does not interrupt that wait.
+   * Called when the consumer stops iterating early. The hook must cancel any pending wait for the next batch, because
+   * calling `return` on the source generator does not interrupt that wait.
    */
   readonly onReturn?: () => void;
 }
@@ -22,7 +24,7 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
   readonly #hooks: BatchHooks<T>;
   #batch: readonly T[] = [];
   #next = 0;
-  /** Counts the elements of the batch that the loop has finished. */
+  /** Counts the elements of the current batch that the consumer has processed. */
   #taken = 0;
   #loading: Promise<unknown> | undefined;
 
@@ -54,7 +56,10 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
     });
   }
 
-  /** Returns an iterator over arrays. Each array holds all elements that have arrived so far, and is never empty. */
+  /**
+   * Returns an iterator over arrays. Each array holds the elements of one batch that the consumer has not received yet,
+   * and is never empty.
+   */
   batches(): AsyncIterableIterator<readonly T[]> {
     const takeAll = (): readonly T[] | undefined => {
       const { onNext } = this.#hooks;
@@ -92,8 +97,8 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
   }
 
   /**
-   * Loads batches until one has an element. A reader of one key can get empty batches for months, so recursion instead
-   * of this loop would leak promises.
+   * Loads batches until one has an element. A reader that filters by key can get empty batches for months. Recursion
+   * instead of this loop would leave one pending promise for each empty batch.
    */
   async #load<R>(take: () => R | undefined): Promise<IteratorResult<R>> {
     try {

@@ -2,9 +2,9 @@ import type { Pacing, Position, ReadOffset } from "@meshwork/log";
 
 /** Says which events of a topic to read. An empty query reads all events that the mesh has now, and ends. */
 export interface ReadQuery extends Pacing {
-  /** The read leaves out these events. It does not change this position. */
+  /** The read skips the events that this position covers. The read does not modify the position object. */
   readonly after?: Position | undefined;
-  /** The read begins with this many of the last events. */
+  /** The read starts this many events before the end of the topic. */
   readonly last?: number | undefined;
   /** The read leaves out events from before this Unix time, by the clocks of their writers. */
   readonly sinceMs?: number | undefined;
@@ -13,8 +13,8 @@ export interface ReadQuery extends Pacing {
   readonly includeExpired?: boolean | undefined;
   /**
    * If true, each returned batch holds only its last event. Call that event's `withEarlier` to decode all events of the
-   * batch on demand. The objects of a long read are then short-lived, which keeps the heap small. This works only
-   * without `key`, `last` and `sinceMs`, and includes expired events.
+   * batch on demand. Decoded events then stay in memory only briefly, which keeps the heap small during a long read.
+   * This option cannot be combined with `key`, `last` or `sinceMs`. A lazy read also returns expired events.
    */
   readonly isLazy?: boolean | undefined;
   /** A live read waits for further events. It ends without an error when its signal aborts or the node closes. */
@@ -27,7 +27,7 @@ export interface ReadQuery extends Pacing {
   readonly tracking?: Tracking | undefined;
   /**
    * Caches the read's offset in the log. A caller that resumes later passes the same object, so that the log need not
-   * search.
+   * search for the place to resume from.
    */
   readonly offset?: ReadOffset | undefined;
 }

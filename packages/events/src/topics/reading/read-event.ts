@@ -20,7 +20,7 @@ import type { EventsHost, HostClock } from "../../host.js";
 import { readersOf } from "../../values/user-values.js";
 import type { ReadQuery } from "./query.js";
 
-/** A run consists of consecutive events of one batch that the reader lacked. */
+/** A run is a sequence of consecutive events that belong to one batch and are new to the reader. */
 interface Run {
   readonly topic: string;
   readonly from: TopicEvent["from"];
@@ -34,8 +34,8 @@ interface Run {
 export interface EventReading extends Reading, Pick<ReadQuery, "isLazy"> {}
 
 /**
- * A read with `isLazy` decodes at least this many events at a time, because each decoding step scans the batch from its
- * beginning.
+ * A read with the option `isLazy` decodes events on demand. It decodes at least this many at a time, because each
+ * decoding step scans the batch from its beginning.
  */
 const MIN_LAZY_EVENTS = 32;
 const MAX_LAZY_STEPS = 32;
@@ -44,8 +44,8 @@ const NO_HEADERS = Object.freeze({});
 const EMPTY = new Uint8Array(0);
 
 /**
- * Adds the batches to the reader's position, and returns the events that it lacked. Expired events and events with
- * other keys are not returned, but count as read.
+ * Adds the batches to the reader's position, and returns the events that the position lacked. Expired events and events
+ * that do not match the key filter are not returned, but count as read.
  */
 export function newEvents(
   topic: string,
@@ -81,9 +81,9 @@ export function newEvents(
   }
   const lastRun = isLazy ? runs.at(-1) : undefined;
   if (lastRun !== undefined) events.push(...eventsBetween(lastRun, lastRun.last, lastRun.last));
-  // Some programs store their results only at an event whose `more` is false, so clear `more` on the last event. But an
-  // event with an expiry may expire before delivery, and is then skipped. So keep clearing `more` backwards until an
-  // event has no expiry.
+  // `more` tells a program that the next event has already arrived. Some programs store their results only when `more`
+  // is false, so clear it on the last event. But an event with an expiry may expire before delivery, and is then
+  // skipped. So also clear `more` on the preceding events, back to the last event that has no expiry.
   for (let at = events.length - 1; at >= 0; at--) {
     events[at]!.more = false;
     if (includeExpired || events[at]!.labels?.expiresAtMs === undefined) break;
@@ -92,8 +92,8 @@ export function newEvents(
 }
 
 /**
- * Appends a run's events to `events`. If `clock` is given, expired events are skipped. This loop is a separate
- * function, so that V8 compiles it once for all readers.
+ * Appends the events of `run`, which are consecutive events of one batch, to `events`. If `clock` is given, expired
+ * events are skipped. This loop is a separate function, so that V8 compiles it once for all readers.
  */
 function addEvents(
   events: ReadEvent[],
@@ -146,7 +146,10 @@ export class ReadEvent implements TopicEvent {
   readonly text: TopicEvent["text"];
   readonly json: TopicEvent["json"];
   more = true;
-  /** A named reader replaces this function. */
+  /**
+   * Confirms the event. This default rejects, because only a named reader can confirm. A named reader sets its own
+   * function here.
+   */
   done: TopicEvent["done"] = notNamed;
   readonly #run: Run;
   readonly #labels: LabelledEvent | undefined;
@@ -184,8 +187,8 @@ export class ReadEvent implements TopicEvent {
   }
 
   /**
-   * In a read with `isLazy`, yields all events that arrived together with this event, including this event. Their
-   * `missed` is 0.
+   * A read with the option `isLazy` returns only the last of the events that arrive together. This method decodes and
+   * yields all of them, including this event. Their `missed` is 0.
    */
   *withEarlier(): Generator<ReadEvent> {
     for (const run of this.#run.positions.runs) {
@@ -220,12 +223,14 @@ export class ReadEvent implements TopicEvent {
     return positionToText(this.marked);
   }
 
-  /** Like `position`, but as a `Position` object. */
+  /** The reader's position just after this event. The getter `position` returns the same as a string. */
   get reached(): Position {
     return this.#position.copy();
   }
 
-  /** Like `mark`, but as a `Position` object. */
+  /**
+   * The reader's mark for this event's writer, just after this event. The getter `mark` returns the same as a string.
+   */
   get marked(): Position {
     return this.#position.onlyWriter(this.#run.batch.writer);
   }
@@ -247,7 +252,10 @@ async function notNamed(): Promise<never> {
 class Positions {
   readonly #before: Position;
   readonly runs: readonly Run[];
-  /** Caches the position after event `#n` of run `#run`, because most programs ask in order. */
+  /**
+   * Caches the last computed position, which is just after event `#n` of `runs[#run]`. Most programs ask for the
+   * positions of events in order, so the next position can be computed from this one.
+   */
   #current: Position | undefined;
   #run = 0;
   #n = 0;

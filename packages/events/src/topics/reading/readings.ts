@@ -1,9 +1,9 @@
 /**
- * Manages the reads that run on this node. Each read borrows the replica of its topic, and lets the replica's
- * `TopicReader` find the events on this disk or at keepers.
+ * Manages the reads that run on this node. Each read borrows a replica, which is this node's copy of the topic. The
+ * replica's `TopicReader` finds the events on this disk or at keepers.
  *
- * `Topics` owns this class, and ends all reads with `close`. It holds one entry for each running read, and the final
- * positions of the last `MAX_REMEMBERED` topics that were read.
+ * `Topics` owns this class, and ends all reads with `close`. This class holds one entry for each running read, and the
+ * final positions of the last `MAX_REMEMBERED` topics that were read.
  */
 
 import { Position } from "@meshwork/log";
@@ -47,7 +47,10 @@ type Batches = AsyncGenerator<readonly ReadEvent[]>;
 interface Call {
   readonly end: AbortController;
   readonly askedAtMs: number;
-  /** The events that this node knew when `read` was called. It is set only for a live read with the option `last`. */
+  /**
+   * The events that this node had stored or read when `read` was called. The field is set only for a live read with the
+   * option `last`.
+   */
   readonly seenBefore: Promise<Position> | undefined;
   readonly untaken: () => number;
 }
@@ -55,12 +58,14 @@ interface Call {
 interface Running {
   key: string;
   readonly live: boolean;
-  /** Whether the read must be allowed by the `readers` of the topic's rule. */
+  /**
+   * Whether this read needs permission. If so, the list `readers` in the topic's rule decides whether the read may run.
+   */
   readonly isChecked: boolean;
   /**
-   * How far the read has got. A later read with `last` treats these events as old. The field is undefined for reads of
-   * clients and peers. Their positions can claim events that do not exist yet, and there can be thousands of those
-   * reads.
+   * How far the read has got. A later read with the option `last` treats the events in this position as history. The
+   * field is undefined for reads of clients and peers, for two reasons. Their positions can claim events that do not
+   * exist yet, and there can be thousands of those reads.
    */
   readonly position: Position | undefined;
 }
@@ -74,8 +79,8 @@ export class Readings {
    */
   readonly #finished = new Map<string, Position>();
   /**
-   * The controllers that were passed to `endWithNode`. If `live` is true, `endLive` aborts the controller, and
-   * otherwise only `close` does.
+   * The controllers that were passed to `endWithNode`, and that are aborted when the node closes. If `live` is true,
+   * the controller is aborted earlier, when the node ends its live reads.
    */
   readonly #waiting = new Map<AbortController, { readonly live: boolean }>();
   #isClosed = false;
@@ -88,14 +93,16 @@ export class Readings {
     return this.#running.size;
   }
 
-  /** Returns the events of a topic, ready for a loop. */
+  /** Returns an iterator over the events of a topic, for use in a `for await` loop. */
   events(key: string, query: ReadQuery): BatchIterator<ReadEvent> {
     const call = this.#call(key, query, () => events.untaken);
     const events = this.deliver(this.#read(key, query, call), query, (reason) => call.end.abort(reason));
     return events;
   }
 
-  /** Like `events`, for a caller that passes the batches to `deliver` itself. The query's signal ends them. */
+  /**
+   * Like `events`, for a caller that passes the batches to `deliver` itself. Aborting the query's signal ends the read.
+   */
   batches(key: string, query: ReadQuery): Batches {
     const call = this.#call(key, query, () => 0);
     return this.#read(key, query, call);
@@ -124,7 +131,8 @@ export class Readings {
       onDone: () => {
         while (spans.length > 0) spans.pop()!();
       },
-      // Without a signal from the program, end the read when its HTTP client has left.
+      // The program may be reading in order to answer an HTTP request. Unless the program has passed its own abort
+      // signal, end the read when that request's client disconnects.
       onBegin: () => signal ?? host.onClientGone(() => stop(CLIENT_LEFT)),
       onReturn: () => stop(LOOP_LEFT),
     });
@@ -233,7 +241,7 @@ export class Readings {
     return () => this.#waiting.delete(end);
   }
 
-  /** Asks each keeper whether its limits have deleted events that the position lacks. */
+  /** Asks each keeper whether its retention has deleted events that a reader at `position` has not read yet. */
   async losses(named: string, position: Position, signal: AbortSignal): Promise<readonly KeeperLoss[]> {
     const { linked, replicas } = this.#options;
     const { replica, release } = await replicas.borrow(await linked.keyToRead(named, signal, DEFAULT_TIMEOUT_MS));
@@ -271,7 +279,7 @@ export class Readings {
 
 const isRefusal = (reason: unknown): boolean =>
   reason instanceof TopicDeleted || (reason instanceof MeshError && reason.code === "MESH_E_NOT_ADMITTED");
-/** These reasons end even a live read with an error. */
+/** An aborted live read normally ends without an error. If it is aborted for one of these reasons, it throws. */
 const isFailure = (reason: unknown): boolean => reason === CLIENT_LEFT || isRefusal(reason);
 
 const closing = () => new MeshError("MESH_E_CLOSED", "the node is closing");

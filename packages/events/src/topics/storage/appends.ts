@@ -1,6 +1,6 @@
 /**
- * Passes appended events to their topic's replica. It keeps the events in order while the replica opens, or while the
- * node frees space on a nearly full disk.
+ * Passes appended events to the replica, which is this node's copy of their topic. The events stay in order while the
+ * replica opens, or while the node frees space on a nearly full disk.
  *
  * `Topics` owns this class, which holds one counter for each topic with waiting appends.
  */
@@ -15,7 +15,7 @@ export class Appends {
   readonly #replicas: Replicas;
   readonly #linked: LinkedTopics;
   readonly #reserve: DiskReserve;
-  /** Counts the appends that wait until their topic is open, by the topic's key. */
+  /** Counts, for each topic, the appends that wait for the topic's log to open or for disk space. */
   readonly #waiting = new Map<string, number>();
   /** The latest `DiskReserve.makeRoom` run that an append has waited for. */
   #room: Promise<void> | undefined;

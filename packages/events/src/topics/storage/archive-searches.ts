@@ -42,7 +42,10 @@ export class ArchiveSearches {
     this.#recent.add(search);
   }
 
-  /** Refunds the searches for a topic that turns out to exist. The topic is charged to the pool `topics` instead. */
+  /**
+   * Called when a topic turns out to exist. The searches for that topic then no longer count against the rate limit.
+   * The topic is charged to the pool `topics` instead.
+   */
   onFound(key: string): void {
     for (const search of this.#recent) if (search.key === key) search.end();
   }

@@ -54,7 +54,10 @@ export class Claims {
     return this.#latest.size;
   }
 
-  /** `topic` and `source` are the keys of the derived topic and of its source. The caller has to release the claim. */
+  /**
+   * Claims the exclusive right to write a derived topic's results. `topic` is the derived topic and `source` is its
+   * source, both as `<mesh>/<topic>`. The caller has to release the claim.
+   */
   take(topic: string, source: string, onReplaced: (error: MeshError) => void): Claim {
     const name = `${topic} ${source}`;
     const claim: Claim = new Claim(this.#latest.get(name), onReplaced, () => {

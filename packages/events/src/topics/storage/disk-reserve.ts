@@ -3,7 +3,8 @@
  * each topic's settings allow. If that is not enough, it refuses events from other nodes. Those nodes keep the events
  * and retry later.
  *
- * `Topics` owns this class. It runs one round of deletions at a time, and holds one listener for each reader's stream.
+ * `Topics` owns this object. The object runs one round of deletions at a time. It holds one listener for each remote
+ * reader, so that live readers can be sent to another keeper when this node refuses events.
  */
 import { allSettled, type MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
@@ -22,7 +23,10 @@ export class DiskReserve {
   #round: Promise<void> | undefined;
   /** If an attempt to free disk space has freed nothing, the next attempt waits until this time. */
   #nextRoundAtMs = Number.NEGATIVE_INFINITY;
-  /** Like `#nextRoundAtMs`, for a nearly full disk. It is separate because topics may delete more on such a disk. */
+  /**
+   * The earliest time for the next attempt to free space on a nearly full disk. It is separate from `#nextRoundAtMs`,
+   * because topics may delete more on a nearly full disk than on a disk that is merely low on space.
+   */
   #nextTightRoundAtMs = Number.NEGATIVE_INFINITY;
   #watched = 0;
   #isShort = false;
@@ -80,8 +84,8 @@ export class DiskReserve {
   }
 
   /**
-   * Measures the free disk space. A keeper calls this regularly. A keeper that lacks space receives no new events, so
-   * it lets other keepers lead the groups.
+   * Measures the free disk space. A keeper calls this regularly. A keeper that lacks space accepts no new events and
+   * cannot hand them out as jobs, so it lets other keepers lead the groups.
    */
   async watch(): Promise<void> {
     const kept = this.#replicas.opened.filter(({ limits }) => limits !== undefined);
@@ -104,7 +108,8 @@ export class DiskReserve {
   }
 
   async #refusalAmong(kept: readonly Replica[]): Promise<MeshError | undefined> {
-    // A node that keeps topics by a pattern such as `*` may have no topic yet, so check the parent folder's disk.
+    // A node that keeps topics by a pattern such as `*` may have no topic yet. In that case, check the free space of
+    // the folder in which topics will be created.
     if (kept.length === 0)
       return checkReserve(diskOf(this.#host, "")).then(
         () => undefined,

@@ -8,12 +8,15 @@ import { MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 
 const RESERVE_BYTES = 1024 ** 3;
-/** On a small disk, the space that is left free for other programs is only this fraction of the disk's size. */
+/**
+ * The space that is left free for other programs is `RESERVE_BYTES` or this fraction of the disk's size, whichever is
+ * smaller.
+ */
 const RESERVE_SHARE = 0.1;
 const FLOOR_BYTES = 16 * 1024 ** 2;
 const FLOOR_SHARE = 0.02;
 const MIN_FREE_FILES = 8;
-/** The result of a check is reused for this long. */
+/** The result of a check of the free disk space is reused for this long. */
 export const CHECK_MS = 1_000;
 
 export type MeasuredFolder = Pick<Folder, "path" | "space">;
@@ -74,7 +77,7 @@ export class TenantShare {
     this.#bytesIn = bytesIn;
   }
 
-  /** Rejects with MESH_E_OVERLOADED if the linked mesh has used its share. */
+  /** Rejects with MESH_E_OVERLOADED if the linked mesh's events take more disk space than is still free. */
   check(realm: string): Promise<void> {
     const nowMs = this.#host.clock.nowMs();
     const last = this.#checks.get(realm);

@@ -4,7 +4,7 @@
  */
 import { askKeeper, type Replicator } from "@meshwork/replicator";
 
-/** A log below this size is left alone, because it is not worth a request to the keepers. */
+/** No events are deleted from a log below this size, because so little space is not worth a request to the keepers. */
 const MIN_BYTES = 256 * 1024;
 
 /**
@@ -24,6 +24,7 @@ export async function dropConfirmed(replicator: Replicator): Promise<void> {
     await log.beginFile();
     await log.trim(0, has.held);
   };
-  // Ignore the failure if no keeper has answered or has all events. The unconfirmed events simply stay on this disk.
+  // `Promise.any` rejects if every keeper either failed to answer or lacks some events. Ignore that failure: the
+  // unconfirmed events simply stay on this disk.
   await Promise.any(replicator.keepers.map(({ id }) => dropAfterAnswer(id))).catch(() => {});
 }

@@ -1,6 +1,6 @@
 /**
- * Distinguishes a group's dead-letter topic from an ordinary topic with a similar name. Programs use names like
- * `orders.payment.failed`, and the rule of `orders` must not delete events of such a topic.
+ * Distinguishes a group's dead-letter topic from an ordinary topic with a similar name. A program may name an ordinary
+ * topic `orders.payment.failed`. The retention in the rule of `orders` must not delete events of such a topic.
  */
 import { eventsOf, type Log, Position } from "@meshwork/log";
 import { decodeEvent, FAILED_HEADER } from "@meshwork/protocol";

@@ -11,10 +11,14 @@ const MAX_FILE_BYTES = 64 * 1024 ** 2;
 /** The minimum size limit of a log file. Each file begins with a position, which alone can take 400 kB. */
 const MIN_FILE_BYTES = 1024 ** 2;
 /**
- * The file size of a compacted topic. It is small because compaction skips the newest file, so old values stay there.
+ * The size limit of a log file in a compacted topic. Compaction skips the newest file, so a small limit keeps down the
+ * number of outdated values in that file.
  */
 const COMPACT_FILE_BYTES = 2 * 1024 ** 2;
-/** The largest file size with `whenFull: "delete"`, so that deleting one file does not cost much history. */
+/**
+ * The maximum size of a log file if the topic has `whenFull: "delete"`. The size is small, so that few events are lost
+ * when a file is deleted.
+ */
 const YIELDING_FILE_BYTES = 16 * 1024 ** 2;
 /** A log that is as large as its limit has this many files. */
 const FILES_PER_LIMIT = 8;

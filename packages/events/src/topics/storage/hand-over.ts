@@ -8,7 +8,10 @@ import type { Replica } from "./replica.js";
 
 /** When a node leaves the mesh, the other members notice within this time. */
 const LEAVING_MS = 1_000;
-/** A closing keeper waits at most this long for a writer that does not acknowledge its last confirmation. */
+/**
+ * A closing keeper sends each writer a last confirmation of the stored events. It waits at most this long for the
+ * writers to acknowledge that message.
+ */
 const CONFIRMING_MS = 1_000;
 
 export async function handOver(host: EventsHost, replica: Replica, timeoutMs: number): Promise<void> {
@@ -43,7 +46,10 @@ async function awaitHome(
   return Math.max(0, untilMs - clock.nowMs());
 }
 
-/** Reports to the operator if no other keeper has confirmed the events in time. */
+/**
+ * Passes a topic's events on to a keeper before this node closes. Warns the operator if no other keeper has confirmed
+ * the events in time.
+ */
 async function passOn(host: EventsHost, replica: Replica, timeoutMs: number): Promise<void> {
   const { key: topic, log, replicator, hasCopies, limits, unconfirmed } = replica;
   const leftMs = host.leaf === undefined ? timeoutMs : await awaitHome(host, replica, timeoutMs);
@@ -53,7 +59,8 @@ async function passOn(host: EventsHost, replica: Replica, timeoutMs: number): Pr
     if (count > 0) host.report({ kind: "unsent-events", topic, count });
     return;
   }
-  // Wait before warning. The other keeper may refuse events only because it is closing too, and will then leave soon.
+  // Wait before warning that events were not handed over. The receiving keeper might be refusing them just because it
+  // is closing too. In that case it leaves the mesh soon.
   const untilMs = host.clock.nowMs() + LEAVING_MS;
   if ((await replicator.wait({ kind: "handed-over", untilMs })).isMet) return;
   if (replicator.keepers.some(({ id }) => replicator.toldBy(id)?.contains(log.held) === true)) return;

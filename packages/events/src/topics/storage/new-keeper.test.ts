@@ -1,4 +1,7 @@
-/** Tests that writers do not bring back events that retention has deleted, even without a signed rule. */
+/**
+ * Tests that writers do not push events again after a keeper's retention has deleted them. This must hold even if the
+ * topic has no signed rule.
+ */
 import { expect, test } from "vitest";
 import type { KeepLimits } from "../../api/types.js";
 import { backUp, folderOfTopic, listEachOther, restore, textsOf } from "../../testing/topic-helpers.js";

@@ -1,4 +1,7 @@
-/** Connects the archive of a topic to its log, its replicator and the passes of its writers. */
+/**
+ * Opens a topic's archive. The archive gets access to the topic's log, to the replicator that copies events between
+ * nodes, and to the writers' passes.
+ */
 import { Archive } from "../../archive/archive.js";
 import type { ArchiveOptions } from "../../archive/context.js";
 import { OBJECT_BYTES } from "../../archive/object-format.js";
@@ -14,13 +17,15 @@ interface Options extends Omit<ArchiveOptions, "passes" | "objectBytes" | "every
 
 export function openArchive({ passes, fileBytes, everyMs = EVERY_MS, ...options }: Options): Archive {
   const { key, host, bucket, log, replicator } = options;
-  // Use this node's own id as the sender, so that no other node is asked for a pass that an object lacks.
+  // If a writer's pass is missing, this node normally asks the node that sent the writer's events. Events from the
+  // archive have no such sender. Name this node as their sender, so that no node is asked.
   const source = { id: host.self.id, name: bucket.url };
   const archive = new Archive({
     ...options,
     everyMs,
-    // A keeper deletes events from its disk only after their object is final, which takes further uploads. So a topic
-    // with a small size limit needs objects as small as its log files to stay within that limit.
+    // A keeper deletes events from its disk only when no competing upload can replace their archive object. That is
+    // certain only after further objects have been uploaded, so the disk must hold the events of several objects. To
+    // keep a topic with a small size limit within that limit, make objects no larger than its log files.
     objectBytes: Math.min(OBJECT_BYTES, fileBytes),
     passes: {
       askForMissing: (ids) =>

@@ -53,7 +53,10 @@ export class Removals {
   #deleted: ReadonlySet<string> = new Set();
   /** The keys of the topics whose removal is in progress. */
   readonly #pending = new Set<string>();
-  /** For each deleted topic, the version of the last rules that deleted it, as returned by `rulesMarkerOf`. */
+  /**
+   * Maps each deleted topic to the newest version of the mesh's rules that deleted it. The version is a string from
+   * `rulesMarkerOf`.
+   */
   readonly #markers = new Map<string, string | undefined>();
   /** The dead-letter topics whose main topic is deleted. */
   readonly #failed = new Set<string>();
@@ -83,7 +86,7 @@ export class Removals {
     return this.#pending.size > 0;
   }
 
-  /** Returns undefined unless the topic is deleted. */
+  /** Returns the error to throw if the topic is deleted, and otherwise undefined. */
   refusalOf(key: string): TopicDeleted | undefined {
     if (this.#deleted.size + this.#pending.size === 0) return undefined;
     const deleted = this.#deletedWith(key);
@@ -166,7 +169,8 @@ export class Removals {
       this.#options.host.diskAt("").replaceTextSync(FILE, JSON.stringify([...this.#pending, ...this.#markers]));
     } catch {
       // The list of unfinished removals could not be stored. Go on anyway, because the disk may be full, and removing
-      // the topic frees space. After a crash, the stored rule restarts the removal.
+      // the topic frees space. After a crash, the removal still restarts, because the node has stored the rule that
+      // deletes the topic.
     }
     this.#mustRepeat = true;
     // Stop all uses of the deleted topics immediately, even if an earlier removal is still running.
@@ -241,7 +245,8 @@ export class Removals {
     const isFailed = await this.#options.replicas
       .existing(key)
       .then((replica) => replica && holdsFailedEvents(replica.log))
-      // Keep a log that cannot be read, because it may be an ordinary topic with a similar name.
+      // Do not delete a log that cannot be read, because it may belong to an ordinary topic that is merely named like a
+      // dead-letter topic.
       .catch(() => false);
     if (isFailed !== true || !this.#mayHoldFailed(key)) return false;
     this.#failed.add(key);

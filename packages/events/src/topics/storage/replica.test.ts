@@ -20,7 +20,8 @@ test("a keeper gets damaged events from another keeper, although no node writes 
     const till = mesh.start("till");
     for (const text of ["first", "second", "third"]) await till.append("sales", text, { copies: 2 });
     await till.close();
-    // Wait until the keepers have finished the comparison that follows the last event, so that they are idle.
+    // Keepers compare their logs some time after a new event. Wait until that comparison is over, so that the keepers
+    // are idle.
     await mesh.sleep(12_000);
     await damage(mesh, "office", "second");
     expect(await textsOf(office, "sales", { from: "disk" })).toEqual(["first", "third"]);

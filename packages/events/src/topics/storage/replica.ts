@@ -43,7 +43,7 @@ export interface ReplicaContext {
   readonly keepers: Keepers;
   readonly fileBytes: number | undefined;
   readonly archiveEveryMs: number | undefined;
-  /** Creates a topic's folder, and keeps its replica open until the node closes. */
+  /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
   readonly keepOpen: (key: string) => Promise<unknown>;
   readonly indexCache: IndexCache;
   readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
@@ -168,7 +168,8 @@ export class Replica {
     });
     this.archive = this.#openArchive(fileBytes);
     this.server = new TopicServer(this.replicator, {
-      // Check `log.gone` too, because events that expired under a rule stay deleted after the rule is cleared.
+      // A topic can lack events even if it has no retention limit now, because an earlier rule may have set one.
+      // `log.gone` holds the events that were deleted for good.
       dropsEvents: () =>
         limits !== undefined &&
         !limits.compact &&
@@ -194,7 +195,11 @@ export class Replica {
     return Math.max(this.#retention?.bytesAtLimit ?? 0, this.#peakBytes - this.log.bytes);
   }
 
-  /** Deletes what may be deleted, if the topic's disk is short of space. Resolves with true if the log has shrunk. */
+  /**
+   * Frees space if the topic's disk is low on space. A keeper deletes what its retention allows. Any other node deletes
+   * the events that a keeper has confirmed, but only if the disk is almost full. Resolves with true if the log has
+   * shrunk.
+   */
   async makeRoom(): Promise<boolean> {
     const { log, space } = this;
     await space.measure();
@@ -237,8 +242,8 @@ export class Replica {
       id: self.id,
       log,
       keeps: this.limits !== undefined,
-      // A keeper with an archive announces no limits, so that it receives all events. Expiry is decided only in the
-      // bucket.
+      // A keeper with an archive announces no retention limits to other nodes, so that they send it all events. Which
+      // events have expired is decided only in the archive.
       limits: () =>
         this.limits?.archive ? undefined : this.limits && topicLimitsOf(this.limits, this.ruleDays.expectedDays),
       isRemote,
@@ -279,13 +284,14 @@ export class Replica {
       numberOf: ({ n }) => n,
       prove: (keeper, batches) => passes.readable(key, this.#keeperRef(keeper), batches),
       mesh: () => {
-        // Treat the members of a linked mesh as known. This node never gets that mesh's directory, and searches for its
-        // keepers instead.
+        // For a topic of a linked mesh (`isRemote`), act as if this node already had that mesh's directory. The
+        // directory never arrives, and the node finds that mesh's keepers by a search instead.
         const isKnown = isRemote || host.members.knows(meshOf(key));
         return { isKnown, isAlone: isKnown && host.members.isAloneIn(meshOf(key)) };
       },
       onNoKeeper: () => {
-        // A leaf without a home cannot tell whether the topic has a keeper.
+        // Report nothing if this node is a leaf that has no home. Such a leaf cannot tell whether the topic has a
+        // keeper.
         if (host.leaf === undefined || host.members.knows(meshOf(key)))
           host.report({ kind: "no-keeper", topic: key, isRemote, ...(host.leaf && { isLeaf: true }) });
       },
@@ -303,20 +309,20 @@ export class Replica {
     return [...this.log.held.writers].some((writer) => writer !== own);
   }
 
-  /** Counts the damaged files whose events no other node has sent again. */
+  /** Counts the damaged log files whose lost events have not all been recovered from other nodes. */
   get damagedFiles(): number {
     return [...this.#damaged.values()].filter((lost) => !this.log.seen.contains(lost)).length;
   }
 
-  /** Whether the keepers are in a linked mesh, and none of them is known. */
+  /** Whether the topic's keepers are in a linked mesh, and this node has not found any of them. */
   get isSearching(): boolean {
     return this.isRemote && this.replicator.keepers.length === 0;
   }
 
   setKeepers(keepers: readonly Keeper[]): void {
     this.unconfirmed.beforeKeepersChange(keepers);
-    // Check the bucket when a keeper has left or restarted. That keeper may have uploaded events that it never sent to
-    // another keeper.
+    // Look for new objects in the archive when a keeper has left or restarted. That keeper may have uploaded events
+    // that it never sent to another keeper.
     const hasGone = (old: Keeper) => !keepers.some(({ id, boot }) => id === old.id && boot === old.boot);
     if (this.archive !== undefined && this.replicator.keepers.some(hasGone)) this.archive.refresh();
     this.replicator.keepersAre(keepers);
@@ -337,8 +343,9 @@ export class Replica {
   }
 
   /**
-   * If a linked mesh has refused access to one of its topics for `REFUSED_MS`, this makes the topic's readers fail. If
-   * the topic belongs to this mesh and is only stored there, its readers keep waiting.
+   * Records that a linked mesh has refused this node. If the topic belongs to the linked mesh, the topic's readers fail
+   * once the refusals have lasted for `REFUSED_MS`. If the topic belongs to this node's mesh and is only stored in the
+   * linked mesh, the readers keep waiting.
    */
   #recordRefusal(error: MeshError): void {
     if (error.code !== "MESH_E_NOT_ADMITTED" || tenantOf(this.key) === undefined) return;

@@ -1,6 +1,6 @@
 /**
- * Manages the replicas that a node has open. A topic without events has no files, and its replica closes when the last
- * borrower releases it.
+ * Manages a node's open replicas, which are its local copies of topics. A topic without events has no files. Readers
+ * and peers borrow its replica, which closes when the last of them releases it.
  *
  * `Topics` owns this class and ends it with `close`. The pools `topics` and `companionTopics` limit the number of
  * replicas. In addition, each open stream may borrow one replica of an empty topic.
@@ -47,11 +47,14 @@ export class Replicas {
     return [...this.#opened.values()];
   }
 
-  /** The fast path of `open`. Returns undefined if there is something to wait for, and for topics of linked meshes. */
+  /**
+   * Returns a topic's replica synchronously if it is already open and has its folder. Otherwise returns undefined, and
+   * the caller must use `open`. Topics of linked meshes always need `open`.
+   */
   ready(key: string): Replica | undefined {
     const replica = this.#withFolder.has(key) ? this.#opened.get(key) : undefined;
-    // Topics of linked meshes always take the slow path. Their name in signatures differs from their key, and can
-    // change with the link.
+    // Topics of linked meshes must always go through `open`. Their events are signed under a topic name (`log.topic`)
+    // that differs from `key`, and that name can change when the link changes.
     return replica?.log.topic === key ? replica : undefined;
   }
 
@@ -66,7 +69,8 @@ export class Replicas {
     await (this.#stored.get(key) ?? this.#prepare(key, share));
     const replica = await this.#get(key);
     if (replica.log.topic === this.#options.realms.signedNameOf(key)) return replica;
-    // The link's name now refers to a different mesh, whose events need a separate folder.
+    // This topic belongs to a linked mesh. Since its replica was opened, a different mesh has been linked under the
+    // same name. That mesh's events need a separate folder.
     await this.#options.folders.prepare(key);
     await this.#close(key);
     return this.#get(key);

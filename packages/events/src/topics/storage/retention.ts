@@ -13,28 +13,32 @@ import type { TopicSpace } from "./topic-space.js";
 export const DAY_MS = 86_400_000;
 /** The interval between checks for expired events. It is long because each check reads the oldest file of the log. */
 const EXPIRE_EVERY_MS = 3_600_000;
-/** With `whenFull: "delete"`, a topic is never trimmed to a lower limit than this. */
+/** When `whenFull: "delete"` trims a topic to free disk space, the target size is at least this many bytes. */
 const MIN_KEPT_BYTES = 8 * 1024 ** 2;
 /**
  * A compaction plans to use only this fraction of the free space, because its files also contain headers and checksums.
  */
 const COMPACTION_SHARE = 0.8;
 /**
- * On a disk that is low on space, a compaction begins when the log has grown by this factor, or the free space has
- * doubled.
+ * On a disk that is low on space, the log is compacted again when it has grown by this factor since the last
+ * compaction. It is also compacted again when the free space has doubled.
  */
 const SHORT_GROWTH = 1.125;
 
 /**
- * Returns the interval between expiry checks. It is shorter for a rule of a few hours, so that events do not outlive
- * the rule by much.
+ * Returns the interval between checks for expired events. The interval is shorter if the topic's rule keeps events for
+ * only a few hours, so that they are deleted soon after they expire.
  */
 export const expireEveryMs = (ruleDays = Number.POSITIVE_INFINITY): number =>
   Math.min(EXPIRE_EVERY_MS, (ruleDays * DAY_MS) / 8);
 
-/** Returns the retention in days. The option `keep` can only shorten the retention of a signed rule. */
+/**
+ * Returns the retention in days. If the topic's rule sets a retention (`ruleDays`), the keeper's own `days` can shorten
+ * it but not extend it.
+ */
 function daysOf({ days, compact }: KeepLimits, ruleDays: number | undefined): number | undefined {
-  // A compacting keeper without `days` of its own keeps no old values at all.
+  // If a compacting keeper's own settings have no `days`, it keeps no outdated values of a key, whatever the topic's
+  // rule says.
   if (compact && days === undefined) return 0;
   return ruleDays === undefined ? days : Math.min(ruleDays, days ?? ruleDays);
 }
@@ -71,13 +75,19 @@ export interface RetentionOptions {
   readonly space: TopicSpace;
   /** Called when `whenFull: "delete"` has deleted events that the other limits would have kept. */
   readonly onDeletedForRoom: () => void;
-  /** Called when new events fill the limit `bytes` within a day, so that no event is kept for longer. */
+  /**
+   * Called when the events of a single day are enough to reach the size limit `bytes`. No event is then kept for longer
+   * than a day.
+   */
   readonly onShortHistory: () => void;
 }
 
 export class Retention {
   readonly #options: RetentionOptions;
-  /** Counts what the limit `bytes` has deleted within a day. */
+  /**
+   * The number of bytes that were deleted since `sinceMs` to keep the log within its size limit. The count restarts
+   * after a day.
+   */
   #trimmed = { sinceMs: Number.NEGATIVE_INFINITY, bytes: 0 };
   #expiredAtMs = Number.NEGATIVE_INFINITY;
   /** The retention in days that the last expiry check has used. */
@@ -85,7 +95,10 @@ export class Retention {
   #compactedBytes: number;
   /** The events that were safely archived when a trim last failed to bring the log within its limit. */
   #blockedAt: Position | undefined;
-  /** The size of the log and the free space after the last compaction that a lack of space has forced. */
+  /**
+   * The log's size and the free disk space, measured after the log was last compacted because the disk was low on
+   * space.
+   */
   #squeezed = { bytes: 0, writableBytes: 0 };
   #running: Promise<void> | undefined;
 
@@ -105,8 +118,8 @@ export class Retention {
   }
 
   /**
-   * How many bytes the log may write on a nearly full disk if it has reached its size limit. Such a log deletes an old
-   * file for each new file, so it needs no additional space. The value is 0 for other logs.
+   * How many bytes the log may write although the disk is nearly full. Normally this is 0. The exception is a log that
+   * has reached its size limit: it deletes an old file for each new file, so it needs no additional space.
    */
   get bytesAtLimit(): number {
     const { log, fileBytes } = this.#options;
@@ -148,8 +161,8 @@ export class Retention {
   }
 
   /**
-   * Frees disk space. Call this when the disk is low on space. Normally each new event triggers `apply`, but a keeper
-   * that is low on space receives no new events.
+   * Frees disk space. Call this when the disk is low on space. Normally the retention limits are applied after each new
+   * event, but a keeper that is low on space receives no new events.
    */
   async makeRoom(): Promise<void> {
     await this.#running;
@@ -166,8 +179,8 @@ export class Retention {
     await space.measure();
     if (space.last === undefined || !space.isShort) return;
     const before = log.bytes;
-    // Let the topic keep at least as many bytes as are reserved for other programs. Add one file, because a trim
-    // deletes whole files.
+    // Do not trim the topic below the amount of disk space that the node leaves free for other programs. Add the size
+    // of one file, because a trim deletes whole files.
     const keptBytes = Math.max(MIN_KEPT_BYTES, reserveOf(space.last)) + fileBytes;
     await this.#trim(Math.max(log.bytes - space.lackingBytes, keptBytes));
     await space.measure();
@@ -183,16 +196,17 @@ export class Retention {
     const { log, fileBytes } = this.#options;
     await this.#trim(bytes);
     if (log.bytes <= Math.max(bytes, fileBytes)) return;
-    // In an archived topic, keep the newest file open if it has a normal size. No file can be deleted while uploads
-    // fail, so each call would only add another file.
+    // In an archived topic, do not begin a new file unless the newest file is oversized. While uploads to the archive
+    // fail, no file can be deleted, so each call of this method would only add another file.
     if (this.#options.limits.archive && log.newestFileBytes <= fileBytes) return;
     await log.beginFile();
     await this.#trim(bytes);
   }
 
   /**
-   * Compacts the log on a disk that is low on space, without waiting until the log has doubled. It works in rounds,
-   * because a compaction needs free space, and each round frees space for the next.
+   * Compacts the log on a disk that is low on space. Unlike a normal compaction, this does not wait until the log has
+   * doubled in size. It works in rounds, because a compaction needs free space, and each round frees space for the
+   * next.
    */
   async #squeeze(): Promise<void> {
     const { log, limits, space, fileBytes } = this.#options;
@@ -219,8 +233,8 @@ export class Retention {
     const roomBytes = COMPACTION_SHARE * space.writableBytes;
     const before = log.bytes;
     const left = await log.compact(days * DAY_MS, roomBytes);
-    // If the compaction lacked disk space and freed nothing, remember the log's full size. Otherwise the next
-    // compaction would be due at once.
+    // The next compaction is due when the log is twice as large as `#compactedBytes`. If this compaction lacked disk
+    // space and freed nothing, use the log's full size, so that the next compaction is not due at once.
     this.#compactedBytes = roomBytes < before && log.bytes >= before ? before : left;
   }
 
@@ -249,7 +263,8 @@ export class Retention {
   }
 
   /**
-   * Reports a short history if one day's deletions add up to the limit, which means that no event is older than a day.
+   * Counts the bytes that were deleted because of the size limit. Calls `onShortHistory` if one day's deletions add up
+   * to `limitBytes`, because the log then has no event that is older than a day.
    */
   #countTrimmed(deletedBytes: number, limitBytes: number): void {
     const nowMs = this.#options.clock.nowMs();

@@ -1,13 +1,14 @@
 /**
- * Applies the retention (`days`) of a signed rule to one replica (docs/topic-logs.md). Without such a rule, it does
- * nothing.
+ * Applies the retention (`days`) of a signed rule to this node's copy of one topic (docs/topic-logs.md). Without such a
+ * rule, it does nothing.
  *
- * 1. A keeper expires events through its `Retention`, which reads `days` from this class.
- * 2. A writer asks the keepers which events they have, and expires only files that a keeper has confirmed.
- * 3. The records of groups, retained messages and sessions never expire.
+ * 1. On a keeper, the class `Retention` expires the events, and reads `days` from this class.
+ * 2. A writer asks the keepers which events they have, and expires a log file only if a keeper has confirmed the file's
+ * events.
+ * 3. The state of groups, retained MQTT messages and MQTT sessions never expire.
  *
- * A `Replica` owns this class and ends it with `close`. Only one check runs at a time, with one round of queries to the
- * keepers.
+ * A `Replica` owns this class and ends it with `close`. Only one check for expired events runs at a time, with one
+ * round of queries to the keepers.
  */
 
 import { type Position, writerOf } from "@meshwork/log";
@@ -34,7 +35,7 @@ export interface RuleDaysOptions {
   readonly rules: TopicRules;
   readonly key: string;
   readonly replicator: Replicator;
-  /** Lets a keeper apply its limits. */
+  /** Deletes the events that exceed the topic's retention limits. It is called only if this node is a keeper. */
   readonly applyLimits: () => void;
 }
 
@@ -57,7 +58,10 @@ export class RuleDays {
     this.days = ruleDaysOf(options.host, options.rules, options.key, false);
   }
 
-  /** Like `days`, but an empty topic named like `sales.fraud.failed` is assumed to hold dead letters. */
+  /**
+   * The topic's retention in days. It differs from `this.days` only for a topic that is still empty and has a name like
+   * `sales.fraud.failed`. This getter assumes that such a topic is a dead-letter topic.
+   */
   get expectedDays(): number | undefined {
     const { host, rules, key } = this.#options;
     return ruleDaysOf(host, rules, key, this.#holdsFailedEvents !== false);
@@ -100,8 +104,8 @@ export class RuleDays {
 
   /**
    * Asks a keeper which events it has. There are two queries: one for this node's own events, and one for all events.
-   * If the keeper refuses one query, the other is tried. A former keeper needs the query for all events, because it
-   * holds other writers' events. So does a node that has lost the right to write.
+   * If the keeper refuses one query, the other is tried. This node needs the query for all events in two cases: if it
+   * used to be a keeper and still holds other writers' events, or if it has lost the right to write.
    */
   async #confirmedBy(keeper: string): Promise<KeeperHas[]> {
     const { replicator } = this.#options;

@@ -1,4 +1,7 @@
-/** The folders of topics, below `topics` in a node's data directory. The path of each folder is the topic's key. */
+/**
+ * Manages the topics' folders, which are below `topics` in a node's data directory. A folder's path is
+ * `<realm>/<topic>`, such as `shop/sales`. This path is also called the topic's key.
+ */
 import { type Disk, type Folder, Log, type LogOptions } from "@meshwork/log";
 import { isTopicName, MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
@@ -33,7 +36,10 @@ export class TopicFolders {
     );
   }
 
-  /** Creates the folder before the topic's first event. Rejects with MESH_E_DATA_DIR. */
+  /**
+   * Creates a topic's folder before the first event is stored. Rejects with MESH_E_DATA_DIR if the folder cannot be
+   * created or belongs to another mesh.
+   */
   async prepare(key: string): Promise<void> {
     this.checkOwner(key, "MESH_E_DATA_DIR");
     await this.#withPathInError(key, async (folder) => folder.make());
@@ -49,7 +55,7 @@ export class TopicFolders {
     const folder = this.of(realmOf(key));
     folder.make();
     const known = ownerIn(folder);
-    // Write the file if it is missing, or if a crash has truncated it.
+    // Write the file that names the folder's owner, if that file is missing or a crash has truncated it.
     if (known.length < owner.length) folder.replaceTextSync(OWNER_FILE, owner);
     else if (known !== owner)
       throw new MeshError(code, `${folder.path} has events of another mesh with this name; move it away`);
@@ -67,8 +73,8 @@ export class TopicFolders {
   /** Removes a topic's folder, whose log must be closed. */
   remove(key: string): Promise<void> {
     return this.#withPathInError(key, async (folder) => {
-      // Delete the log files last. If a crash interrupts the removal, the next run needs the log's oldest event to
-      // recognise a dead-letter topic.
+      // Delete the log files last. If a crash interrupts the removal, the restarted node must still be able to tell
+      // whether this is a dead-letter topic. It finds that out from the log's oldest event.
       const names = await folder.list();
       for (const name of names.toSorted((one, other) => +one.endsWith(".log") - +other.endsWith(".log")))
         await folder.remove(name);
@@ -81,13 +87,13 @@ export class TopicFolders {
     return (await this.#namesIn(key)).length > 0;
   }
 
-  /** Returns the keys of all topics that have a folder. */
+  /** Returns all topics that have a folder, each as `<realm>/<topic>`. */
   async keys(): Promise<string[]> {
     const meshes = await this.#namesIn("");
     return (await Promise.all(meshes.map((mesh) => this.keysIn(mesh)))).flat();
   }
 
-  /** Returns the keys of the topics of one realm, and of the linked meshes in it. */
+  /** Returns the topics of a realm and of its tenants, each as `<realm>/<topic>`. */
   async keysIn(realm: string): Promise<string[]> {
     const names = await this.#namesIn(realm);
     const tenants = names.filter((name) => name.startsWith("@")).map((name) => this.keysIn(`${realm}/${name}`));

@@ -37,8 +37,8 @@ export interface TopicSpaceOptions {
 export class TopicSpace {
   readonly #options: TopicSpaceOptions;
   /**
-   * The last measurement. Undefined if the file system does not report its space, so that only a failed write reveals a
-   * full disk.
+   * The last measurement of the disk's free space. Undefined if the file system does not report its space. In that
+   * case, only a failed write reveals a full disk.
    */
   #space: DiskSpace | undefined;
   #measuredAtMs = Number.NEGATIVE_INFINITY;
@@ -73,12 +73,15 @@ export class TopicSpace {
     return this.tightBytes > 0;
   }
 
-  /** Whether appends should wait for deletions. With a little more free space, deletions run in the background. */
+  /**
+   * Whether the disk is so full that appends should wait until old events have been deleted. If the disk is less full,
+   * appends continue while the deletions run in the background.
+   */
   get isNearFloor(): boolean {
     return this.#space !== undefined && (lacksInodes(this.#space) || this.writableBytes < 2 * floorOf(this.#space));
   }
 
-  /** How many bytes must be freed before `isTight` becomes false. */
+  /** How many bytes must be freed before the disk no longer counts as nearly full (`isTight`). */
   get tightBytes(): number {
     if (this.#space === undefined) return 0;
     // If inodes are scarce, report that at least one byte must be freed. That causes a file to be deleted, which frees
