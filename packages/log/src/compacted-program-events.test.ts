@@ -10,7 +10,10 @@ import { openLog, readEvents } from "./testing/test-log.js";
 
 type Author = "record" | "program";
 
-/** Appends one event of each author, all with the same key. Returns the numbers of the events that a compaction keeps. */
+/**
+ * Appends one event for each entry of `authors`, all with the same key. The entry says whether the event is an internal
+ * record or comes from a program. Returns the numbers of the events that a compaction keeps.
+ */
 async function survivorsOf(authors: readonly Author[]): Promise<number[]> {
   let timeMs = 0;
   const options = { maxFileBytes: 300, keeps: "within limits", now: () => timeMs } as const;

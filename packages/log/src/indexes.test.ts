@@ -84,8 +84,9 @@ async function search(log: Log, beginning: Beginning): Promise<string[]> {
 const KEYS = [undefined, "a", "a/b", "a/b/c", "b/b", "b/1/2/3/4/5", "rare/1"];
 const FILTERS = [undefined, undefined, "a", "a/#", "a/+", "+/b", "b/1/2/3/4/+", "rare/1", "rare/#", "none", "#"];
 /**
- * Returns a clock that advances at each call. The test's events must arrive strictly before its read requests. A log
- * never skips an event that arrives at or after the time of the request.
+ * Returns a clock that advances at each call, so that the test's events arrive strictly before its read requests. The
+ * test needs this order because a read always includes the events that arrived at or after the time of its request,
+ * even if it would otherwise skip them.
  */
 const ticking = (): NonNullable<LogOptions["clock"]> => {
   let nowMs = 0;
@@ -154,7 +155,8 @@ test.each(Array.from({ length: 25 }, (_, seed) => seed))("searches find the same
 });
 
 /**
- * Returns a log whose first writer has events only at the very beginning, and a function that measures what is read.
+ * Creates a log whose first writer has events only at the very beginning. The result includes `readBy`, which measures
+ * the fraction of the log's bytes that an operation reads from disk.
  */
 async function longLog(maxFileBytes: number) {
   const random = new Random(1);

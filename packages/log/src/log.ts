@@ -144,7 +144,10 @@ class OwnItem implements Queued {
 
 interface CopiedItem extends Queued {
   readonly batches: readonly Batch[];
-  /** Whether `appendAfter` has just made the batches. */
+  /**
+   * True if this node has just created the batches in `appendAfter`. Otherwise the batches were received from another
+   * node.
+   */
   readonly isNew?: boolean;
 }
 
@@ -277,7 +280,10 @@ export class Log implements PositionGate {
     return this.#files.deleted;
   }
 
-  /** The events that this log has lost at some time and has not deleted since. Some may have been pulled again. */
+  /**
+   * The events that this log has ever lost, even if it has pulled them again. Events that the log has since deleted on
+   * purpose are not included.
+   */
   get lost(): Position {
     return this.#files.lost;
   }
@@ -289,7 +295,10 @@ export class Log implements PositionGate {
     return times?.newestMs ?? 0;
   }
 
-  /** Returns the age that `expire` assumes for an event with this time. */
+  /**
+   * Returns the age of an event with this timestamp, as retention measures it. The age is relative to the log's newest
+   * event, or to the current time if that is earlier.
+   */
   ageOf(timeMs: number): number {
     return this.#files.ageOf(timeMs);
   }
@@ -388,7 +397,8 @@ export class Log implements PositionGate {
         await send(batches);
         await this.#storeOwn(batches);
       } catch (error) {
-        // Begin a new incarnation. Keepers may already have the failed events, so their ids must not be reused.
+        // Begin a new incarnation. Although the append has failed, keepers may already have its events, so the event
+        // ids must not be reused.
         this.#run = undefined;
         throw error;
       }
@@ -429,8 +439,9 @@ export class Log implements PositionGate {
    * `isUrgent` means that somebody waits for the batches. Otherwise the log delays the write to combine it with batches
    * that arrive soon.
    *
-   * A batch that exceeds a limit is skipped, and the promise resolves with the reason. It does not reject, because one
-   * writer that exceeds a limit must not block the other writers.
+   * A batch is skipped if it would exceed one of the log's limits, such as the number of writers. The promise then
+   * resolves with the reason. It does not reject, because one writer that exceeds a limit must not block the other
+   * writers.
    */
   take(batches: readonly Batch[] | Batch, isUrgent = true, mayGrow?: MayGrow): Promise<MeshError | undefined> {
     return new Promise((resolve, reject) => {
@@ -454,7 +465,10 @@ export class Log implements PositionGate {
     });
   }
 
-  /** Makes the queued events urgent. Call this when somebody begins to wait for them. */
+  /**
+   * Marks the queued events as urgent, so that the log writes them sooner. Call this when somebody begins to wait for
+   * them.
+   */
   hurry(): void {
     this.#queue.hurry();
   }
@@ -489,7 +503,8 @@ export class Log implements PositionGate {
     if (haveReturned) this.onOwnEventsRestored();
     if (own.length > 0) {
       const { incarnation, origin, last, hash } = batches.at(-1)!;
-      // Do not update `#run` if `leaveCopiedIncarnation` has abandoned this incarnation during the write.
+      // Do not update `#run` if the log has abandoned this incarnation during the write. That happens when
+      // `leaveCopiedIncarnation` detects a clone of this process.
       if (this.#run?.incarnation === incarnation) this.#run = { incarnation, origin, last, hash };
       let n = last - own.reduce((sum, { events }) => sum + countIn(events), 0);
       for (const item of own) {
@@ -557,9 +572,9 @@ export class Log implements PositionGate {
   }
 
   /**
-   * Makes the event numbers continue after the last event that a keeper has from this node. This matters if the node
-   * has lost its disk. Call this before the first append, with the events of this node that the keeper has. Otherwise
-   * every restart without a disk would begin a new branch.
+   * Makes the event numbers continue after the last event that a keeper has from this node. Otherwise the node would
+   * begin a new branch each time it restarts with an empty disk. Call this before the first append. `kept` holds the
+   * events of this node that the keeper has.
    */
   goOnAfter(kept: Position): void {
     const writer = this.#writer;
@@ -567,7 +582,10 @@ export class Log implements PositionGate {
     for (const { incarnation } of this.#keptEnds) this.seen.incarnations.adopt(kept.incarnations, writer, incarnation);
   }
 
-  /** Begins an incarnation whose event numbers continue after the highest known number of this node. */
+  /**
+   * Begins an incarnation. Its event numbers continue after this node's highest event number, whether that number is in
+   * this log or was reported by a keeper.
+   */
   #newRun(incarnation: string): Run {
     const ends = [...this.seen.endsOf(this.#writer), ...this.#keptEnds];
     const end = ends.reduce<{ incarnation: string | undefined; n: number }>((a, b) => (b.n > a.n ? b : a), {
@@ -582,7 +600,8 @@ export class Log implements PositionGate {
       await this.#files.write(batches, this.#pushesEarly && mayPushEarly ? () => this.#notify() : undefined);
       this.#pushesEarly = true;
     } catch (error) {
-      // Begin a new incarnation. Keepers may already have the failed events, so their ids must not be reused.
+      // Begin a new incarnation. Although the write has failed, keepers may already have its events, so the event ids
+      // must not be reused.
       this.#run = undefined;
       this.#pushesEarly = false;
       throw this.#errorOf(error);
@@ -614,7 +633,10 @@ export class Log implements PositionGate {
     return left;
   }
 
-  /** `asked` is what the log had seen when the reader asked. Events that arrive later are never left out. */
+  /**
+   * Searches the log's files for the events that a reader skips. `asked` holds the events that the log had seen at the
+   * time of the reader's request. Events that arrive later are never skipped.
+   */
   async #leftOut(beginning: Beginning, asked: Position): Promise<LeftOut> {
     for (let seen = asked, failures = 0; ; seen = this.seen.copy()) {
       const { all, disk, indexes } = this.#files;
@@ -633,20 +655,26 @@ export class Log implements PositionGate {
 
   /**
    * Yields the batches that the position lacks, in the order of their arrival, and adds them to the position. The
-   * position must know this log's incarnations: `positionFromText(text, log.seen.incarnations)`.
+   * position needs this log's list of incarnations, so decode it with `positionFromText(text, log.seen.incarnations)`.
    */
   read(position: Position, options: ReadOptions = {}): AsyncGenerator<Batch[]> {
     return readLog(this.#source, position, options);
   }
 
-  /** Like `read`, but the deleted events that the position lacks come first, if the log has an archive. */
+  /**
+   * Like `read`, but also uses the log's archive, if there is one. Events that the position lacks and that were deleted
+   * from this disk are read first, from the archive.
+   */
   readHistory(position: Position, options: HistoryOptions = {}): AsyncGenerator<Batch[]> {
     const { archive } = this;
     if (archive === undefined) return this.read(position, options);
     return readHistory({ source: this.#source, files: this.#files, archive }, position, options);
   }
 
-  /** Makes the running reads of `readHistory` ask the archive before they go on. */
+  /**
+   * Makes each running `readHistory` check the archive for events that its reader lacks, before it continues with the
+   * local files.
+   */
   interruptReads(): void {
     this.#files.interruptions++;
     this.#notify();
@@ -704,7 +732,10 @@ export class Log implements PositionGate {
     return withSpareRoom(this.#options.disk, () => this.#files.trimArchived(maxBytes, settled));
   }
 
-  /** Begins a new file, because a log never deletes or compacts its newest file. */
+  /**
+   * Begins a new file, so that the current file can be deleted or compacted. A log never deletes or compacts its newest
+   * file.
+   */
   beginFile(): Promise<void> {
     return withSpareRoom(this.#options.disk, () => this.#files.beginFile());
   }
@@ -741,9 +772,9 @@ export class Log implements PositionGate {
    * Deletes each batch in which every event is superseded by a newer event with the same key. Events without a key
    * stay, and so do events that are not older than `minAgeMs`. Nothing changes if little space would be freed.
    *
-   * Resolves with the remaining size of the log, not counting events that arrived during the compaction. After a
-   * partial compaction, it resolves with `compactedBytes` instead. A compaction is partial if it covers only some of
-   * the full files, for example because the new files must fit into `roomBytes`.
+   * Resolves with the remaining size of the log, not counting events that arrived during the compaction. A compaction
+   * may have to leave some files for the next compaction, for example because the new files must fit into `roomBytes`.
+   * The promise then resolves with the size of only the compacted files (`compactedBytes`).
    */
   compact(minAgeMs = 0, roomBytes = Number.POSITIVE_INFINITY): Promise<number> {
     return withSpareRoom(this.#options.disk, () => this.#files.compact(minAgeMs, roomBytes));
@@ -775,11 +806,11 @@ export class Log implements PositionGate {
 /**
  * Splits events into groups of consecutive events, one group for each batch.
  *
- * A group has at most `MAX_KEYS` keys. All events without a key count as one key, including packed events, which never
- * have a key.
+ * A group has at most `MAX_KEYS` keys. All events without a key together count as one key. Events that are passed as
+ * `PackedEvents` never have a key.
  *
- * A group is also limited to `BATCH_BYTES`. That size is close to the amount of data that a stream sends ahead. The
- * next batch can therefore arrive while a reader processes the current batch.
+ * A group is also limited to `BATCH_BYTES`. A stream sends about that much data without waiting for its reader. The
+ * next batch can therefore arrive while the reader processes the current batch.
  */
 function groupsOf(events: readonly OwnItem["events"][]): readonly (readonly OwnItem["events"][])[] {
   const hasLabels =

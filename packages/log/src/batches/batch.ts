@@ -212,7 +212,7 @@ export function joined(parts: readonly Uint8Array[]): Buffer {
 }
 
 /**
- * The class that Node uses for all buffers. `subarray` creates the same objects, but takes twice as long as this
+ * The class that Node.js uses for all buffers. `subarray` creates the same objects, but takes twice as long as this
  * constructor. The difference matters at a million events a second.
  */
 const BufferView = (Buffer as unknown as { readonly [Symbol.species]: BufferViewConstructor })[Symbol.species];
@@ -231,8 +231,8 @@ export function eventsOf({ bytes, first, last, skipped = 0 }: Batch): Buffer[] {
 }
 
 /**
- * Returns those events of a whole batch whose first byte indicates metadata, such as a key. No object is allocated for
- * the other events.
+ * Returns the events that have metadata, such as a key. An event's first byte shows whether it has metadata, so no
+ * object is allocated for the other events. The argument must be a whole batch, not a part of one.
  */
 export function labelledEventsOf({ bytes }: Batch): Buffer[] {
   const events: Buffer[] = [];
@@ -253,9 +253,9 @@ function countEvents(bytes: Buffer): number {
 }
 
 /**
- * Hashes a batch with Node's one-shot `hash` function. With a string as its result, that function is four times as fast
- * as `createHash`. The speed matters because most batches from sensors have a single event, which makes hashing a large
- * part of the cost of reading.
+ * Hashes a batch with the one-shot `hash` function of Node.js. When it returns a string, that function is four times as
+ * fast as `createHash`. The speed matters because most batches from sensors have a single event, which makes hashing a
+ * large part of the cost of reading.
  */
 function hashOf(bytes: Buffer): string {
   return digest("sha256", bytes.subarray(AT.before), "hex").slice(0, 2 * HASH_BYTES);
@@ -294,21 +294,25 @@ export function areSigned(topic: string, batches: readonly Batch[], verify: Veri
 
 /** The sender may put this marker after any batch on a stream, to ask which events the receiver has on disk. */
 export const QUESTION = Buffer.from([0xb7, 0x6d, 0x6c, 0x3f]);
-/** This marker announces events that the sender left out. A length (4 bytes) and a position follow it. */
+/**
+ * A keeper sends this marker when it has left out events that do not match the reader's key filter. After the marker
+ * come a length (4 bytes) and a position of that length, which names these events.
+ */
 const LEFT_OUT = Buffer.from([0xb7, 0x6d, 0x6c, 0x73]);
 const QUESTION_CODE = QUESTION.readUInt32BE();
 const LEFT_OUT_CODE = LEFT_OUT.readUInt32BE();
-/** Both a batch and a `LEFT_OUT` item begin with a marker and a length, of 4 bytes each. */
+/** A batch begins with a marker and a length, of 4 bytes each. So does a keeper's notice of left-out events. */
 const CODE_AND_LENGTH_BYTES = 8;
 const MAX_LEFT_OUT_BYTES = 1024 * 1024;
 
 /**
- * Encodes the stream item that tells a reader with a key filter which events were left out. The item is sent between
- * batches. Returns an empty buffer if the position is too long; the reader may then be offered these events again.
+ * Encodes a notice that tells a reader which events were left out because of its key filter. The notice is sent between
+ * batches. Returns an empty buffer if `events` is too large to encode; the reader may then be offered these events
+ * again.
  *
- * The item also lists each writer's earlier incarnations, back to one that is in the reader's position, `readerHas`.
- * From that list, the reader can tell that the events continue a known branch. Otherwise it would record them as a new
- * branch.
+ * The notice also lists each writer's earlier incarnations, back to one that is in the reader's position, `readerHas`.
+ * From that list, the reader can tell that the events continue a branch that it already has. Otherwise it would record
+ * them as a new branch.
  */
 export function encodeLeftOut(events: Position, readerHas?: Position): Buffer {
   const related = encodePosition(events, readerHas && POSITION_LIMITS.incarnations / 2, readerHas);
@@ -323,7 +327,10 @@ export function encodeLeftOut(events: Position, readerHas?: Position): Buffer {
  * Splits a stream of bytes into batches. Each stream has its own splitter, which buffers at most one incomplete batch.
  */
 export class BatchSplitter {
-  /** Whether the last chunk contained a `QUESTION`. */
+  /**
+   * Whether the last chunk contained the marker `QUESTION`, with which the sender asks which events the receiver has on
+   * disk.
+   */
   isAsked = false;
   /** The events that the sender has left out, according to the last chunk. */
   leftOut: Position | undefined;
@@ -334,7 +341,10 @@ export class BatchSplitter {
   #wantedSize = 0;
   readonly #isFromKeeper: boolean;
 
-  /** `LEFT_OUT` items are accepted only if `isFromKeeper` is true, because only a keeper may leave events out. */
+  /**
+   * Only a keeper may leave events out. The splitter therefore accepts a notice of left-out events only if
+   * `isFromKeeper` is true.
+   */
   constructor({ isFromKeeper = true } = {}) {
     this.#isFromKeeper = isFromKeeper;
   }
@@ -374,7 +384,10 @@ export class BatchSplitter {
     this.#wantedSize = length;
   }
 
-  /** Returns the length of the next item. If `bytes` is too short to tell, returns how many bytes are needed. */
+  /**
+   * Returns the length of the batch or control message at the beginning of `bytes`. If `bytes` is too short to tell,
+   * returns how many bytes are needed.
+   */
   #lengthOf(bytes: Buffer): number {
     const code = codeOf(bytes);
     if (code === QUESTION_CODE) return QUESTION.length;
@@ -413,7 +426,10 @@ export class BatchSplitter {
 const codeOf = (bytes: Buffer): number | undefined =>
   bytes.length < QUESTION.length ? undefined : bytes.readUInt32BE();
 
-/** Returns the length of a `LEFT_OUT` item, or undefined if `bytes` is too short to tell. */
+/**
+ * `bytes` begins with a keeper's notice of the events that it has left out. Returns the length of that notice, or
+ * undefined if `bytes` is too short to tell.
+ */
 function leftOutLength(bytes: Buffer): number | undefined {
   if (bytes.length < CODE_AND_LENGTH_BYTES) return undefined;
   const length = bytes.readUInt32BE(LEFT_OUT.length);

@@ -62,8 +62,8 @@ const CREATED = constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC;
 export const PRIVATE_FOLDER = 0o700;
 
 /**
- * A sync fails with these codes if the file system has no such call, or if Node's permission model forbids it. Windows
- * uses EISDIR for an unsupported call. After any other error, the data may not be on the disk.
+ * A sync fails with these codes if the file system does not support syncing, or if the permission model of Node.js
+ * forbids it. Windows uses EISDIR for an unsupported call. After any other error, the data may not be on the disk.
  */
 const NO_SYNC = new Set(["EINVAL", "ENOSYS", "ENOTSUP", "EOPNOTSUPP", "EISDIR", "ERR_ACCESS_DENIED"]);
 /**
@@ -166,8 +166,9 @@ async function ifPossible(ignored: ReadonlySet<string>, sync: () => Promise<void
 const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === "ENOENT";
 
 /**
- * Closes the handles of files that were garbage-collected while open, which happens if a program abandons a reader. The
- * registry keeps each handle alive until then, because Node 26 ends the process when it collects an open handle.
+ * Closes the handle of a `NodeFile` that was garbage-collected while open, which happens if a program abandons a
+ * reader. The registry keeps the handle itself from being collected, because Node.js 26 ends the process when it
+ * collects an open handle.
  */
 const abandonedFiles = new FinalizationRegistry<FileHandle>((handle) => void handle.close().catch(() => {}));
 

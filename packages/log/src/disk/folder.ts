@@ -116,7 +116,7 @@ export class NodeFolder extends NodeDisk implements Folder {
   }
 }
 
-/** A folder whose log is synced at an interval. */
+/** A folder that syncs its log to disk periodically, instead of after each append. */
 export class DeferredFolder extends NodeFolder {
   readonly #disk: DeferredSyncs;
 

@@ -27,7 +27,10 @@ export function makeDirectory(path: string, mode: number): void {
   unsynced.add(resolve(path));
 }
 
-/** Calls `sync` for the parent of each new directory on the way from the root to `directory`. */
+/**
+ * Makes new directories survive a power failure. If `makeDirectory` has created `directory` or any of its ancestors,
+ * this function calls `sync` once for the parent of each such directory.
+ */
 export async function syncNewParents(directory: string, sync: (parent: string) => Promise<void>): Promise<void> {
   for (let path = resolve(directory); path !== dirname(path); path = dirname(path)) {
     if (!unsynced.has(path)) continue;

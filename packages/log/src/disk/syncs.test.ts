@@ -45,7 +45,10 @@ const PROGRAM = `
   console.log(JSON.stringify(results));
 `;
 
-/** Returns, for each file, the directories that were synced or the code of the error. */
+/**
+ * Runs the steps in a child process. For each step that creates a file, returns the directories that were synced, or
+ * the error code if the step failed.
+ */
 function run(...steps: Step[]): (string[] | string)[] {
   const root = mkdtempSync(join(tmpdir(), "meshwork-syncs-"));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));

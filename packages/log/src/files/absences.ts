@@ -95,11 +95,11 @@ export class Absences {
   }
 
   /**
-   * Returns the events from before the oldest file that a keeper should pull again.
+   * Returns the events that a keeper should pull again, among those that precede the log's oldest file.
    *
    * A keeper with retention limits normally wants only the events of lost files. It also wants the deleted events if
-   * the node deleted some before it became a keeper. A keeper without limits always wants the deleted events, because
-   * it is meant to hold the whole topic.
+   * this node deleted events before it became a keeper. A keeper without limits always wants the deleted events,
+   * because it is meant to hold the whole topic.
    */
   wantedBy(keeps: "everything" | "within limits"): Position {
     const wanted = this.#lostAgain.copy();
@@ -134,7 +134,7 @@ export class Absences {
     this.#isElsewhere = false;
   }
 
-  /** Returns the lost events, except those in `found`, which have come back. */
+  /** Returns the events that are still lost. `found` holds the events that the log has received again. */
   lostWithout(found: Position): Position {
     return this.#lost.count === 0 ? this.#lost : this.#lost.without(found);
   }
@@ -170,7 +170,8 @@ export class Absences {
       // removed the log file.
       await this.#store(LOST, this.#lost).catch(() => (isLostStored = false));
     }
-    // Update `deleted` before the file is removed, because other nodes may ask at any time what the log still has.
+    // Add the file's events to `this.deleted` before the file is removed, because other nodes may ask at any time which
+    // events the log still has.
     await this.#update(left);
     await removeLogFile(this.#disk, file.name);
     if (!isLostStored) await this.#store(LOST, this.#lost);

@@ -24,8 +24,8 @@ export interface Queued {
 }
 
 /**
- * How long a group commit waits for more items: normally `ms`, and `urgentMs` if a caller is waiting for one of its
- * items.
+ * How long the queue waits for more items before it writes to disk. It normally waits for `ms`, but only for `urgentMs`
+ * if a caller is waiting for a queued item.
  */
 export interface Gathering {
   readonly ms: number;
@@ -139,7 +139,10 @@ export class CommitQueue<T extends Queued> {
 }
 
 const MAX_ARRIVALS = 1_024;
-/** If this many nodes have written recently, each write waits for further events. */
+/**
+ * If this many writers have recently added events to the log, each disk write is delayed so that more events can share
+ * it.
+ */
 const MANY_WRITERS = 16;
 
 type Arrival = Pick<BatchHead, "writer" | "incarnation" | "first" | "last"> & { readonly atMs: number };
@@ -153,7 +156,7 @@ export class Arrivals {
   /** A ring buffer, in which the newest arrival overwrites the oldest. */
   readonly #arrivals: Arrival[] = [];
   #count = 0;
-  /** The time of the last arrival from each recent writer, ordered from oldest to newest. */
+  /** Maps each recent writer to the time at which its last batch arrived. The oldest entry comes first. */
   readonly #writers = new Map<string, number>();
 
   add({ writer, incarnation, first, last }: BatchHead, atMs: number): void {
@@ -162,15 +165,15 @@ export class Arrivals {
   }
 
   /**
-   * Whether at least `MANY_WRITERS` nodes have written since the time `ms`. `#writers` holds that many writers in order
-   * of time, so checking its oldest entry is enough.
+   * Whether at least `MANY_WRITERS` nodes have written since the time `ms`. `#writers` holds the `MANY_WRITERS` most
+   * recent writers, ordered by their last write, so checking its oldest entry is enough.
    */
   areMany(ms: number): boolean {
     const [oldestMs = 0] = this.#writers.values();
     return this.#writers.size === MANY_WRITERS && oldestMs >= ms;
   }
 
-  /** Yields the arrivals since the time `ms`, newest first. */
+  /** Yields an entry for each remembered batch that has arrived since the time `ms`, newest first. */
   *since(ms: number): Generator<Arrival> {
     for (let index = this.#count - 1; index >= Math.max(0, this.#count - MAX_ARRIVALS); index--) {
       const arrival = this.#arrivals[index % MAX_ARRIVALS]!;

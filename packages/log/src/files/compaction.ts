@@ -1,7 +1,7 @@
 /**
- * A compaction rewrites the oldest files of a log without the batches that `NewestEvents` drops. The remaining batches
- * stay whole, so their signatures remain valid. They also stay in order, so the last event of a key is still its
- * newest. `file-names.ts` explains how the new files replace the old files.
+ * A compaction rewrites the oldest files of a log without the superseded batches. The class `NewestEvents` decides
+ * which batches these are. The remaining batches stay whole, so their signatures remain valid. They also stay in order,
+ * so the last event of a key is still its newest. `file-names.ts` explains how the new files replace the old files.
  */
 import {
   type ChangeStamp,
@@ -26,7 +26,7 @@ const MIN_SHARE = 0.25;
 export interface Compaction extends Decided {
   /** The files that the compaction replaces. They are the oldest files of the log. */
   readonly files: readonly LogFile[];
-  /** The events that the log had seen before the first file that is not replaced. */
+  /** The events that the log had seen by the end of the last file that the compaction replaces. */
   readonly before: Position;
   /** True if the log has further full files that this compaction does not cover. */
   readonly isPart: boolean;
@@ -52,8 +52,8 @@ export async function planCompaction(
   const ends: number[] = [];
   let [count, before]: [number, Position | undefined] = [0, undefined];
   for (const [index, file] of files.entries()) {
-    // A file can be compacted only if the next file has an intact head, which tells what the log had seen up to there.
-    // The newest file has no next file, so it is never compacted.
+    // A file can be compacted only if the next file has an intact header. That header records which events the log had
+    // seen before the next file began. The newest file has no next file, so it is never compacted.
     const mayGo = count === index && newest.count < MAX_BATCHES && index < maxFiles;
     const next = mayGo ? await withLogFile(disk, files[index + 1]!.name, async ({ head }) => head?.before) : undefined;
     if (next !== undefined) [count, before] = [index + 1, next];
@@ -185,7 +185,10 @@ interface DroppedRange {
  * to be replaced. It also tracks at most `MAX_KEYS` keys, and never drops events with further keys.
  */
 class NewestEvents {
-  /** Maps each key to its winning event, and to the last event in the log that has the same key and time. */
+  /**
+   * Maps each key to two events. `wins` is the event with the latest time, or with the higher id if the times are
+   * equal. `last` is the last event in the log that has the same key and time as `wins`.
+   */
   readonly #newest = new Map<string, readonly [wins: Change, last: Change]>();
   /** The number of reasons to keep each candidate batch. A batch with a count of 0 is dropped. */
   readonly #staying: number[] = [];
@@ -197,8 +200,9 @@ class NewestEvents {
   readonly #incarnations: Pick<Batch, "writer" | "incarnation">[] = [];
   readonly #numbers = new Map<string, number>();
   /**
-   * Maps each source topic of `derive` to the batches of results that were written after the last checkpoint. The
-   * compaction keeps these batches, because they are the only record that their source events were processed.
+   * In a derived topic, a checkpoint records which source events have been processed. For each source topic, this map
+   * holds the batches of results that were written after the last checkpoint. The compaction keeps these batches,
+   * because they are the only record that their source events were processed.
    */
   readonly #unsettled = new Map<string, Set<number>>();
 
@@ -207,8 +211,9 @@ class NewestEvents {
   }
 
   /**
-   * Call this for every batch of the log, in order. Batches with the role `mayGo` or `young` are the candidates, and
-   * are numbered from 0. A `young` batch always stays.
+   * Call this for every batch of the log, in order. The batches in the files to be replaced are the candidates, and are
+   * numbered from 0. Their role is `mayGo`, or `young` if they are too recent to be dropped. All other batches have the
+   * role `elsewhere`.
    */
   add(batch: Batch, role: "mayGo" | "young" | "elsewhere"): void {
     const { id, incarnation, first, timeMs } = batch;
@@ -217,11 +222,13 @@ class NewestEvents {
     for (const event of eventsOf(batch)) {
       const { key, changedAtMs = timeMs, source, isOfProgram } = isLabelled(event) ? decodeEvent(event) : {};
       if (source !== undefined) this.#recordDerived(source, key, number);
-      // Tables ignore an event with an impossible time, so such an event must not supersede other events of its key.
+      // Always keep an event that has no key, or whose time is impossibly far in the future. Tables ignore an event
+      // with such a time, so it must not supersede other events of its key.
       if (key === undefined || changedAtMs > MAX_TIME_MS) this.#keep(number, 1);
       else {
-        // A program's event must not supersede one of meshwork's internal records, so it is tracked under a separate
-        // key. A program's event can itself be superseded by any event.
+        // A program's event must not supersede one of meshwork's internal events that has the same key. It is therefore
+        // tracked under its key with the prefix `\0`. A program's event can itself be superseded by either kind of
+        // event.
         const [change, ofProgram] = [{ changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number }, `\0${key}`];
         if (isOfProgram || this.#newest.has(ofProgram)) this.#recordChange(ofProgram, change);
         if (!isOfProgram) this.#recordChange(key, change);
@@ -307,7 +314,10 @@ class NewestEvents {
       return known;
     };
     const lasts = new Map<string, number>();
-    /** Maps each writer to the range that the writer's next batch may extend. */
+    /**
+     * Maps each writer to its current range of dropped batches. If the writer's next batch is dropped too, it joins
+     * this range.
+     */
     const open = new Map<string, DroppedRange>();
     for (const [batch, count] of this.#staying.entries()) {
       const { writer } = this.#incarnations[this.#incarnationOf[batch]!]!;
@@ -331,8 +341,9 @@ class NewestEvents {
   }
 
   /**
-   * Tries to reduce the number of dropped ranges to `most`, by keeping the batches of the smallest ranges. A range with
-   * `hasGap` is always dropped, because keeping it would not avoid a gap. Returns the ranges that are still dropped.
+   * Tries to reduce the number of dropped ranges to `most`, by keeping the batches of the smallest ranges. A range is
+   * always dropped if the log already lacks events in or next to it (`hasGap`), because keeping it would not avoid a
+   * gap. Returns the ranges that are still dropped.
    */
   #limit(ranges: readonly DroppedRange[], most: number): readonly DroppedRange[] {
     const surplus = ranges.length - most;
@@ -351,7 +362,7 @@ class NewestEvents {
 interface Decided {
   readonly count: number;
   readonly bytes: { readonly found: number; readonly staying: number };
-  /** `found` holds the events of all candidates, and `staying` holds the events of the candidates that stay. */
+  /** `found` holds all events in the files to be replaced. `staying` holds the events that survive the compaction. */
   readonly found: EventRanges;
   readonly staying: EventRanges;
   stays(batch: number): boolean;

@@ -29,7 +29,10 @@ export function nextName(name: string | undefined): string {
   return `${String(Number.parseInt(name ?? "0", 10) + 1).padStart(10, "0")}.log`;
 }
 
-/** Returns the name of the file that replaces `name` in the next compaction. `names` lists the whole directory. */
+/**
+ * Returns the name of the file that replaces `name` in the next compaction. `names` must list all files in the log's
+ * folder.
+ */
 export function replacementOf(name: string, names: readonly string[]): string {
   return `${sequenceOf(name)}.${Math.max(...names.map(generationOf)) + 1}.log`;
 }

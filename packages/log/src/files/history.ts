@@ -32,9 +32,12 @@ export interface OwedEvents {
 export interface LogArchive {
   /** The events that the archive can return. Undefined until the archive has answered. */
   readonly events: Position | undefined;
-  /** The events in damaged or missing objects of the archive. A new keeper does not add them to its log's `seen`. */
+  /**
+   * The events in damaged or missing objects of the archive. A new keeper's log counts archived events as already
+   * received (`seen`), except for these events.
+   */
   readonly lost: Position;
-  /** Resolves when the archive's events have been added to the log's `seen`. */
+  /** Resolves when the log counts the archive's events as already received (`seen`). */
   ready(options: HistoryOptions): Promise<void>;
   read(position: Position, options: HistoryOptions): OwedEvents;
   /** Returns the subset of `deleted` that a reader wants, given its options `last` and `sinceMs`. */
@@ -42,8 +45,8 @@ export interface LogArchive {
 }
 
 /**
- * Reads events from the archive and from the disk. Each deletion interrupts the read of the disk, because the reader
- * may now need the deleted events from the archive.
+ * Reads events from the archive and then from the disk. Whenever the log deletes files, the read returns to the
+ * archive, because the reader may still need the deleted events.
  */
 export async function* readHistory(
   { source, files, archive }: { readonly source: LogSource; readonly files: LogFiles; readonly archive: LogArchive },

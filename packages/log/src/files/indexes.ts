@@ -35,7 +35,10 @@ export interface IndexesOptions {
   readonly onDamage: (damage: Damage) => void;
 }
 
-/** Returns what an index needs of a file's head. `before` is undefined if the head is damaged. */
+/**
+ * Converts the head of a log file into the form that the file's index stores. `before` lists the events that the log
+ * had seen before this file. It is undefined if the head is damaged.
+ */
 export function indexHeadOf(before: Position | undefined, firstBatchAt: number): IndexHead {
   return { firstBatchAt, before: before ? Buffer.from(encodePosition(before, 1).buffer) : Buffer.alloc(0) };
 }
@@ -43,7 +46,10 @@ export function indexHeadOf(before: Position | undefined, firstBatchAt: number):
 export class Indexes {
   readonly blockBytes: number;
   readonly #options: IndexesOptions;
-  /** The index of the file that is being written. `storedBlocks` is the number of blocks in its last checkpoint. */
+  /**
+   * The index of the file that is being written. `storedBlocks` is the number of blocks that the index had when it was
+   * last stored on disk.
+   */
   #current: { readonly name: string; readonly builder: IndexBuilder; storedBlocks: number } | undefined;
   /** The index of each full file, by file name. A promise resolves with undefined if the file has no index. */
   readonly #known = new Map<string, Promise<FileIndex | undefined>>();
@@ -70,7 +76,8 @@ export class Indexes {
     const stored = await index.blocks().catch(() => undefined);
     index.close();
     // The stored index covers the whole file if the process died after filling this file and before creating the next.
-    // In that case, leave out the last blocks, so that recovery still checks them.
+    // In that case, leave out the file's last blocks. When the log opens, it checks only unindexed blocks for damage,
+    // and it must check these last blocks.
     const isFull = header.size === size;
     return stored && (isFull ? { ...stored, blocks: stored.blocks.slice(0, -CHECKED_BLOCKS) } : stored);
   }
@@ -105,7 +112,10 @@ export class Indexes {
     });
   }
 
-  /** Stores the current file's index, if that saves enough reading the next time that the log opens. */
+  /**
+   * Stores the index of the file that is being written, so that the log reads less of that file when it next opens.
+   * Does nothing if the file has grown only a little since its index was last stored.
+   */
   checkpoint(): void {
     const current = this.#current;
     if (current === undefined) return;

@@ -10,7 +10,10 @@ export interface LogSummary {
   readonly bytes: number;
   readonly events: number;
   readonly writers: number;
-  /** The number of branches beyond each writer's first. Restored backups and cloned disks create such branches. */
+  /**
+   * The number of branches, not counting the first branch of each writer. Restored backups and cloned disks create
+   * these extra branches.
+   */
   readonly forks: number;
   readonly damage: readonly Damage[];
 }

@@ -1,8 +1,9 @@
 /**
- * Decides which batches of other nodes a log accepts. The limits also count the batches that still wait for the disk,
- * so a sender cannot exceed a limit by sending many batches at once.
+ * Decides which batches of other nodes a log accepts. It enforces limits, such as the numbers of writers and gaps.
+ * Batches that are accepted but not yet written to disk count too, so a sender cannot exceed a limit by sending many
+ * batches at once.
  *
- * Each log has one `Intake`, which holds one entry for each writer with waiting batches.
+ * Each log has one `Intake`, which holds one entry for each writer with unwritten batches.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";
@@ -22,7 +23,7 @@ export type MayGrow = (by: "incarnation" | "branch") => boolean;
 
 export class Intake {
   readonly #seen: () => Position;
-  /** The position of each writer as it will be when the writer's waiting batches are stored. */
+  /** For each writer, the events that the log will have once it has stored the batches that it has already accepted. */
   readonly #coming = new Map<string, Position>();
   #newWriters = 0;
   #waiting = 0;
@@ -71,8 +72,9 @@ export class Intake {
 }
 
 /**
- * Returns a temporary extension of the position's `Incarnations`, which records which event the batch's incarnation
- * follows. The log's own incarnations stay unchanged, because the batch may still be refused.
+ * `Incarnations` records the event from which each incarnation continues. This function returns a temporary
+ * `Incarnations` with the position's entries plus an entry for the batch's incarnation. The original stays unchanged,
+ * because the batch may still be refused.
  */
 function knowing({ incarnations }: Position, { writer, incarnation, origin }: Batch): Incarnations {
   const trial = new Incarnations(incarnations);

@@ -5,8 +5,8 @@ import type { Indexes } from "./indexes.js";
 import type { LogFile } from "./log-file.js";
 
 /**
- * A part of a file, up to the offset `end`. If `spans` is set, the part has no wanted key and can be skipped, and
- * `spans` lists its events. Otherwise the part has to be read.
+ * A part of a log file, up to the offset `end`. If `spans` is undefined, the reader has to read the part. Otherwise no
+ * event in the part has the key that the reader asks for, and `spans` lists the events that the reader skips.
  */
 export interface FilePart {
   readonly end: number;
@@ -26,7 +26,10 @@ export class KeySkips {
     this.#hash = hash;
   }
 
-  /** Describes the file from the offset `at` on. A part that is skipped can begin before `at`. */
+  /**
+   * Returns the part of the file that contains the offset `at`. If the part can be skipped, its `spans` may also list
+   * events before `at`.
+   */
   async from(at: number): Promise<FilePart> {
     const { size } = this.#file;
     // If only a few bytes are left, as is usual for a live reader, reading them costs less than querying the index.

@@ -32,8 +32,9 @@ export interface Beginning extends Pacing {
 /** A search by time assumes that writers' clocks are ahead of this node's clock by at most this much. */
 const MAX_AHEAD_MS = 3_600_000;
 /**
- * A search remembers at most this many parts of the log in `#passed`. If more parts without matching keys lie between
- * two wanted events, the reader's position gets a gap there.
+ * A search with a key filter remembers the parts of the log in which no key matched, to avoid gaps in the reader's
+ * position (see `#passed`). It remembers at most this many parts. If more such parts lie between two matching events,
+ * the position gets a gap there.
  */
 const MAX_PASSED = 512;
 
@@ -64,10 +65,10 @@ class Search {
   /** The writers of the wanted events found so far. Used only with a key filter. */
   readonly #writers = new Set<string>();
   /**
-   * The parts of the log without matching keys that the search has passed since it last found a wanted event. If the
-   * search then finds an older wanted event, the events of `#writers` in these parts count as unread too. That keeps
-   * each writer's unread events in one range. Otherwise the reader's position would have a separate gap for each wanted
-   * event.
+   * The search walks backwards through the log. This array holds the parts that it has passed since the last event with
+   * a matching key. If the search finds another match, it also marks the non-matching events in these parts as unread,
+   * but only for writers that have a match (`#writers`). Each writer's unread events then form one range. Otherwise the
+   * reader's position would have a separate gap for each matching event.
    */
   readonly #passed: Passed[] = [];
 
@@ -89,8 +90,9 @@ class Search {
       const index = await indexes.of(file);
       await this.#pause();
       if (index.newestMs >= this.#sinceMs) await this.#searchFile(file, index);
-      // Decide by the file's modification time whether to stop. Event times are not enough, because a writer that was
-      // offline pushes old events late. A file with only old events can therefore follow a file with newer events.
+      // The search goes from the newest file to the oldest, and stops at a file that was last modified before the
+      // requested time. It cannot stop just because a file holds only old events. A writer that was offline pushes old
+      // events late, so an earlier file may still hold newer events.
       else if ((await withFile(disk, file.name, (open) => open.modifiedMs())) < this.#sinceMs - MAX_AHEAD_MS) break;
     }
     return { left: this.#left.trimmed(), wanted: this.#wanted };
@@ -181,8 +183,8 @@ class Search {
         removeSpans(this.#left, await passed(this.#writers));
         await this.#pause();
       }
-      // If this batch completes the requested number of events, the reader skips its events before `first`. Otherwise
-      // the reader gets the whole batch.
+      // The reader normally gets the whole batch. If this batch completes the requested number of events, the reader
+      // gets only the batch's events from `first` on.
       this.#take([...between, { ...span, first: count < this.#wanted ? span.first : first }], count);
     }
     if (otherKeys.length > 0) this.#pass((writers) => otherKeys.filter(({ writer }) => writers.has(writer)));

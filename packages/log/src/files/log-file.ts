@@ -1,5 +1,6 @@
 /**
- * Reads one file of a log. A file consists of a head, which lists the events seen before the file, followed by batches.
+ * Reads one file of a log. A file consists of a head followed by batches. The head lists the events that the log had
+ * seen before the file was created.
  */
 
 import { createHash } from "node:crypto";
@@ -21,8 +22,8 @@ import { MAX_BUFFERED_SUMS, SignatureSums, SumsWriter, sumsOf } from "./signatur
 
 const MAX_UNMATCHED_SUMS = 16;
 /**
- * A reader loads the signature checksums for this many bytes of a file at a time, which takes at most 300 kB. The
- * checksums of a whole file can take 4 MB.
+ * A reader loads the signature checksums for this many bytes of a log file at a time. Those checksums take at most 300
+ * kB of memory, whereas the checksums of a whole file can take 4 MB.
  */
 const SUMS_WINDOW_BYTES = 4 * 2 ** 20;
 
@@ -60,12 +61,15 @@ export interface LogDisk extends Pick<Disk, "open"> {
   readonly resign?: ((batch: Batch) => Batch | undefined) | undefined;
 }
 
-/** Lets a long read wait before and after each chunk. */
+/**
+ * Throttles a long read of a log file. The read proceeds in chunks, and awaits these methods before and after each
+ * chunk.
+ */
 export interface ChunkPace {
   /** The maximum size of the next chunk. A chunk always holds at least one batch, even if that batch is larger. */
   readonly chunkBytes: number;
   beforeChunk(bytes: number): Promise<void>;
-  /** Called before bytes are decoded. */
+  /** Called before a chunk is decoded. If the read has to wait for CPU time, this method returns a promise. */
   turn(): Promise<void> | undefined;
   afterChunk(batches: readonly Batch[]): Promise<void> | undefined;
 }
@@ -110,7 +114,8 @@ export class OpenLogFile {
       this.#sumsFrom = at;
     }
     const sums = this.#sums;
-    // Check the signature against its checksum, because the hash of a batch does not cover its signature.
+    // The hash of a batch does not cover the batch's signature. The log therefore stores a separate checksum of each
+    // signature, which is checked here.
     const validate = (offset: number, batch: Batch) =>
       sums?.isDamaged(offset, batch) === true && this.#disk.isSigned?.(batch) !== true
         ? this.#disk.resign?.(batch)
@@ -178,8 +183,9 @@ async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums 
   let left = stored;
   try {
     const size = await file.size();
-    // Drop checksums from the end until one matches its batch. A single mismatch may only be a damaged batch, so drop
-    // all checksums only after many mismatches in a row.
+    // Drop checksums from the end until one matches its batch. After many mismatches in a row, assume that the
+    // checksums belong to another file, and drop all of them. A single mismatch does not prove that, because the batch
+    // may just be damaged.
     for (let tried = 0; left.lastAt >= 0; left = left.withoutLast) {
       if (left.lastAt >= size) continue;
       const [batch] = (await readBatches(file, left.lastAt, size)).batches;
@@ -194,16 +200,17 @@ async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums 
     await (await disk.create(sumsOf(name), left.bytes)).close();
     return left;
   } catch {
-    // A full disk must not keep the log from opening. Remove the checksums instead; the log then computes them again.
+    // The checksum file could not be rewritten, for example because the disk is full. The log must open anyway, so
+    // remove that file. The log then computes the checksums again.
     await disk.remove(sumsOf(name));
     return undefined;
   }
 }
 
 /**
- * Adds the checksums that the last file lacks after a crash. A crash loses only the checksums that were buffered in
- * memory. This function therefore verifies only the last `MAX_BUFFERED_SUMS` signatures. A file written by an earlier
- * version lacks more checksums; its other signatures are assumed to be intact.
+ * Adds the signature checksums that the log's last file lacks after a crash. Before it stores a checksum, it verifies
+ * the signature. It verifies only the last `MAX_BUFFERED_SUMS` signatures, because a crash loses at most that many
+ * checksums. A file written by an earlier version lacks more checksums. Its older signatures are assumed to be intact.
  */
 export async function completeSums(disk: Disk & LogDisk, name: string): Promise<void> {
   const lastAt = (await dropForeignSums(disk, name))?.lastAt ?? -1;
@@ -287,7 +294,7 @@ export interface ReadBatches {
   readonly batches: readonly Batch[];
   /** The offset at which the next read begins. */
   readonly next: number;
-  /** The number of bytes before `next` that hold no intact batch. If it is not 0, `batches` is empty. */
+  /** The number of damaged bytes that this read has skipped. If it is not 0, `batches` is empty. */
   readonly damagedBytes: number;
   /** True if the damaged range is exactly one batch, and only that batch's signature is damaged. */
   readonly isWhole?: boolean;
@@ -359,7 +366,8 @@ async function findBatch(file: DiskFile, damaged: number, end: number): Promise<
   if (after < end && (await batchAt(file, after, end)) !== undefined) return after;
   let triedBytes = 0;
   for (let from = damaged + 1; from < end; from += SEARCH_BYTES) {
-    // The parts overlap, because a marker can cross the border between two parts.
+    // Read the file in parts that overlap, because the marker at the start of a batch can cross the border between two
+    // parts.
     const part = await file.read(from, Math.min(SEARCH_BYTES + BATCH_MARKER.length - 1, end - from));
     for (let at = part.indexOf(BATCH_MARKER); at >= 0; at = part.indexOf(BATCH_MARKER, at + 1)) {
       if ((await batchAt(file, from + at, end)) !== undefined) return from + at;

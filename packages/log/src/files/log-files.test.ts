@@ -112,7 +112,7 @@ test.each(["everything", "within limits"] as const)(
     await copyLog(office, till);
     const all = await textsOf(office);
     expect((await textsOf(till)).sort()).toEqual([...all].sort());
-    // A reader whose position has only the events in the middle must get the events before and after them.
+    // A reader whose position lacks only the first two events must get exactly these two events.
     const position = till.seen.copy();
     const [writer] = till.seen.writers;
     const [end] = till.seen.endsOf(writer!);

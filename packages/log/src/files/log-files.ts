@@ -62,12 +62,12 @@ export class LogFiles {
   readonly #pendingScans = new Set<string>();
   /** The files that this process has scanned for lost events. */
   readonly #scanned = new Set<string>();
-  /** Counts how often events have been removed from `seen` because they were lost. */
+  /** Counts how often the log has marked events as lost. */
   #losses = 0;
   #repair: Promise<void> = Promise.resolve();
   /** This promise chain serializes all operations that change the last file. */
   #writing: Promise<unknown> = Promise.resolve();
-  /** Writes the signature checksums of the current file. */
+  /** For each batch of the current file, this object writes a checksum of the batch's signature to a separate file. */
   #sums: SumsWriter | undefined;
   #checkedAtMs: number;
   /** The size of all batches that this process has written. */
@@ -77,7 +77,7 @@ export class LogFiles {
    * events, for example after a file was deleted.
    */
   interruptions = 0;
-  /** Resolves when the events of the most recently removed file are recorded in `deleted`. */
+  /** Resolves when the events of the most recently removed file have been recorded as deleted. */
   removed: Promise<void> = Promise.resolve();
 
   private constructor(options: LogFilesOptions) {
@@ -130,7 +130,9 @@ export class LogFiles {
     return log;
   }
 
-  /** This promise chain serializes trimming, expiry and compaction. */
+  /**
+   * This promise chain serializes the operations that delete files: deletion by size, deletion by age, and compaction.
+   */
   #deleting: Promise<unknown> = Promise.resolve();
   /**
    * The files to remove: old files that a compaction has replaced (the last file first), and new files that a failed
@@ -195,8 +197,9 @@ export class LogFiles {
     } catch (error) {
       // The write failed, perhaps because the disk is full. Discard its bytes, so that they are not read as events.
       entry.newest = undefined;
-      // If `onEarly` is set, the failed batches may already have been read for a push to a keeper. That reader has
-      // moved past their offset, and would miss new batches at the same offset. So write later batches to a new file.
+      // If `onEarly` is set, readers could see the batches before the write failed. A reader that pushes events to a
+      // keeper may therefore have moved past their offset. It would miss new batches at the same offset, so write later
+      // batches to a new file.
       this.#beginsFile ||= onEarly !== undefined;
       await file.truncate(entry.size).catch(() => {
         this.#beginsFile = true;
@@ -297,7 +300,8 @@ export class LogFiles {
       isKnown = this.#scanned.has(file);
       const snapshot = snapshotOf(this.#options.disk, this.#files, this.seen);
       const all = (await lostEvents(snapshot, file, this.#absences.lost)).without(this.deleted);
-      // If this file was scanned before, report only new losses. The earlier losses are no longer in `seen`.
+      // If this file was scanned before, report only newly lost events. These events are still in `snapshot.seen`,
+      // whereas the earlier scan has removed the lost events that it found.
       const lost = isKnown ? all.sharedWith(snapshot.seen) : all;
       this.#scanned.add(file);
       await this.#exclusively(async () => {
@@ -325,12 +329,13 @@ export class LogFiles {
     this.#losses++;
     try {
       await this.#absences.lose(events);
-      // Begin a new file, because the head of the newest file tells the next process which events the log has.
+      // Begin a new file, whose header no longer lists the lost events. After a restart, the log learns from the newest
+      // file's header which events it has.
       this.#beginsFile = true;
       await this.#writable();
     } catch {
-      // The loss could not be recorded, perhaps because the disk is full. This flag blocks compactions, and the next
-      // process finds the damage again.
+      // The loss could not be recorded, perhaps because the disk is full. This flag blocks compactions. After a
+      // restart, the log finds the damage again.
       this.#hasUnrecordedLoss = true;
     }
   }
@@ -382,7 +387,10 @@ export class LogFiles {
     return this.#delete(() => this.#trim(maxBytes, keptElsewhere));
   }
 
-  /** Like `trim`, but the log never pulls the deleted events again, because its archive has them. */
+  /**
+   * Deletes the oldest files while the log is larger than `maxBytes`. A file is deleted only if all its events are in
+   * `settled`, the safely archived events. The log never pulls the deleted events again, because its archive has them.
+   */
   trimArchived(maxBytes: number, settled: Position): Promise<number> {
     return this.#delete(async () => {
       let deleted = 0;
@@ -469,7 +477,10 @@ export class LogFiles {
     if (times !== undefined && ageOf(times.oldestMs) > maxAgeMs / 2) this.#beginsFile = true;
   }
 
-  /** Like `expire`, for a node that only writes. A file stays until a keeper has confirmed all of its events. */
+  /**
+   * Deletes the oldest files whose events are older than `maxAgeMs`, on a node that writes the topic but does not keep
+   * it. A file stays until a keeper has confirmed all of the file's events.
+   */
   expireConfirmed(maxAgeMs: number, confirmed: Confirmed): Promise<void> {
     return this.#delete(async () => {
       const { disk, now } = this.#options;
@@ -498,7 +509,10 @@ export class LogFiles {
     await this.#writable();
   }
 
-  /** Marks these events as seen and deleted. Events that the log has already seen are not affected. */
+  /**
+   * Treats these events as if the log had stored and then deleted them, so that the node does not pull them. Events
+   * that the log has already seen are not affected.
+   */
   forgo(events: Position): Promise<void> {
     return this.#delete(() =>
       this.#exclusively(async () => {
@@ -541,15 +555,16 @@ export class LogFiles {
       roomBytes,
     );
     if (compaction === undefined) return bytes;
-    // Wait until all damaged events are recorded as lost. After the compaction, the log could not tell them from
-    // deleted events.
+    // Before the files are replaced, wait until all damaged events are recorded as lost. Otherwise the log would
+    // mistake them for events that the compaction has deleted.
     const done = this.#repair.then(() => this.#replace(compaction));
     this.#repair = done.then(
       () => {},
       () => {},
     );
     const freed = await done.finally(() => this.#removeReplaced());
-    // After a partial compaction, count only the compacted files. The next compaction continues with the other files.
+    // Normally, return the remaining size of the log. If the compaction covered only some of the files, return only the
+    // size of the compacted files. The next compaction continues with the other files.
     return compaction.isPart ? this.compactedBytes : bytes - freed;
   }
 
@@ -600,7 +615,8 @@ export class LogFiles {
     await this.#repair;
     await this.#exclusively(() => this.#finish());
     await this.indexes.close();
-    // Wait for repairs again, because an index build may have reported new damage in the meantime.
+    // Wait again for the scans of damaged files. Building an index may have revealed new damage while the log was
+    // closing.
     await this.#repair;
   }
 }

@@ -1,4 +1,7 @@
-/** Tests a disk that loses one file after another, including files into which lost events were pulled again. */
+/**
+ * Tests a keeper whose disk loses one log file after another. The keeper pulls the lost events again into new files,
+ * which can be lost too.
+ */
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { SimulatedDisk } from "../testing/simulated-disk.js";

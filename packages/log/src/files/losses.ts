@@ -12,7 +12,10 @@ import { sequenceOf } from "./file-names.js";
 import { type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 import { checkFile, recordBatch } from "./recovery.js";
 
-/** The state of a log at one moment. The sizes and `seen` are copies, because the last file keeps growing. */
+/**
+ * The state of a log at one moment. The file sizes and the set of seen events are copies, because the last file keeps
+ * growing.
+ */
 export interface Snapshot {
   readonly disk: LogDisk;
   readonly files: readonly LogFile[];
@@ -40,9 +43,10 @@ export async function lostEvents(log: Snapshot, name: string, lostBefore: Positi
 }
 
 /**
- * Returns the events that are missing between the two intact heads around the file `name`. The later head lists the
- * expected events; if there is no later head, `seen` is used. An expected event is missing if it is neither in the
- * earlier head nor in a batch after that head.
+ * Returns the events that are missing between the nearest intact file headers before and after the batches of the file
+ * `name`. A header lists the events that the log had seen before its file began. So the later header lists the expected
+ * events; if there is no later header, `seen` is used. An expected event is missing if it is neither in the earlier
+ * header nor in a batch after that header.
  */
 async function absentBetweenHeads({ disk, files, seen }: Snapshot, name: string): Promise<Position> {
   let expected = seen;
@@ -77,8 +81,8 @@ export async function filesWith({ disk, files, seen }: Snapshot, events: Positio
 }
 
 /**
- * Returns those of `events` that are listed in every file's head. These events were stored before the oldest file was
- * created.
+ * A file's header lists the events that the log had seen before that file began. Returns those of `events` that every
+ * header lists. These events were stored before the oldest file was created.
  */
 export async function inAllHeads(disk: LogDisk, files: readonly LogFile[], events: Position): Promise<Position> {
   let listed = events;
@@ -89,7 +93,10 @@ export async function inAllHeads(disk: LogDisk, files: readonly LogFile[], event
   return listed;
 }
 
-/** Returns the events that a file's head lists, or undefined if the head is damaged or the file is gone. */
+/**
+ * Reads a file's header, and returns the events that the log had seen before that file began. Returns undefined if the
+ * header is damaged or the file is gone.
+ */
 function headOf(disk: LogDisk, { name }: LogFile): Promise<Position | undefined> {
   return withLogFile(disk, name, async ({ head }) => head?.before).catch(ignoreMissing);
 }

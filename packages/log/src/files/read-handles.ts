@@ -37,7 +37,10 @@ export class ReadHandles {
   }
 }
 
-/** A reader's handle of one file. After the handle has expired, each operation fails with ENOENT. */
+/**
+ * A reader's handle of one file. The handle expires a few seconds after its file is deleted, and each operation then
+ * fails with ENOENT.
+ */
 class ReadHandle implements DiskFile {
   readonly name: string;
   readonly #file: DiskFile;
@@ -71,7 +74,10 @@ class ReadHandle implements DiskFile {
     return this.#closing;
   }
 
-  /** Runs an operation on the file. One field is enough to track it, because a read runs one operation at a time. */
+  /**
+   * Runs an operation on the file, and stores its promise in `#running` so that `close` can wait for it. One promise is
+   * enough, because a read runs one operation at a time.
+   */
   async #use<T>(operation: () => Promise<T>): Promise<T> {
     if (this.#closing !== undefined) throw Object.assign(new Error(`${this.name} was deleted`), { code: "ENOENT" });
     const running = operation();

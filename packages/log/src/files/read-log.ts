@@ -121,14 +121,16 @@ export async function* readLog(source: LogSource, position: Position, options: R
     offset.at = at;
     const batches = progress.add(read.batches, read.next - at);
     if (!options.unchecked || batches.length === read.batches.length) return { batches, next: read.next };
-    // This read has not checked the hashes, so a new batch with damaged event numbers could be skipped as already read.
-    // Check the skipped batches, and yield the damaged ones too, so that the receiver notices the damage.
+    // This read has not checked the batches' hashes. If a new batch has damaged event numbers, it can look as if it was
+    // already read, and be skipped. So check the skipped batches, and yield those that are damaged. The receiver of the
+    // batches then notices the damage.
     const added = new Set(batches);
     return { batches: read.batches.filter((batch) => added.has(batch) || isDamaged(batch)), next: read.next };
   };
   /**
-   * Like `newIn`, but first waits for the reader's turn and for `clarify`. It returns a promise only if it has to wait,
-   * because a live read would otherwise allocate a promise for each event.
+   * Returns the batches that are new to the reader, like `newIn`. It first waits until the reader's share allows more
+   * work, and until other nodes have been asked about unknown incarnations. It returns a promise only if it has to
+   * wait, because a live read would otherwise allocate a promise for each event.
    */
   const newInTurn = (read: ReadBatches, name: string, at: number) => {
     const clarify = () => progress.clarify(read.batches);
@@ -237,8 +239,8 @@ class Progress {
   /** The number of bytes read since the last event that was new to the reader. */
   #idleBytes = 0;
   /**
-   * The read seeks ahead when `#idleBytes` reaches this value. The value doubles with each seek, so that a reader with
-   * many gaps does not seek after every gap.
+   * After this many bytes without a new event, the read stops scanning and seeks to the next unread event. The value
+   * doubles with each seek, so that a reader with many gaps does not seek after every gap.
    */
   #seekAfterBytes: number;
 
@@ -264,11 +266,15 @@ class Progress {
     return seek({ disk: source.disk(), files, indexes: source.indexes() }, unread, this.#options);
   }
 
-  /** Call this before `add`. Returns a promise if other nodes have to be asked about the incarnations of these writers. */
+  /**
+   * The read's position may contain an incarnation whose branch this log does not know. If that is the case for a
+   * writer in `found`, this method asks other nodes and returns a promise. Call it before `add`.
+   */
   clarify(found: readonly Span[]): Promise<void> | undefined {
     let asking: Promise<void> | undefined;
     for (const { writer } of found) {
-      // One call for each writer is enough, because reading this log adds only incarnations that the log knows.
+      // Check each writer only once. Reading this log adds only incarnations that the log knows, so no unknown
+      // incarnation can enter the position later.
       if (this.#clarified.has(writer)) continue;
       this.#clarified.add(writer);
       const ask = () => this.#options.clarify?.(writer);
@@ -278,8 +284,8 @@ class Progress {
   }
 
   /**
-   * Adds batches or spans to the position, and returns those that contained a new event. `bytes` is their size in the
-   * log.
+   * Adds batches or other ranges of events to the read's position, and returns those that contained a new event.
+   * `bytes` is the size of all of `found` in the log.
    */
   add<T extends Span>(found: readonly T[], bytes: number): T[] {
     const position = this.#position;

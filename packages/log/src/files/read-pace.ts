@@ -25,7 +25,10 @@ export interface Pacing {
  * readers.
  */
 const SMALL_BYTES = 32 * 1024;
-/** A read uses large chunks only if its peer or client then occupies at most 1/`PLENTY` of its memory share. */
+/**
+ * A read's memory counts against the share of the peer or client that requested the read. The read uses a large chunk
+ * only if at most 1/`PLENTY` of that share would be in use afterwards.
+ */
 const PLENTY = 4;
 /** A decoded batch takes about this much memory besides its bytes. */
 const BATCH_OBJECT_BYTES = 700;
@@ -50,9 +53,9 @@ export class ReadPace implements ChunkPace {
   }
 
   /**
-   * Resolves when memory is reserved for the next chunk. `bytes` is the unread size of the file. A read keeps an
-   * existing reservation instead of queuing again, because its last chunk would stay in memory during the wait. Throws
-   * if the share is closed because its peer or client has gone.
+   * Resolves when memory is reserved for the next chunk. `bytes` says how much of the file is still unread. A read that
+   * already has a reservation reuses it. If the read released it and waited for a new one, the previous chunk would
+   * still occupy memory during the wait. Throws if the peer or client that requested the read has gone.
    */
   async beforeChunk(bytes: number): Promise<void> {
     const { share, pool = "readAhead", signal } = this.#pacing;
@@ -76,7 +79,8 @@ export class ReadPace implements ChunkPace {
   }
 
   /**
-   * Adjusts the reservation to the memory that the chunk really uses. Resolves when the share may use the CPU again.
+   * Adjusts the memory reservation to what the chunk really uses. Resolves when the peer or client that requested the
+   * read gets its next turn on the CPU.
    */
   afterChunk(batches: readonly Batch[]): Promise<void> | undefined {
     const bytes = this.#hold && batches[0]?.bytes.buffer.byteLength;

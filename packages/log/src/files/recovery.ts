@@ -1,11 +1,12 @@
 /**
- * Recovery runs when a log opens, and determines from the files which events the log has seen. It scans only the newest
- * file with an intact head and the files after it. Normally that is a single file, and only the blocks after the
- * checkpoint of its index have to be read.
+ * Recovery runs when a log opens, and determines from the files which events the log has seen. Each file's header
+ * (`head`) lists the events before that file. Recovery therefore scans only the newest file with an intact header and
+ * the files after it. Normally that is a single file, and only the part that its saved index does not cover has to be
+ * read.
  *
- * An incomplete end of the last file is cut off, because its events were never confirmed. If an intact batch follows an
- * unreadable batch, the file counts as damaged instead. The intact batches stay, and the missing events become a gap,
- * so that the node pulls them from other nodes.
+ * If the last file ends with an incomplete batch, that batch is cut off, because its events were never confirmed. If an
+ * intact batch follows an unreadable batch, nothing is cut off, and the file counts as damaged. The missing events then
+ * become a gap, so that the node pulls them from other nodes.
  */
 
 import {
@@ -30,7 +31,10 @@ export interface Recovered {
   /** Whether the last file can take further batches. */
   readonly canContinue: boolean;
   readonly damage: readonly Damage[];
-  /** The earlier files that are missing or do not end with a whole batch. Their events may be lost. */
+  /**
+   * The names of the log files, other than the newest, that are missing or do not end with a whole batch. Their events
+   * may be lost.
+   */
   readonly incomplete: readonly string[];
   /**
    * The time of the newest event in the files that recovery has read. Events with a timestamp in the future are
@@ -39,7 +43,10 @@ export interface Recovered {
   readonly newestMs: number;
 }
 
-/** Adds the events that the log has seen to `seen`, which must be empty. Begins the index of the last file. */
+/**
+ * Restores a log's state from its files. Adds every event that the log has ever stored to `seen`, which must be empty.
+ * Also starts indexing the last file.
+ */
 export async function recover(
   disk: LogDisk & Pick<Disk, "list" | "remove">,
   seen: Position,
@@ -61,7 +68,10 @@ export async function recover(
     indexes.add(batch, at);
     noteTime(batch.timeMs);
   };
-  /** Resolves with the offset up to which the file's stored index covers the file. */
+  /**
+   * Loads the saved index of a log file. Resolves with the file offset at which the indexed part ends, or with
+   * undefined if no index was saved.
+   */
   const resume = async (name: string, size: number) => {
     const checkpoint = await indexes.checkpointOf(name, size);
     indexes.begin(name, newest.head!, checkpoint);
@@ -104,8 +114,8 @@ export async function recover(
 }
 
 /**
- * Finds the newest file with an intact head, and merges that head into `seen`. If no head is intact, the returned
- * `index` is 0.
+ * Finds the newest log file with an intact header (`head`). The header lists the events that the log had seen before
+ * that file, and these events are added to `seen`. If no header is intact, the returned `index` is 0.
  */
 async function newestHead(disk: LogDisk, names: readonly string[], seen: Position) {
   for (let index = names.length - 1; index >= 0; index--) {
@@ -119,12 +129,15 @@ async function newestHead(disk: LogDisk, names: readonly string[], seen: Positio
 }
 
 /**
- * `endsWhole` looks for the last batch in this many bytes at the end of a file, and tries each size in turn. The first
- * size is enough for most batches.
+ * The numbers of bytes to read from the end of a file, when checking that the file ends with a whole batch. The sizes
+ * are tried in turn until the last batch is found. The first size is enough for most batches.
  */
 const TAIL_BYTES = [4 * 1024, BATCH_BYTES + HEAD_BYTES, MAX_BATCH_BYTES];
 
-/** Whether a file ends with a whole batch or holds only its head. An interrupted copy of a file can end anywhere. */
+/**
+ * Whether a log file ends with a whole batch or holds only its header. A file can end in the middle of a batch if
+ * somebody copied it and the copying was interrupted.
+ */
 async function endsWhole(file: DiskFile, size: number): Promise<boolean> {
   for (const length of TAIL_BYTES) {
     const tail = await file.read(Math.max(0, size - length), length);
@@ -180,7 +193,7 @@ export async function beforeOldest(disk: LogDisk, files: readonly LogFile[]): Pr
 /**
  * Returns the times of the oldest and the newest event in a file, by their writers' clocks. Events with a timestamp in
  * the future are ignored, because a single such event would keep all other events from expiring. Returns undefined if
- * the file has no other events.
+ * the file has no events, or only events in the future.
  */
 export async function timesOf(
   { disk, indexes }: Pick<IndexedLog, "disk" | "indexes">,

@@ -59,8 +59,8 @@ async function firstFileWith(log: IndexedLog, unread: Position, { share }: Pacin
 }
 
 /**
- * Returns the events that a file's head lists. Returns undefined if the head is damaged; the read then begins in an
- * earlier file.
+ * Returns the events that the log had seen before this file, as listed in the file's head. Returns undefined if the
+ * head is damaged; the read then begins in an earlier file.
  */
 async function headOf({ disk, indexes }: IndexedLog, file: LogFile): Promise<Position | undefined> {
   const before = await (await indexes.known(file))?.before();

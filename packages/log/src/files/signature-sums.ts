@@ -2,17 +2,20 @@
  * The hash of a batch does not cover its signature, so the log keeps a checksum of each signature.
  *
  * Each file of a log has a checksum file beside it, such as `0000000001.sums`. For each batch, that file holds the
- * batch's offset (4 bytes), the beginning of its hash (4 bytes) and the checksum (4 bytes). After a crash, the last
- * checksums are computed again from the batches on disk.
+ * batch's offset (4 bytes), the beginning of its hash (4 bytes) and the checksum (4 bytes). Checksums that were lost in
+ * a crash are computed again from the batches on disk.
  *
- * Files written by earlier versions have no checksums. In those files, the log does not notice a damaged signature, and
- * readers leave the event out.
+ * Files written by earlier versions have no checksums. In those files, the log does not notice a damaged signature.
+ * Readers then receive a batch with an invalid signature, and skip its events.
  */
 import { type Batch, HEAD_BYTES } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 
 const ENTRY_BYTES = 12;
-/** The binary search stops at this many entries, because reading them all costs about as much as one more step. */
+/**
+ * The binary search in a checksum file stops when only this many entries remain, because reading them all costs about
+ * as much as one more search step.
+ */
 const FEW_ENTRIES = 2_048;
 /** The maximum number of checksums that wait in memory, for each file that is being written. */
 export const MAX_BUFFERED_SUMS = 512;
@@ -29,7 +32,10 @@ export class SignatureSums {
     this.#bytes = bytes;
   }
 
-  /** Reads at least the checksums of the batches that begin at the offsets `from` to `to`. */
+  /**
+   * Reads the checksums of the batches whose offsets in the log file lie between `from` and `to`. The result may
+   * include the checksums of other batches too.
+   */
   static async read(disk: Pick<Disk, "open">, name: string, from = 0, to = Number.POSITIVE_INFINITY) {
     const file = await disk.open(sumsOf(name)).catch(() => undefined);
     if (file === undefined) return undefined;
@@ -75,8 +81,8 @@ export class SignatureSums {
     while (this.#next > 0 && this.#batchOffsetOf(this.#next - ENTRY_BYTES) >= at) this.#next -= ENTRY_BYTES;
     while (this.#batchOffsetOf(this.#next) < at) this.#next += ENTRY_BYTES;
     if (this.#batchOffsetOf(this.#next) !== at) return false;
-    // If the hash differs, ignore the checksum, because it belongs to another batch. That happens after a backup was
-    // restored.
+    // Each checksum is stored with the first bytes of its batch's hash. If these bytes do not match this batch, ignore
+    // the checksum, because it belongs to another batch. That happens after a backup was restored.
     const isSame = this.#bytes.compare(bytes, SIGNATURE.to, SIGNATURE.to + 4, this.#next + 4, this.#next + 8) === 0;
     return isSame && this.#bytes.readInt32BE(this.#next + 8) !== sumOf(bytes);
   }
@@ -106,8 +112,8 @@ export class SumsWriter {
   }
 
   /**
-   * Pass false for `isIntact` if the disk damaged the signature before it had a checksum. The stored checksum is then
-   * wrong on purpose, so that readers notice the damage.
+   * Stores a checksum of the batch's signature. Pass false for `isIntact` if the signature is already damaged on disk.
+   * The stored checksum is then wrong on purpose, so that readers notice the damage.
    */
   add(at: number, { bytes }: Batch, isIntact = true): void {
     this.#entries.writeUInt32BE(at, this.#used);
@@ -136,7 +142,10 @@ export class SumsWriter {
   }
 }
 
-/** Returns the checksum of a batch's signature. Each step is reversible, so one changed word always changes the sum. */
+/**
+ * Returns the checksum of a batch's signature. A change to a single 32-bit word always changes the checksum, because
+ * the XOR and the multiplication never map two different values to the same result.
+ */
 function sumOf(bytes: Buffer): number {
   let sum = 0;
   for (let at = SIGNATURE.from; at < SIGNATURE.to; at += 4) sum = Math.imul(sum ^ bytes.readInt32BE(at), PRIME);

@@ -36,7 +36,8 @@ export async function withSpareRoom<T>(
       const spare = (await logNames(disk)).current
         .flatMap((name) => [indexNameOf(name), sumsOf(name)])
         .filter((name) => names.has(name));
-      // Limit the number of retries too, because each retry can create new index and checksum files.
+      // Give up if no index or checksum files are left to remove. Also limit the number of retries, because each retry
+      // can create new files of these kinds.
       if (spare.length === 0 || count > 4 * names.size) throw error;
       for (const name of spare.slice(0, count)) await disk.remove(name);
     }

@@ -6,7 +6,7 @@
  */
 export class Turns {
   readonly #maxWaitingBytes: number;
-  /** The callbacks that wait for the current turn to end. Undefined while nobody has a turn. */
+  /** The callbacks that run when the lock is released. Undefined while nobody holds the lock. */
   #waiting: (() => void)[] | undefined;
   #waitingBytes = 0;
 
@@ -18,7 +18,10 @@ export class Turns {
     return this.#waiting !== undefined;
   }
 
-  /** Calls `retry` when the current turn has ended. Returns false instead if too many bytes wait already. */
+  /**
+   * Queues an append of size `bytes`, and calls `retry` when the lock is released. Returns false instead if the queued
+   * appends would exceed `maxWaitingBytes`.
+   */
   wait(bytes: number, retry: () => void): boolean {
     if (this.#waitingBytes + bytes > this.#maxWaitingBytes) return false;
     this.#waitingBytes += bytes;

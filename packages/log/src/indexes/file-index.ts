@@ -1,7 +1,7 @@
 /**
- * The index of a log's file divides the file into blocks of whole batches. For each block and for the whole file, the
- * index records the events, the range of their times and the hashes of their keys. So a search by position, time or key
- * reads only the blocks that it needs.
+ * Each log file has an index, which divides the file into blocks of whole batches. For each block and for the whole
+ * file, the index records which events are there, the range of their times and the hashes of their keys. So a search by
+ * position, time or key reads only the blocks that it needs.
  *
  * An index is derived entirely from its file. A missing or damaged index is built again.
  */
@@ -9,8 +9,8 @@ import { hasHash } from "./key-hashes.js";
 import type { Span } from "./spans.js";
 
 /**
- * A number of events and the range of their times, by the writers' clocks. If there are no events, `oldestMs` is
- * greater than `newestMs`.
+ * A count of events and the range of their timestamps, which come from the writers' clocks. If there are no events,
+ * `oldestMs` is greater than `newestMs`.
  */
 export interface Extent {
   readonly count: number;
@@ -35,12 +35,15 @@ export interface Blocks {
 export interface FileIndex extends Extent {
   readonly firstBatchAt: number;
   /**
-   * Resolves with the encoded position from the file's head, without the earlier incarnations of each branch. The
-   * buffer is empty if the head is damaged.
+   * Resolves with the encoded position from the file's header, which covers the events that the log had seen before
+   * this file. The result omits the earlier incarnations of each branch. The buffer is empty if the header is damaged.
    */
   before(): Promise<Buffer>;
   blocks(): Promise<Blocks>;
-  /** Only a stored index has a summary. Without it, a search goes through the blocks. */
+  /**
+   * Only an index that is stored on disk has a summary. Without a summary, a search has to check the index entry of
+   * each block.
+   */
   readonly summary?: Summary;
 }
 

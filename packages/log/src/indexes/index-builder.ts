@@ -1,8 +1,9 @@
 /**
- * Builds the index of a file from its batches, while they are written or read.
+ * Builds the index of a log file from the file's batches, while the batches are written or read.
  *
- * `Indexes` owns the builder, which holds the index of one file in memory. With 300 writers and keys in each block, the
- * index is about a twentieth of the file's size.
+ * `Indexes` owns the builder, which holds the index of one file in memory. The index divides the file into blocks, and
+ * lists the writers and keys in each block. With 300 writers and keys in each block, the index is about a twentieth of
+ * the file's size.
  */
 import { likelyKeyOf } from "@meshwork/protocol";
 import { type Batch, labelledEventsOf } from "../batches/batch.js";
@@ -11,13 +12,13 @@ import { addKeyHashes, encodeHashes } from "./key-hashes.js";
 import { AuthorList, SpanList } from "./spans.js";
 
 /**
- * A block lists at most one key hash per this many bytes. Otherwise the index of tiny events could be as large as the
- * log.
+ * The index divides a log file into blocks. For each block, it lists at most `LEAST_HASHES` key hashes, plus one hash
+ * per this many bytes of the block size. Otherwise the index of tiny events could be as large as the log.
  */
 const BYTES_PER_HASH = 16;
 const LEAST_HASHES = 64;
 
-/** The parts of a file's head that the index stores. */
+/** The fields from the header of a log file that the file's index stores too. */
 export interface IndexHead {
   readonly firstBatchAt: number;
   readonly before: Buffer;
@@ -88,7 +89,7 @@ export class IndexBuilder {
     }
   }
 
-  /** Returns the blocks as they are now. Later batches do not change them. */
+  /** Returns a snapshot of the index's blocks. Batches that are added later do not change the snapshot. */
   get content(): Blocks {
     const open = this.#open.count > 0 ? [this.#open.until(this.end)] : [];
     return { authors: this.#authors.encoded, blocks: [...this.#blocks, ...open] };

@@ -20,7 +20,7 @@ export class IndexCache {
 
   set(index: object, at: number, part: Buffer): void {
     const parts = this.#parts.get(index) ?? new Map<number, Buffer>();
-    // Do not cache a very large part, because it would evict the parts of all other files.
+    // Do not cache a very large part of an index, because it would evict the cached parts of all other indexes.
     if (parts.has(at) || part.length > MAX_BYTES / 3) return;
     this.#parts.set(index, parts.set(at, part));
     this.bytes += ENTRY_BYTES + part.length;

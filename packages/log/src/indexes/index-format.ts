@@ -41,10 +41,10 @@ export type PartName = (typeof PARTS)[number];
 
 /** Describes the bytes of a log's file from which an index was built. */
 export interface Coverage {
-  /** The index covers the file up to this offset. */
+  /** The index covers the log file up to this byte offset. */
   readonly size: number;
   readonly lastBlockAt: number;
-  /** All damage that the file had lies between these two offsets. */
+  /** When the index was built, all damaged bytes of the log file lay between these two offsets. */
   readonly damageAt: number;
   readonly damageEnd: number;
 }
@@ -62,7 +62,10 @@ export const indexNameOf = (name: string): string => name.replace(/\.log$/, ".in
 const sumOf = (salt: string, content: Uint8Array): Buffer =>
   createHash("sha256").update(salt).update(content).digest().subarray(0, SUM_BYTES);
 
-/** Returns the content of a part, or undefined if the part is damaged. */
+/**
+ * Verifies the checksum at the end of one part of an index file. Returns the part without the checksum, or undefined if
+ * the part is damaged.
+ */
 export function checked(salt: string, part: Buffer): Buffer | undefined {
   const content = part.subarray(0, -SUM_BYTES);
   return sumOf(salt, content).equals(part.subarray(-SUM_BYTES)) ? content : undefined;
@@ -121,7 +124,7 @@ export function decodeHeader(bytes: Buffer): Header | undefined {
   };
 }
 
-/** Returns the offset at which a part begins. */
+/** Returns the byte offset at which the given part begins in the index file. */
 export function offsetOf(header: Header, part: PartName): number {
   return PARTS.slice(0, PARTS.indexOf(part)).reduce((at, name) => at + header[name] + SUM_BYTES, HEADER_BYTES);
 }

@@ -27,8 +27,8 @@ export function filterOf(lists: readonly Buffer[]): Buffer {
       words[hash % words.length]! |= bitsOf(hash);
     }
   }
-  // Halve the filter while it stays sparse. The initial size is usually far too large, because a key that occurs in
-  // many blocks was counted many times.
+  // Halve the filter as long as few of its bits are set. The initial size is usually far too large, because it is based
+  // on `count`, which includes a key once for each block in which the key occurs.
   while (words.length > 1) {
     const all = words;
     const half = all.subarray(all.length / 2).map((word, at) => word | all[at]!);

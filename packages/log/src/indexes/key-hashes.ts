@@ -3,7 +3,7 @@
  * serves filters such as `berlin/#`. The hashes are stored in files, so the hash function must never change.
  */
 
-/** The prefixes of a key are hashed up to this many levels. */
+/** Slashes divide a key into levels. Only prefixes of at most this many levels are hashed. */
 const MAX_LEVELS = 4;
 const SLASH = "/".charCodeAt(0);
 /** These two numbers define FNV-1a. */

@@ -14,7 +14,9 @@ const SPAN_BYTES = 16;
 export type Span = Pick<BatchHead, "writer" | "incarnation" | "origin" | "first" | "last">;
 type Author = Omit<Span, "first" | "last">;
 
-/** Adds events to a position that may not know their incarnation yet. */
+/**
+ * Adds a range of events to the position. If their incarnation is new to the position, the incarnation is added first.
+ */
 export function addSpan(position: Position, { writer, incarnation, origin, first, last }: Span): void {
   position.incarnations.learnIfUnknown(writer, incarnation, origin);
   position.add(writer, incarnation, first, last);
@@ -103,7 +105,10 @@ export class SpanList {
   }
 }
 
-/** Returns a function that decodes the spans of one file. With `writers`, it leaves out the spans of other writers. */
+/**
+ * Returns a function that decodes the spans (ranges of events) in the index of one file. If `writers` is given, the
+ * function returns only their spans.
+ */
 export function spanDecoder(authors: Buffer, writers?: ReadonlySet<string>): (spans: Buffer) => Span[] {
   const beginnings = writers && new Set([...writers].map((writer) => Number.parseInt(writer.slice(0, 7), 16)));
   /** Caches the decoded incarnations. An entry is null if its writer is not in `writers`. */

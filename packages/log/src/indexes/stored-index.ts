@@ -29,7 +29,8 @@ const PORTION_BYTES = 2 ** 20;
  * same name, for example from a backup, and the index is then wrong.
  *
  * The fingerprint covers the hash of the file's head, the hash of one of its last batches, and its last bytes. It also
- * covers any damaged bytes, because an intact copy of the file has more events than the index lists.
+ * covers any damaged bytes, so that it changes when an intact copy replaces a damaged file. The old index would lack
+ * the events in the damaged part.
  */
 export function fingerprintOf(
   disk: Pick<Disk, "open">,

@@ -3,10 +3,10 @@
  *
  * A group's position can have hundreds of thousands of gaps, and each processed event changes one gap. The ranges are
  * therefore kept in an AVL tree. A change creates new tree nodes only along one path, about 20 for a million gaps. The
- * old and the new set share all other nodes. All changes are built on `join` (Blelloch et al. 2016, "Just Join for
- * Parallel Ordered Sets").
+ * old and the new set share all other nodes. All changes are built on the function `join`, which combines two trees
+ * (Blelloch et al. 2016, "Just Join for Parallel Ordered Sets").
  *
- * A set lives as long as an `End` refers to it. Each gap costs about 80 bytes.
+ * Each gap costs about 80 bytes.
  */
 import { type Range, type Ranges, rangeWork } from "./ranges.js";
 
@@ -18,7 +18,7 @@ interface Node {
   readonly height: number;
   /** The number of ranges in this subtree. */
   readonly length: number;
-  /** The number of integers in this subtree. */
+  /** The number of events that the ranges in this subtree cover. */
   readonly count: number;
 }
 type Tree = Node | undefined;
@@ -142,7 +142,7 @@ function replace(tree: Tree, first: number, last: number, isGap: boolean): Tree 
   return isGap ? join(left, first, last, right) : concat(left, right);
 }
 
-/** Like `join`, without a range between the trees. */
+/** Combines two trees into one balanced tree. All ranges of `left` must come before the ranges of `right`. */
 function concat(left: Tree, right: Tree): Tree {
   if (right === undefined) return left;
   let next = right;
@@ -150,7 +150,7 @@ function concat(left: Tree, right: Tree): Tree {
   return join(left, next.first, next.last, after(right, next.last));
 }
 
-/** Returns the numbers up to and including `n`. */
+/** Returns the part of the tree that covers the event numbers up to and including `n`. */
 function upTo(tree: Tree, n: number): Tree {
   if (tree === undefined) return undefined;
   rangeWork.steps++;
@@ -158,7 +158,7 @@ function upTo(tree: Tree, n: number): Tree {
   return join(tree.left, tree.first, Math.min(n, tree.last), n > tree.last ? upTo(tree.right, n) : undefined);
 }
 
-/** Returns the numbers after `n`. */
+/** Returns the part of the tree that covers the event numbers above `n`. */
 function after(tree: Tree, n: number): Tree {
   if (tree === undefined) return undefined;
   rangeWork.steps++;
@@ -166,7 +166,10 @@ function after(tree: Tree, n: number): Tree {
   return join(n < tree.first ? after(tree.left, n) : undefined, Math.max(n + 1, tree.first), tree.last, tree.right);
 }
 
-/** Returns a balanced tree of two trees of any heights, and of the range that lies between them. */
+/**
+ * Combines `left`, the range from `first` to `last`, and `right` into one balanced tree. The range must lie between the
+ * two trees, which may have any heights.
+ */
 function join(left: Tree, first: number, last: number, right: Tree): Node {
   if (left !== undefined && left.height > heightOf(right) + 1)
     return balanced(left.left, left, join(left.right, first, last, right));
@@ -175,7 +178,10 @@ function join(left: Tree, first: number, last: number, right: Tree): Node {
   return nodeOf(left, first, last, right);
 }
 
-/** Like `join` with the range of `middle`, for trees whose heights differ by at most 2. These are AVL's rotations. */
+/**
+ * Combines `left`, the range of `middle`, and `right` into one tree, and balances it with AVL rotations. The heights of
+ * `left` and `right` may differ by at most 2.
+ */
 function balanced(left: Tree, middle: Node, right: Tree): Node {
   if (left !== undefined && left.height > heightOf(right) + 1) {
     const { left: outer, right: inner } = left;
@@ -190,5 +196,5 @@ function balanced(left: Tree, middle: Node, right: Tree): Node {
   return over(left, middle, right);
 }
 
-/** Returns a node with the range of `middle`, and with new subtrees. */
+/** Returns a copy of the tree node `middle` whose subtrees are `left` and `right`. */
 const over = (left: Tree, middle: Node, right: Tree): Node => nodeOf(left, middle.first, middle.last, right);

@@ -1,21 +1,25 @@
 /**
- * Records for each incarnation of a writer which event it follows.
+ * Records the origin of each incarnation of a writer: the event after which the incarnation began to write.
  *
  * Each process draws a random incarnation, and continues numbering after the last event on its disk. If a disk is
  * restored or cloned, two incarnations can follow the same event, so a writer's log is a tree. Two branches share all
  * events before the point where they fork. The lineage of an incarnation is the incarnation itself and all incarnations
  * before it on its branch.
  *
- * A walk along a lineage takes one step for each chain (`origin-table.ts`), and not for each incarnation.
+ * Consecutive incarnations of a branch are stored together as a chain (`origin-table.ts`). A search through a lineage
+ * therefore takes one step for each chain, and not for each incarnation.
  *
- * Each log owns one instance. Each reader has a separate instance for the incarnations in its position, which is
- * dropped when the read ends.
+ * Each log owns one instance. Each reader has a separate instance for the incarnations in its position, and drops that
+ * instance when the read ends.
  */
 import { OriginTable } from "./origin-table.js";
 
 export interface Origin {
   readonly from: number;
-  /** The incarnation that wrote the event before `from`. Undefined if `from` is 1. */
+  /**
+   * The incarnation that wrote the event just before this incarnation's first event, whose number is `from`. Undefined
+   * if `from` is 1.
+   */
   readonly previous: string | undefined;
 }
 
@@ -30,18 +34,21 @@ export interface Lineage {
 
 /** A run of consecutive incarnations on one branch, stored as the entries `start` to `end` of an `OriginTable`. */
 interface Chain {
-  /** The table that holds the chain's entries. Undefined if the origin of `oldest` is unknown. */
+  /**
+   * The table that holds the chain's entries. Undefined if there is no record of which event the chain's oldest
+   * incarnation follows.
+   */
   readonly table: OriginTable | undefined;
   readonly start: number;
   readonly end: number;
   readonly oldest: number;
-  /** The first event of `oldest`, or 0 if that is unknown. */
+  /** The number of the first event of the chain's oldest incarnation, or 0 if that number is unknown. */
   readonly from: number;
 }
 
 /**
- * `adopt` stops when this many incarnations of a writer are stored. The limit does not apply to incarnations that are
- * learned from the writer's signed batches.
+ * Once this many incarnations of a writer are stored, no more are copied from other nodes' reports (`adopt`). The limit
+ * does not apply to incarnations that are learned from the writer's signed batches.
  */
 const MAX_ADOPTED = 20_000;
 
@@ -60,20 +67,23 @@ export class Incarnations {
   }
 
   /**
-   * Makes this instance look up origins in a log's instance instead of copying them. Does nothing if this instance
-   * already relies on another instance.
+   * Makes this instance look up incarnations in `log`, the instance that a log owns, so that they need not be copied.
+   * Does nothing if this instance already relies on another instance.
    */
   relyOn(log: Incarnations): void {
     if (log !== this) this.#known ??= log;
   }
 
-  /** Moves all origins from `other` into this instance, which must be empty. */
+  /** Moves all incarnations that `other` stores into this instance, which must be empty. */
   takeOver(other: Incarnations): void {
     [this.#tables, other.#tables] = [other.#tables, this.#tables];
     other.#known = this;
   }
 
-  /** Counts the incarnations that are stored here, and not in `known`. */
+  /**
+   * Counts the incarnations that this instance stores itself. Those that it only looks up in another instance are not
+   * counted.
+   */
   get ownCount(): number {
     let count = 0;
     for (const { length } of this.#tables.values()) count += length;
@@ -86,14 +96,17 @@ export class Incarnations {
   }
 
   /**
-   * Counts the writer's `Chain`s in this instance. A walk back through the incarnations of a branch takes at most that
-   * many steps.
+   * Counts the writer's chains (runs of consecutive incarnations) in this instance. Following a branch back to its
+   * beginning takes at most that many steps.
    */
   chainCountOf(writer: string): number {
     return this.#tables.get(writer)?.chainCount ?? 0;
   }
 
-  /** Whether it is known which event the incarnation follows. */
+  /**
+   * Whether this instance knows the incarnation's origin, which is the event after which the incarnation began to
+   * write.
+   */
   knows(writer: string, incarnation: string): boolean {
     return this.#tableWith(writer, numberOf(incarnation)) !== undefined;
   }
@@ -111,8 +124,10 @@ export class Incarnations {
   }
 
   /**
-   * Returns the chain that ends with an incarnation. The incarnation counts as unknown unless its first event is less
-   * than `below`. A walk from chain to chain therefore always ends, even if wrong origins form a cycle.
+   * Returns the chain (a run of consecutive incarnations) that ends with the incarnation `name`. If the number of that
+   * incarnation's first event is not less than `below`, the incarnation is treated as unknown. Each step back to an
+   * earlier chain thus lowers the event number, so a search ends even if wrong data makes incarnations follow each
+   * other in a cycle.
    */
   #chainOf(writer: string, name: number, below = Number.POSITIVE_INFINITY): Chain {
     const table = this.#tableWith(writer, name);
@@ -139,8 +154,8 @@ export class Incarnations {
   }
 
   /**
-   * Walks back from an incarnation, and returns the first incarnation whose `Origin` is unknown. Returns undefined if
-   * no origin is missing.
+   * Follows an incarnation's predecessors back, until this instance does not know which event an incarnation follows.
+   * Returns that incarnation, or undefined if there is none.
    */
   #firstUnknown(writer: string, name: number): number | undefined {
     const { oldest } = this.#oldestChain(writer, name);
@@ -161,8 +176,8 @@ export class Incarnations {
   }
 
   /**
-   * Like `learn`, but skips a known incarnation, so that a position does not duplicate the `Origin`s that its log
-   * knows.
+   * Records which event an incarnation follows, unless this instance can already look that up. A reader's position thus
+   * stores no copies of what the log has recorded.
    */
   learnIfUnknown(writer: string, incarnation: string, origin: Origin): void {
     if (!this.knows(writer, incarnation)) this.learn(writer, incarnation, origin);
@@ -174,7 +189,7 @@ export class Incarnations {
     return table;
   }
 
-  /** Records the `Origin` of each listed incarnation that is not known yet. */
+  /** Records which event each listed incarnation follows. Skips the incarnations that this instance already knows. */
   learnLineage(writer: string, { names, froms }: Lineage): void {
     if (froms.length === 0 || this.#firstUnknown(writer, names[0]!) === undefined) return;
     const isAllNew = !this.#knowsWriter(writer);
@@ -189,8 +204,9 @@ export class Incarnations {
   }
 
   /**
-   * Copies the origins of an incarnation and of its predecessors from `others`, which another node has reported. Never
-   * replaces a known origin, and stops when `mayLearn` returns false.
+   * Copies the origins of an incarnation and of its predecessors from `others`, which holds what another node has
+   * reported. An origin says which event an incarnation follows. The method never replaces an origin that this instance
+   * knows, and stops when `mayLearn` returns false.
    */
   adopt(others: Incarnations, writer: string, incarnation: string, mayLearn?: () => boolean): void {
     if (others === this || others === this.#known) return;
@@ -210,8 +226,8 @@ export class Incarnations {
   }
 
   /**
-   * Lists an incarnation and its predecessors, latest first. The list ends at the first incarnation whose origin is
-   * unknown or that `isWanted` rejects.
+   * Lists an incarnation and its predecessors, latest first. The list ends early with an incarnation if `isWanted`
+   * rejects it, or if this instance does not know which event it follows.
    */
   lineageOf(writer: string, incarnation: string, isWanted: (name: number, from: number) => boolean): Lineage {
     return this.#lineageOf(writer, numberOf(incarnation), isWanted);
@@ -264,7 +280,8 @@ export class Incarnations {
     let own: Chain | undefined = this.#chainOf(writer, numberOf(incarnation));
     let theirs: Chain | undefined = others.#chainOf(writer, numberOf(other));
     while (own !== undefined && theirs !== undefined) {
-      // If the two chains have no incarnation in common, the branches fork before the chain that begins later.
+      // Go back along both branches, one chain (run of consecutive incarnations) at a time. If the two current chains
+      // have no incarnation in common, the branches fork before the chain that begins later.
       const isOwnLater: boolean = own.from >= theirs.from;
       const fork = isOwnLater ? forkOf(own, theirs) : forkOf(theirs, own);
       if (fork !== undefined) return Math.min(last, fork);
@@ -276,8 +293,8 @@ export class Incarnations {
   }
 
   /**
-   * Whether it is known how this incarnation relates to the writer's other incarnations. That is the case if its
-   * predecessors can be traced back to event 1, or to an incarnation that the log knows.
+   * Whether this instance can tell on which branch of the writer's log the incarnation lies. It can if the
+   * incarnation's predecessors can be traced back to event 1, or to an incarnation that the topic's log has recorded.
    */
   isClear(writer: string, incarnation: string): boolean {
     if (this.#oldestChain(writer, numberOf(incarnation)).table !== undefined) return true;
@@ -288,8 +305,8 @@ export class Incarnations {
 }
 
 /**
- * Returns the last event that two chains can share, or undefined if they have no incarnation in common. `later` must
- * not begin before `earlier`.
+ * Compares two chains (runs of consecutive incarnations), and returns the highest event number up to which they agree.
+ * Returns undefined if they have no incarnation in common. `later` must not begin before `earlier`.
  */
 function forkOf(later: Chain, earlier: Chain): number | undefined {
   const [{ table, start, end }, other] = [later, earlier.table];

@@ -1,9 +1,11 @@
 /**
- * Stores the origins of one writer's incarnations, as numbers in one array. A machine that restarts three times a day
- * has a thousand incarnations after a year, and objects would take six times as much memory.
+ * Stores the origin of each of one writer's incarnations. An origin consists of the number of the incarnation's first
+ * event, and the previous incarnation. The origins are stored as numbers in one array. A machine that restarts three
+ * times a day has a thousand incarnations after a year, and objects would take six times as much memory.
  *
- * Entries that follow each other in the array and in the writer's log form a chain. A writer whose disk was never
- * restored has only one chain. Comparing any two incarnations of that writer therefore takes one step.
+ * Entries that follow each other in the array and in the writer's log form a chain. Within a chain, comparing two
+ * indexes shows which incarnation came first. A writer whose disk was never restored has only one chain. Comparing any
+ * two incarnations of that writer therefore takes one step.
  *
  * An instance of `Incarnations` owns the table. Each entry takes about 35 bytes. The first search for an old entry
  * builds a hash table, which adds 12 bytes per entry.
@@ -16,14 +18,18 @@ import { randomInt } from "node:crypto";
  */
 const FIELDS = 3;
 /**
- * The value of an entry's link field if the incarnation has no predecessor. The first entry of a chain has a negative
- * link: either this value, or the previous incarnation encoded as `NO_PREVIOUS - 1 - previous`. In all other entries,
- * the link is the index of the chain's first entry.
+ * The value of an entry's link field if the incarnation has no predecessor. A chain is a run of entries in which each
+ * incarnation continues the one before it. The first entry of a chain has a negative link: either this value, or the
+ * previous incarnation encoded as `NO_PREVIOUS - 1 - previous`. In all other entries, the link is the index of the
+ * chain's first entry.
  */
 const NO_PREVIOUS = -1;
-/** A search first scans this many latest entries. That answers nearly all searches without the hash table. */
+/**
+ * A search first scans this many entries at the end of the table. That answers nearly all searches without the hash
+ * table.
+ */
 const RECENT = 8;
-/** The hash function uses random factors, so that a writer cannot choose incarnation names that collide. */
+/** The hash function uses random factors, so that a writer cannot choose incarnation ids that collide. */
 const [LOW_FACTOR, HIGH_FACTOR] = [2 * randomInt(2 ** 30) + 1, 2 * randomInt(2 ** 30) + 1];
 
 export class OriginTable {
@@ -68,7 +74,7 @@ export class OriginTable {
 
   /**
    * Adds an incarnation, which must not be in the table yet. Append the incarnations of a branch oldest first, so that
-   * they form one chain.
+   * each entry directly follows its predecessor.
    */
   append(name: number, from: number, previous: number | undefined): void {
     const last = this.length - 1;
@@ -85,8 +91,8 @@ export class OriginTable {
   }
 
   /**
-   * Returns a copy of the table in which one entry has a different origin. This is needed only if a writer reports two
-   * origins for the same incarnation.
+   * Returns a copy of the table in which the entry `changed` has a different origin, given by `from` and `previous`.
+   * This is needed only if a writer reports two origins for the same incarnation.
    */
   with(changed: number, from: number, previous: number | undefined): OriginTable {
     const table = new OriginTable();
@@ -102,7 +108,10 @@ export class OriginTable {
     return slots;
   }
 
-  /** Returns the slot that holds the name, or the free slot in which it belongs. */
+  /**
+   * Returns the hash table's slot for the incarnation `name`. If the incarnation is not in the table, returns the free
+   * slot in which it belongs.
+   */
   #slotOf(slots: Int32Array, name: number): number {
     const hash = Math.imul(name | 0, LOW_FACTOR) + Math.imul((name / 2 ** 32) | 0, HIGH_FACTOR);
     let slot = hash >>> (Math.clz32(slots.length) + 1);

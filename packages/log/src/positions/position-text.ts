@@ -29,7 +29,7 @@ const VERSION = 1;
 const MAX_TEXT_LENGTH = 16 * 1024 * 1024;
 /** These limits apply to positions that do not come from this node's own disk. */
 export const POSITION_LIMITS = {
-  /** The maximum number of branches of all writers together. Each branch has one `End`. */
+  /** The maximum number of branches of all writers together. */
   ends: 40_000,
   /**
    * The maximum number of branches of one writer. A writer gets a branch for each restored backup. A writer that runs
@@ -66,9 +66,9 @@ export function bytesOfPosition(given: Uint8Array | string): Uint8Array {
 }
 
 /**
- * Encodes a position as bytes, and lists at most `namedIncarnations` incarnations for each branch. Beyond the first
- * three incarnations, a list stops as soon as it reaches an incarnation that the receiver knows. The receiver knows the
- * incarnations in `receiverHas`, and those already listed for another branch.
+ * Encodes a position as bytes. For each branch, it lists at most `namedIncarnations` incarnations, newest first. Once a
+ * list has three incarnations, it stops early at an incarnation that the receiving node already knows. That node knows
+ * the incarnations in `receiverHas`, and those already listed for another branch.
  */
 export function encodePosition(
   position: Position,
@@ -101,9 +101,10 @@ export function encodePosition(
 }
 
 /**
- * Returns the number of the last event that lies both on the branch of `end` and on a branch of the receiver. At most
- * `COMPARED_BRANCHES` of the receiver's branches are compared, so the result may be too low. The encoded position then
- * lists more incarnations than necessary, which is harmless.
+ * Returns the number of the last event that lies both on the branch of `end` and on a branch of `receiver`. `receiver`
+ * is the position of the node that will decode the encoded position. At most `COMPARED_BRANCHES` of its branches are
+ * compared, so the result may be too low. The encoded position then lists more incarnations than necessary, which is
+ * harmless.
  */
 function lastSharedWith(receiver: Position, { incarnations }: Position, writer: string, end: End): number {
   const sharedBy = ({ incarnation, n }: End) =>
@@ -130,8 +131,9 @@ function pushEnd(bytes: number[], writer: string, { n, gaps }: End, { names, fro
 }
 
 /**
- * The size of one branch of an encoded position, known before its gaps and incarnations are decoded. `branches` counts
- * the same writer's branches so far, including this branch.
+ * The numbers of gaps and incarnations in one branch of an encoded position. The decoder reads these numbers before it
+ * decodes the gaps and incarnations themselves. `branches` is the number of the writer's branches that the decoder has
+ * seen, including this branch.
  */
 export interface EndShape {
   readonly branches: number;
@@ -204,9 +206,9 @@ export function hasRoomForBranch(
 }
 
 /**
- * Whether these branches of a writer stay within the limit on incarnations that other nodes apply when they decode a
- * position. Branches share their earlier incarnations, so learning a single predecessor can raise the count for many
- * branches at once.
+ * Whether other nodes can decode a position with these branches of a writer. A decoder limits the sum of the
+ * incarnations of all branches. An incarnation counts once for each branch that descends from it, so the sum can jump
+ * when this node learns of one more earlier incarnation.
  */
 export function areDecodable(incarnations: Incarnations, writer: string, ends: readonly End[]): boolean {
   const branches = ends.map(({ incarnation }) => incarnation);

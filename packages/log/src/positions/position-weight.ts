@@ -11,8 +11,8 @@ import type { Position } from "./position.js";
 import { bytesOfPosition, decodePosition, type EndShape } from "./position-text.js";
 
 /**
- * A position may exceed its log's weight (estimated processing cost) by this much. The margin equals 100 branches of a
- * writer, 10,000 writers or 100,000 gaps.
+ * A log accepts a position whose weight (estimated processing cost) exceeds the weight of the log's own positions by at
+ * most this margin. The margin equals the weight of 100 branches of one writer, of 10,000 writers, or of 100,000 gaps.
  */
 export const WEIGHT_MARGIN = 10_000;
 /**
@@ -22,8 +22,8 @@ export const WEIGHT_MARGIN = 10_000;
  */
 const GAP_WEIGHT = 1 / 10;
 /**
- * This many incarnations per branch add nothing to a position's weight, because an ordinary position string lists that
- * many. The position that a writer sends when it opens a stream can list more.
+ * This many incarnations per branch add nothing to a position's weight (estimated processing cost), because an ordinary
+ * position string lists that many. The position that a writer sends when it opens a stream can list more.
  */
 const FREE_INCARNATIONS = 3;
 const INCARNATION_WEIGHT = 1 / 4;
@@ -34,18 +34,18 @@ const INCARNATION_WEIGHT = 1 / 4;
  */
 const PROGRAMS_INCARNATION_WEIGHT = 10;
 /**
- * Comparing two branches walks back through their incarnations. A walk of up to this many steps adds no weight, because
- * it costs no more than the rest of the comparison.
+ * Comparing two branches of a log takes one step for each of their incarnations. Up to this many steps add nothing to a
+ * position's weight (estimated processing cost), because they cost no more than the rest of the comparison.
  */
 const SHORT_LINEAGE = 10;
 
 /**
- * Records the highest weight of any position that a log has checked. The simulator asserts that honest programs stay
- * far below `WEIGHT_MARGIN`.
+ * Records the highest weight (estimated processing cost) of any position that a log has checked. The simulator asserts
+ * that the positions of honest programs weigh far less than `WEIGHT_MARGIN`, so that no log refuses them.
  */
 export const weighed = { heaviest: 0 };
 
-/** Decodes positions that come from requests and events. */
+/** Decodes the positions in requests and events, and refuses a position that is too complex to process. */
 export interface PositionGate {
   /**
    * Decodes a position from bytes or a string. `known` holds incarnations that the position may refer to. Throws a
@@ -65,13 +65,17 @@ export const KEEPERS_WORD: PositionGate = {
   admits: () => true,
 };
 
-/** The weight grows quadratically with the branches, because each branch is compared with every other branch. */
+/**
+ * Returns the weight (estimated processing cost) of one writer's mark. It grows quadratically with the number of
+ * branches, because each branch is compared with every other branch.
+ */
 const weightOfWriter = (branches: number, gaps: number, lineage: number): number =>
   1 + (branches - 1) ** 2 * Math.max(1, lineage / SHORT_LINEAGE) + branches * gaps * GAP_WEIGHT;
 
 /**
- * Returns the weight of a position, which estimates the cost of comparing and merging it. `logged` holds the log's
- * incarnations, which can trace a branch further back than the position does.
+ * Returns the weight of a position, which estimates the cost of comparing and merging it. `logged` holds the
+ * incarnations that the log knows. They may include older incarnations of a branch than the position lists, and those
+ * add to the cost too.
  */
 export function weightOf(position: Position, logged: Incarnations = position.incarnations): number {
   let weight = 0;
@@ -89,8 +93,8 @@ export function weightOf(position: Position, logged: Incarnations = position.inc
 }
 
 /**
- * Returns the `PositionGate` of a log. Its limit is the weight of the log's `seen` and `deleted` positions, plus
- * `WEIGHT_MARGIN`.
+ * Returns a gate that refuses positions whose weight (estimated processing cost) is too high for this log. The limit is
+ * the weight of the log's `seen` and `deleted` positions, plus `WEIGHT_MARGIN`.
  */
 export function gateOf(log: { readonly seen: Position; readonly deleted: Position }): PositionGate {
   /**

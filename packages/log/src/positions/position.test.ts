@@ -14,7 +14,10 @@ interface Event {
   readonly n: number;
 }
 
-/** Builds a log with forks: each incarnation follows a random event. */
+/**
+ * Builds a log with forks: each new incarnation continues from a randomly chosen earlier event, or starts from the
+ * beginning.
+ */
 function randomTree(random: Random): { incarnations: Incarnations; events: Event[] } {
   const incarnations = new Incarnations();
   const events: Event[] = [];

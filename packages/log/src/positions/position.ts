@@ -33,8 +33,9 @@ interface Branch {
 /** If a writer has at most this many branches, checking each branch costs less than building an index. */
 const FEW_ENDS = 8;
 /**
- * Caches an index of the branch ends of each writer with many branches. `roots` holds the ends whose incarnation begins
- * with event 1, keyed by incarnation. `others` holds the remaining ends.
+ * Caches an index for each writer with many branches. Each branch is represented by an `End`, which names the branch's
+ * last event. `roots` holds the ends whose incarnation begins with event 1; its keys are the incarnations. `others`
+ * holds the remaining ends.
  */
 const families = new WeakMap<
   readonly End[],
@@ -97,9 +98,9 @@ export class Position {
   }
 
   /**
-   * Returns the ends that may share events with a branch. A writer with many branches has usually lost its disk many
-   * times, and restarted at event 1 each time. Those branches share no events with each other, so most of them can be
-   * skipped.
+   * Returns the ends of the writer's branches that may share events with the given branch. A writer with many branches
+   * has usually lost its disk many times, and restarted at event 1 each time. Those branches share no events with each
+   * other, so most of them can be skipped.
    */
   #relatives(writer: string, { incarnations, incarnation }: Branch): readonly End[] {
     const ends = this.endsOf(writer);
@@ -117,7 +118,10 @@ export class Position {
     return root === undefined ? family.others : [...family.others, root];
   }
 
-  /** Returns the number of the last event that an end's branch shares with `branch`, or 0 if they share no event. */
+  /**
+   * Compares the branch that ends at `end` with the given `Branch`. Returns the number of the last event that the two
+   * branches share, or 0 if they share no event.
+   */
   #shared(writer: string, end: End, { incarnations, incarnation, n }: Branch): number {
     return this.incarnations.shared(writer, end.incarnation, end.n, incarnation, n, incarnations);
   }
@@ -140,7 +144,8 @@ export class Position {
     const isCovered = known >= last;
     const stale = endsBreakingRules(ends, shared, nearest);
     if (stale.length > 0) this.#joinAgain(writer, stale);
-    // Take the slow path through all gaps only for a new branch, or if two branches have turned out to be related.
+    // `#join` is slow, because it walks through all gaps. Use it only if the events begin a new branch, or if two
+    // branches have turned out to share events.
     if (nearestEnd === undefined || !(isCovered || known >= nearestEnd.n) || stale.length > 0)
       return this.#join(writer, { incarnation, n: last, gaps: Gaps.NONE.with(1, first - 1) });
     const changed = ends.map((each, at) => {
@@ -154,8 +159,9 @@ export class Position {
   }
 
   /**
-   * Merges these ends with the writer's other ends again. Afterwards no end lies on another end's branch, and branches
-   * agree on the gaps in the events that they share.
+   * Each of `ends` names the last event of one of the writer's branches. Removes these ends from the position, and
+   * merges them back in one by one. Afterwards no end lies on another end's branch, and branches agree on the gaps in
+   * the events that they share.
    */
   #joinAgain(writer: string, ends: readonly End[]): void {
     const again = new Set(ends);
@@ -210,7 +216,8 @@ export class Position {
       known = Math.max(known, shared);
       if (shared >= added.n) isCovered = true;
       else if (shared >= end.n) continue;
-      // For the events that both branches share, use the gaps of the merged branch, which are a subset of `end.gaps`.
+      // The branch of `end` and the merged branch `joined` share the events up to `shared`. For these events, use the
+      // gaps of `joined`, which are a subset of `end.gaps`.
       others.push({ ...end, gaps: joined.gaps.followedBy(end.gaps, shared) });
     }
     this.#ends.set(writer, isCovered ? others : [...others, joined]);
@@ -320,8 +327,8 @@ export class Position {
   }
 
   /**
-   * Returns false if the position names an incarnation of this writer that cannot be related to the known incarnations.
-   * It is then uncertain which events the position contains.
+   * Whether each of this writer's branches can be traced back to event 1, or to an incarnation that the log knows. If
+   * not, it is uncertain which events the position contains.
    */
   isClear(writer: string): boolean {
     return this.endsOf(writer).every(({ incarnation }) => this.incarnations.isClear(writer, incarnation));
@@ -357,8 +364,9 @@ export class Position {
 }
 
 /**
- * Returns those of the events `first` to `last` of another branch that `end` does not cover. The two branches share the
- * events up to `shared`. So the result consists of the gaps of `end` up to `shared`, and all numbers after `shared`.
+ * The events `first` to `last` lie on one branch, and `end` describes which events a position has on another branch.
+ * Returns the events in that range that `end` does not cover. The two branches share the events up to `shared`. So the
+ * result consists of the gaps of `end` up to `shared`, and all numbers after `shared`.
  */
 function lackedBy(end: End, shared: number, first: number, last: number): Ranges {
   const lacked = end.gaps.ranges(first, Math.min(last, shared));
@@ -367,9 +375,10 @@ function lackedBy(end: End, shared: number, first: number, last: number): Ranges
 }
 
 /**
- * Returns the ends that are inconsistent with the end at index `nearest`. An end is inconsistent if it lies on the
- * branch of `ends[nearest]`, or has different gaps among their shared events. That happens if two branches turn out to
- * be related only after both were added. `shared` is the result of `#sharedByEach`.
+ * Each of `ends` names the last event of one branch. Returns the ends that are inconsistent with `ends[nearest]`. An
+ * end is inconsistent if it lies on the branch of `ends[nearest]`, or if the two ends have different gaps among their
+ * shared events. That happens if two branches turn out to be related only after both were added. For each end, `shared`
+ * holds the number of the last event that it shares with the branch that is being added.
  */
 function endsBreakingRules(ends: readonly End[], shared: readonly number[], nearest: number): End[] {
   return ends.filter(({ n, gaps }, at) => {

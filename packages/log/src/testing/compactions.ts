@@ -65,9 +65,9 @@ export async function runCompactions(seed: number, harm = false): Promise<Compac
   let disk = new SimulatedDisk(random.fork());
   const harmedRound = random.int(ROUNDS);
   /**
-   * True once the keeper has reported damage. That can happen even without `harm`, because a crash can destroy one
-   * batch and leave the next intact. The keeper then copies the destroyed events again, so they arrive after newer
-   * events.
+   * True once the keeper has reported damage. That can happen even if the test damages no file, because a crash can
+   * destroy one batch and leave the next intact. The keeper then copies the destroyed events again, so they arrive
+   * after newer events.
    */
   let isDamaged = false;
   const onDamage = () => {

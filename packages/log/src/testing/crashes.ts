@@ -28,7 +28,10 @@ export async function runCrashes(seed: number): Promise<CrashReport> {
   let damage = 0;
   let values = 0;
 
-  /** Runs both logs until `work` ends or one of them crashes. */
+  /**
+   * Opens the writer's log (`till`) and the keeper's log (`office`). Then runs `work` until it ends or one of the
+   * simulated disks crashes.
+   */
   async function run(work: (till: Log, office: Log) => Promise<void>, crashes: boolean): Promise<void> {
     for (const disk of Object.values(disks)) disk.crashAfter = crashes ? random.int(80) : Number.POSITIVE_INFINITY;
     const open = (name: "till" | "office") => openLog(disks[name], { ...options[name], onDamage: () => damage++ });

@@ -9,14 +9,14 @@ import type { BufferedFile, BufferingDisk, DiskFile } from "../disk/disk.js";
 
 const SECTOR_BYTES = 512;
 /**
- * A write takes this many steps of the microtask queue. During these steps, readers can copy the events to another
- * disk, as they can during a real write.
+ * A write takes this many steps of the microtask queue. Before the write has finished, readers can already copy its
+ * events to another disk, as they can during a real write.
  */
 const WRITE_STEPS = 50;
 
 interface Content {
   bytes: Buffer;
-  /** The content as of the last sync. Undefined if the file was never synced, so that a crash may remove it. */
+  /** The file's content at its last sync. Undefined if the file was never synced; a crash may remove such a file. */
   synced: Buffer | undefined;
 }
 
