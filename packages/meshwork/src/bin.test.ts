@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
-/** Copies only the files that the command needs, so the clone has no build. */
+/** The test imitates a clone that has not been built. It copies only the files that the command needs. */
 test("npx --no-install mesh in a clone builds nothing, and says what to do", () => {
   const clone = mkdtempSync(join(tmpdir(), "meshwork-clone-"));
   try {

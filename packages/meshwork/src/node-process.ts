@@ -1,6 +1,7 @@
 /**
- * Entry point of a node process that the supervisor starts. It runs one node with options from the environment and the demo's behaviour
- * for its type. Its traffic starts when the console's demo switch requests it over the mesh. The process has no HTTP server.
+ * Entry point of a node process that the supervisor starts. It runs one node, whose options come from the environment.
+ * The node's type decides which role it plays in the demo. The node starts its demo traffic when the console asks it
+ * to, with a request over the mesh. The process has no HTTP server.
  */
 import { runNode } from "./process/run-node.js";
 

@@ -1,6 +1,6 @@
 /**
  * Finds the archive of a topic for `mesh archive`. It reads the same settings as `mesh node`: flags, environment
- * variables, `mesh.env` and the node's last start.
+ * variables, `mesh.env`, and the settings that the node saved at its last start.
  */
 import { resolve } from "node:path";
 import { readMembership } from "@meshwork/node";
@@ -40,8 +40,8 @@ export function findArchive(io: Io, topic: string, flags: Values): FoundArchive 
   const mesh = checkedMesh(id);
   const key = `${mesh}/${topic}`;
   const signedName = name.tenant === undefined ? key : `@${authorityOf(mesh, dataDir)}/${name.topic}`;
-  // Use the key file only if the archive is a bucket. The user may check a local copy of the archive while the node's
-  // settings still name the bucket's key.
+  // The key file holds the credentials for a bucket, so ignore it if the archive is a directory. The user may check a
+  // local copy of the archive while the node's settings still name a key file.
   return { url, key, signedName, ...(keyFile !== undefined && isUrl(url) && { keyFile }) };
 }
 

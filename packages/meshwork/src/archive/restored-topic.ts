@@ -16,7 +16,7 @@ import { MeshError } from "@meshwork/protocol";
 import { entriesOf, isInUse } from "../control/node-directories.js";
 import { undecided } from "../terminal/failure.js";
 
-/** The maximum number of lines that a node loads from its file `.passes`. */
+/** The maximum number of writers' passes that a node loads from its file `.passes`, which has one pass per line. */
 const MAX_PASSES = 32_768;
 
 export class RestoredTopic {
@@ -27,8 +27,9 @@ export class RestoredTopic {
   readonly #passes = new Set<string>();
   #fileNumber = 0;
   /**
-   * The data directory's lock. It is taken only when the first object arrives, so that a wrong name or an unreachable
-   * bucket creates no directory.
+   * The data directory's lock. Taking the lock creates the directory, so the lock is taken only when the archive's
+   * first object arrives. A restore that fails because of a wrong name or an unreachable bucket then leaves no
+   * directory behind.
    */
   #lock: { release(): void } | undefined;
 
@@ -53,7 +54,7 @@ export class RestoredTopic {
         await rm(this.#unfinished, { recursive: true, force: true });
       }
       // Skip a file number after a gap in the archive. A node treats the missing number as a lost file, and asks other
-      // nodes for its events.
+      // nodes for the missing events.
       this.#fileNumber += followsGap ? 2 : 1;
       await (
         await new NodeDisk(this.#unfinished).create(`${String(this.#fileNumber).padStart(10, "0")}.log`, file)

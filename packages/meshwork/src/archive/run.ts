@@ -29,7 +29,10 @@ export interface ArchiveOrder {
 interface Result extends ArchiveReport {
   readonly topic: string;
   readonly url: string;
-  /** True if the archive has objects, and no faults other than accepted losses. */
+  /**
+   * True if the archive has at least one object and no faults. Faults that the user has accepted with `--accept-loss`
+   * do not count.
+   */
   readonly isIntact: boolean;
   readonly restoredTo: string | undefined;
 }

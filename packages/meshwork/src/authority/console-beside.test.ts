@@ -27,7 +27,8 @@ async function boot(env: Record<string, string>): Promise<MeshNode> {
   return node;
 }
 /**
- * Starts the gateway of docs/how-to/close-a-mesh.md, and the node of `mesh console --mesh mesh1` in the same directory.
+ * Starts two nodes in the same working directory: the gateway from docs/how-to/close-a-mesh.md, and the node that `mesh
+ * console --mesh mesh1` would start.
  */
 async function gatewayAndConsole() {
   const file = join(cwd, "mesh1.authority");

@@ -71,7 +71,7 @@ function onlyMesh(io: Io, nodes: readonly LocalNode[]): string {
 }
 
 function runningIssuer(io: Io, nodes: readonly LocalNode[], mesh: string): LocalNode {
-  // Consoles come last, because a console may stop at any time, and often listens only on loopback.
+  // Prefer issuers that are not consoles, because a console may stop at any time, and often listens only on loopback.
   const issuers = nodes
     .filter((node) => meshesOfIssuer(node).includes(mesh))
     .sort((a, b) => Number(isConsole(a)) - Number(isConsole(b)));

@@ -7,8 +7,9 @@ import { type DirectoryEntry, MAX_LINK_SEEDS, type Seed } from "@meshwork/protoc
 import { isLocalAddress } from "./local-nodes.js";
 
 /**
- * Returns two members, preferring those that answer guests and that other machines can reach. A member with a relay is
- * preferred because it has a public address, and a long-running member because it will probably stay.
+ * Returns the seeds of up to two members. Members that answer guests are preferred, and then members that other
+ * machines can reach. Among these, a member that runs a relay comes first, because it has a public address. In a tie,
+ * the member that has run longest wins, because it will probably stay.
  */
 export function linkSeeds(node: MeshNode, mesh: string): Seed[] {
   return node.directory

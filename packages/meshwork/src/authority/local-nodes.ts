@@ -35,9 +35,9 @@ export function intactNodes(directories: readonly string[], onDamaged: (error: u
 }
 
 /**
- * Returns the nodes below `root`, or else the user's running nodes in other directories. In the default directory
- * `./.mesh`, nodes of other users are ignored. Otherwise another user could place a node there, and make a command
- * connect to that user's mesh.
+ * Returns the nodes below `root`. If there are none, returns the user's running nodes in other directories. In the
+ * default directory `./.mesh`, nodes of other users are ignored. Otherwise another user could place a node there, and
+ * make a command connect to that user's mesh.
  */
 export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error: unknown): void => {}): LocalNode[] {
   const isNamed = root !== join(cwd, DEFAULT_DATA_DIR);
@@ -50,8 +50,9 @@ export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error
 }
 
 /**
- * Returns a filter for local nodes, for commands where the user has not specified a mesh. If `mesh.env` sets a mesh,
- * the filter accepts only nodes of that mesh, and nodes in the directory `named`.
+ * Returns a filter that selects local nodes when the user has given a command no mesh. By default, the filter accepts
+ * every node. If `mesh.env` sets a mesh, the filter accepts a node only if it belongs to that mesh or is in the
+ * directory `named`.
  */
 export function isMeant(place: Place, named?: string): (node: LocalNode) => boolean {
   const mesh = configuredMesh(place);

@@ -28,14 +28,17 @@ export interface NodeKind {
   readonly isCheck?: boolean;
 }
 
-/** The first directory that no running node uses. Throws MESH_E_DUPLICATE_IDENTITY if all are in use. */
+/**
+ * Returns the first data directory for this mesh and type that no running node uses. Throws MESH_E_DUPLICATE_IDENTITY
+ * if all are in use.
+ */
 export function freeDirectory(kind: NodeKind): string {
   return freeDirectories(kind).next().value ?? tooMany(kind);
 }
 
 /**
- * Returns the directory in which this ticket was used before, or else the first directory whose node has no pass yet.
- * Throws MESH_E_TICKET.
+ * Returns the data directory in which this ticket was used before, or else the first data directory whose node has no
+ * pass yet. Throws MESH_E_TICKET if the ticket contains a pass for a different node.
  */
 export function directoryForTicket(kind: NodeKind, ticket: Ticket, secretKeyFile: string | undefined): string {
   const free = [...freeDirectories(kind)];

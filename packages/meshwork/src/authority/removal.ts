@@ -71,10 +71,10 @@ export async function findNode(
 }
 
 /**
- * Returns the sites of the roster that match `text`. A replacement machine often has the same label as the lost
- * machine. Revoked sites are therefore returned only if no other site matches. Retired sites are always returned.
- * Otherwise the label of a lost, retired machine would match only the replacement, and the user would revoke the wrong
- * node.
+ * Returns the sites of the roster that match `text`. When a machine is lost, its replacement often gets the same label.
+ * Revoked sites are therefore returned only if no other site matches. Retired sites, however, are treated like active
+ * sites. If they were left out, the label of a lost, retired machine would match only the replacement, and the user
+ * would revoke the wrong node.
  */
 async function matchingSites(node: MeshNode, authority: Authority, text: string) {
   const { mesh } = authority;
@@ -93,7 +93,7 @@ const fold = (text: string): string => text.normalize("NFC").toLowerCase();
 export interface Drop {
   /** The number of members that answered. */
   readonly members: number;
-  /** The names of the members that still list the node. */
+  /** The names of the members whose directories still list the revoked node as live. */
   readonly keptBy: readonly string[];
 }
 
@@ -149,16 +149,17 @@ export async function sameTicket(node: MeshNode, authority: Authority, id: strin
   const others = new Map(users.filter((user) => !authority.isRevoked(user.id)).map(({ id, name }) => [id, name]));
   return {
     nodes: [...others].map(([id, name]) => ({ id, name })),
-    /** The number of issuers that did not answer. They may know of further nodes. */
+    /** The number of issuers that did not answer. They may know of further nodes that joined with the same ticket. */
     silentIssuers: answers.filter((answer) => answer === undefined).length,
   };
 }
 
 /**
- * Tells the linked meshes that the node `id` is revoked, so that the node loses access to them too. A temporary node
- * presents the newest charter in a handshake. The linked mesh refuses the connection, but still applies and spreads the
- * charter. If the revocation is stored outside the charter, the temporary node connects as a guest and sends the
- * revocation in a request. Returns the names of the linked meshes that could not be notified.
+ * Tells the linked meshes that the node `id` is revoked, so that the node loses access to them too. Normally the
+ * charter lists the revocation, and a temporary node presents that charter in a handshake. The linked mesh refuses the
+ * connection, but still applies and spreads the charter. If the revocation is stored outside the charter, the temporary
+ * node connects as a guest and sends the revocation in a request. Returns the names of the linked meshes that could not
+ * be notified.
  */
 export async function tellLinkedMeshes(authority: Authority, id: string): Promise<string[]> {
   const file = new LinksFile(authority);

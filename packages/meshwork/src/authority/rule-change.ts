@@ -12,8 +12,8 @@ export interface RuleChange extends Omit<Rule, "topic" | "formerWriters" | "form
 }
 
 /**
- * Returns the rule that applies to a topic or pattern. A companion topic inherits only the access rights from the topic
- * that owns it.
+ * Returns the rule that applies to a topic or pattern. A companion topic inherits the access rights of the topic that
+ * owns it, but no other settings, such as `days`.
  */
 export function ruleBefore(rules: readonly Rule[], topic: string): Rule | undefined {
   const rule = topic.endsWith("*") ? ruleFor(rules, topic) : rightsRuleFor(rules, topic);
@@ -23,9 +23,10 @@ export function ruleBefore(rules: readonly Rule[], topic: string): Rule | undefi
 }
 
 /**
- * Returns the rules after the change, sorted by topic. Only the rule with the longest match applies to a topic. A
- * topic's new rule therefore begins as a copy of the pattern rule that applied before. Otherwise, setting only `--days`
- * would remove the pattern's access restrictions from the topic.
+ * Returns the rules after the change, sorted by topic. If several rules match a topic, only the most specific one (the
+ * longest match) applies. A new rule for `logs.app` thus overrides a rule for a pattern such as `logs.*`, so it begins
+ * as a copy of that rule. Otherwise, setting only `--days` would remove the pattern's access restrictions from the
+ * topic.
  */
 export function changedRules(rules: readonly Rule[], topic: string, change: RuleChange, use: TopicUse): Rule[] {
   const before = ruleBefore(rules, topic);
@@ -48,8 +49,8 @@ export function changedRules(rules: readonly Rule[], topic: string, change: Rule
 }
 
 /**
- * Returns `rule` with its lists of former writers and former keepers. These are the types that had the right under
- * `before` and have now lost it. Listing them keeps their earlier events readable.
+ * Returns `rule` with its lists of former writers and former keepers. These are the node types that could write or keep
+ * the topic under the old rule `before`, and no longer may. Listing them keeps their earlier events readable.
  */
 function withHistory(rule: Rule, before: Rule | undefined, use: TopicUse): Rule {
   const { writers, keepers } = rule;
@@ -80,7 +81,10 @@ export interface LockedOut {
 export const RIGHTS = ["write", "read", "keep"] as const;
 type Right = (typeof RIGHTS)[number];
 
-/** Returns the members that lose a right. A member loses the right to keep only if it keeps the topic now. */
+/**
+ * Returns the members that lose a right when the topic's rule changes from `before` to `after`. Losing the right to
+ * keep the topic is reported only for its current keepers.
+ */
 export function lockedOut(
   members: readonly Member[],
   before: Rule | undefined,

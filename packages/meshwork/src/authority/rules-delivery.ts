@@ -52,8 +52,8 @@ export async function bringRules(node: MeshNode, authority: Authority): Promise<
 }
 
 /**
- * Returns the member's documents that are not among `own`. Their signatures are checked later, when `RulesFile` adopts
- * them.
+ * Downloads a member's signed rules and revocation lists, except for the documents in `own`. The signatures are checked
+ * later, when the documents are merged into the authority's files.
  */
 async function pull(ask: AskRules, own: readonly SignedBytes[]): Promise<Uint8Array[]> {
   const has = own.map(fingerprintOf);

@@ -30,7 +30,7 @@ export interface Entry {
    * member can call linked meshes.
    */
   readonly guest?: { readonly type: string; readonly links: readonly Uint8Array[] };
-  /** Seeds of other meshes that the node calls, by name. */
+  /** Seeds of the other meshes that the node calls. The keys are mesh names. */
   readonly contacts?: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -128,7 +128,7 @@ function temporaryDirectory(): { readonly path: string; remove(): void } {
   };
   const onSignal = (signal: NodeJS.Signals) => {
     // If the command has its own handler for this signal, do nothing. The command then shuts down normally, which also
-    // removes the directory.
+    // removes the temporary data directory.
     if (process.listenerCount(signal) > 1) return;
     remove();
     process.kill(process.pid, signal);

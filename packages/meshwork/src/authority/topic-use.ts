@@ -24,7 +24,10 @@ const WRITERS_MS = 20_000;
 const PARALLEL = 16;
 
 export interface TopicUse {
-  /** The live members that keep one of the topics, and that the current rules allow to keep it. */
+  /**
+   * The live members that keep a topic to which the changed rule applies. A member is listed only if the current rules
+   * allow it to keep that topic.
+   */
   readonly keepers: readonly { readonly id: string; readonly type: string }[];
   /** The node types of the writers whose events the keepers store. */
   readonly writerTypes: readonly string[];
@@ -52,8 +55,8 @@ export async function topicUseOf(
   const withPattern = [{ topic: pattern }, ...rules];
   const isCovered = (topic: string) => ruleFor(withPattern, topic)?.topic === pattern;
   const present = ruleFor(rules, pattern);
-  // Ignore members that keep the topic in violation of its current rule. The result determines the new rule's lists of
-  // former keepers and writers, and an unauthorised keeper must not influence those lists.
+  // Ignore members that keep the topic in violation of its current rule. The new rule will list the topic's former
+  // keepers and writers, based on this function's result. An unauthorised keeper must not influence those lists.
   const allowed = node.directory
     .entries({ mesh })
     .filter(({ type, record }) => record.keeps !== undefined && (present?.keepers?.includes(type) ?? true));

@@ -28,7 +28,10 @@ export async function bodyOf(io: Io, { data, file }: BodyFlags): Promise<string 
   }
 }
 
-/** Like `bodyOf`, but yields the bytes as they arrive, until `stop` aborts. Without flags, it reads standard input. */
+/**
+ * Yields the body from `--data` or `--file` in chunks as they arrive, until `stop` aborts. If neither flag is given, it
+ * reads standard input.
+ */
 export async function* bodyPartsOf(
   io: Io,
   { data, file = "-" }: BodyFlags,

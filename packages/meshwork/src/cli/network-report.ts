@@ -1,6 +1,6 @@
 /**
- * Formats the report of `mesh netcheck`. The report draws no conclusions about the network from nodes that run on this
- * same machine.
+ * Formats the report of `mesh netcheck`. The report's conclusions about the network ignore answers from nodes on this
+ * machine.
  */
 import type { AddressTranslation, MemberCheck, NetworkReport } from "@meshwork/node";
 import { duration } from "../terminal/format.js";

@@ -1,6 +1,7 @@
 /**
  * Provides the node through which a command uses a mesh. Usually that node already runs on this machine, and the
- * command runs inside it (../control). If the command has its own seed or ticket, it starts a temporary node instead.
+ * command runs inside the node's process (../control). If the user gives the command a seed or a ticket, the command
+ * starts a temporary node instead.
  */
 import type { MeshNode } from "@meshwork/node";
 import { parseTicket } from "@meshwork/protocol";

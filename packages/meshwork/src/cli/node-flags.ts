@@ -27,7 +27,10 @@ export function givenFlags(command: Command): Values {
   return Object.fromEntries(entries);
 }
 
-/** Validates a duration but returns it as it was typed, so that `mesh.env` and the remembered flags stay readable. */
+/**
+ * Validates a duration, and returns it as it was typed, such as `60s`. The value then stays readable when it is saved
+ * in `mesh.env` or for the node's next start.
+ */
 function time(text: string): string {
   quantity("time", 0)(text);
   return text;

@@ -136,7 +136,7 @@ export function commandReference(): CommandReference[] {
 
 /**
  * Runs one command line. It resolves with the exit code and never rejects. `args` excludes the interpreter and the
- * script. If `beside` is set, the command runs in the process of that node.
+ * script. `beside` is set if the command runs inside the process of a running node, and holds that node.
  */
 export async function runCommand(
   args: readonly string[],
@@ -186,8 +186,8 @@ const withHelp = (args: readonly string[]): string[] =>
   args[0] === "help" && args.length > 2 ? [...args.slice(1), "--help"] : [...args];
 
 /**
- * Converts an internal error to MESH_E_REPLACED. After an upgrade, the new version's command runs inside a node of the
- * old version, and may call a function that the node lacks.
+ * Converts an internal error to MESH_E_REPLACED. This is used if meshwork was upgraded while a node kept running. The
+ * new version's command then runs inside the old version's node, and may call a function that the node lacks.
  */
 function asReplaced(error: unknown): unknown {
   const { code, message } = describeFailure(error);

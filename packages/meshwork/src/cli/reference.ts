@@ -7,7 +7,10 @@ import { VARIABLE_OF_FLAG } from "../settings/flag-table.js";
 export interface ParameterReference {
   /** The parameter as the help shows it, such as `--keep <topic>`. */
   readonly term: string;
-  /** The explanation with its choices and its default. It is empty if the parameter has no explanation. */
+  /**
+   * The parameter's help text, including the allowed values and the default. It is empty if the parameter has no help
+   * text.
+   */
   readonly text: string;
   /** The variable that has the same effect as a flag of `mesh node`. */
   readonly variable?: string | undefined;

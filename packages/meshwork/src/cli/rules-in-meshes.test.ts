@@ -88,7 +88,8 @@ test("a mesh that is linked later learns the revocations from the first guest, a
   const links = link(shop, bank, desk, []);
   for (const node of [office, stolen]) node.admission.publish(links);
   desk.admission.publish(link(bank, shop, office, ["desk"]));
-  // Add a second member, because a node admits guests only after it has compared its links with another member.
+  // Add a second member to `bank`. A node admits guests only after it has compared its list of linked meshes with
+  // another member's list.
   await invited(desk, "clerk");
   const call = (node: MeshNode) => node.request(desk.id, "echo", "", { timeoutMs: 2_000 }).then(Boolean, () => false);
   await expect.poll(() => call(stolen)).toBe(true);

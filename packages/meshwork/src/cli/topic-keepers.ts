@@ -37,7 +37,7 @@ export function notKept(node: MeshNode, mesh: string, topic: string): ReportedEr
   return new ReportedError("MESH_E_NO_CANDIDATE", `no node of ${mesh} keeps the topic ${topic}`, hint);
 }
 
-/** Returns whether a keeper of the topic appears in the directory in time. */
+/** Waits briefly for a keeper of the topic to appear in the directory, and returns whether one has appeared. */
 export async function keeperAppears(node: MeshNode, mesh: string, topic: string): Promise<boolean> {
   if (parseKeptName(topic) === undefined) throw new MeshError("MESH_E_BAD_OPERATION", `the topic ${inspect(topic)}`);
   if (await hasKeeper(node, mesh, topic)) return true;

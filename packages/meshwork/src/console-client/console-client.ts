@@ -145,8 +145,8 @@ export function withConsole(command: Command): Command {
 }
 
 /**
- * Like `withConsole`, but without `--node`, for a command in which that option has another meaning. `--data-dir` can
- * still select a node.
+ * Adds the options of a command that calls the console. Unlike `withConsole`, it leaves out `--node`, so that the
+ * command can give that option another meaning. `--data-dir` can still select a node.
  */
 export function withConsoleFlags(command: Command): Command {
   return answeredBy(command, "console")

@@ -14,12 +14,14 @@ export interface ConsoleFile extends ProcessMark {
   /** The console's URL, such as `http://127.0.0.1:<port>`. */
   readonly url: string;
   readonly token: string;
-  /** The token for read-only access. Files of earlier versions lack this field. */
+  /** The token for read-only access. Files written by earlier versions of meshwork lack this field. */
   readonly readToken?: string;
   readonly telemetryToken?: string;
 }
 
-/** Writes `console.json`, or the access file of a console (saved-access.ts). */
+/**
+ * Writes `console.json`, or the file in which a console saves its port and tokens for its next start (saved-access.ts).
+ */
 export function writeConsoleFile(path: string, file: ConsoleFile | Pick<ConsoleFile, "token">): void {
   try {
     writePrivateFile(path, file);

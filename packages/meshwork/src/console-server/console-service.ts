@@ -29,13 +29,16 @@ import { createDemoSwitch, type SwitchOperations } from "./demo-switch.js";
 import { findMeshes } from "./find-meshes.js";
 import { NodeTickets, type TicketOrder } from "./node-tickets.js";
 
-/** Time limit for exporting the console's own spans. The whole stop may take at most 4 s. */
+/** The time limit for exporting the console's own spans during shutdown. The whole shutdown may take at most 4 s. */
 const FLUSH_MS = 500;
 
 export interface ConsoleServiceOptions {
   /** Settings of the node and of the console. */
   readonly env: NodeJS.ProcessEnv;
-  /** URL of a module in the directory of the bundled programs. */
+  /**
+   * The URL of any module in the directory of meshwork's bundled scripts. Other files of the package are located
+   * relative to this URL.
+   */
   readonly bundleUrl: string;
   readonly launcher?: Link<SupervisorOperations & SwitchOperations & ChaosOperations> | undefined;
   /** A running node to use. By default the console starts and closes one of its own. */
@@ -126,7 +129,7 @@ export class ConsoleService {
     return node;
   }
 
-  /** Fills the meshes with synthetic members, if the settings ask for them. */
+  /** Fills the meshes with simulated members for a load test, if MESH_SYNTHETIC_NODES is set. */
   async populate(): Promise<void> {
     if (this.#node !== undefined) await this.#synthetic?.start(this.#node);
   }
@@ -176,8 +179,8 @@ async function testsOf(bundleUrl: string) {
 }
 
 /**
- * Creates the synthetic meshes if MESH_SYNTHETIC_NODES is set. Their code is imported on demand, because it includes
- * the whole simulator.
+ * Creates meshes of simulated members for load tests of the console, if MESH_SYNTHETIC_NODES is set. Their code is
+ * imported on demand, because it includes the whole simulator.
  */
 async function syntheticOf(env: NodeJS.ProcessEnv) {
   const nodes = readCommandVariable(env, "MESH_SYNTHETIC_NODES");

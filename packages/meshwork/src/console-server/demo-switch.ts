@@ -11,7 +11,10 @@ import type { MeshNode } from "@meshwork/node";
 import { forEachLimited } from "@meshwork/protocol";
 import type { Link } from "@meshwork/supervisor";
 
-/** Operations that the launcher handles for the switch (up/start-console.ts). */
+/**
+ * The calls with which the console loads and stores whether demo traffic is on. The launcher answers them
+ * (up/start-console.ts).
+ */
 export type SwitchOperations = {
   "demo-load": { params: undefined; result: { readonly running: boolean } };
   "demo-store": { params: { readonly running: boolean }; result: { readonly running: boolean } };

@@ -28,7 +28,7 @@ test("asks for seeds of a mesh only while the node has no neighbour there", asyn
   neighbors.mesh2 = ["m"];
   await vi.advanceTimersByTimeAsync(100);
   neighbors.mesh2 = [];
-  // All meshes had neighbours at the last check, so the next one follows after a second.
+  // At the last check, the node had neighbours in every mesh. In that case, the next check follows only after a second.
   await vi.advanceTimersByTimeAsync(900);
   expect(asked).toHaveLength(3);
   await vi.advanceTimersByTimeAsync(100);

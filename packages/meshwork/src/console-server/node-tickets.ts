@@ -2,9 +2,9 @@
  * Caches the tickets for the nodes of `mesh up --closed`. Nodes of the same type share a ticket, because the issuer has
  * to store a file for each ticket.
  *
- * The console's process owns the cache, which holds one ticket for each mesh, type and role. A ticket is replaced after
- * half of its lifetime. It is also replaced when the mesh's charter changes, because revoking a node invalidates the
- * ticket with which that node joined.
+ * The console's process owns the cache. It holds one ticket for each mesh and type, with separate tickets for
+ * observers. A ticket is replaced after half of its lifetime. It is also replaced when the mesh's charter changes,
+ * because revoking a node invalidates the ticket with which that node joined.
  */
 import { type AdmissionControl, MAX_USES } from "@meshwork/node";
 

@@ -22,11 +22,14 @@ interface Surroundings {
   readonly bundleUrl: string;
   /** A running node for the console to use. If this is omitted, the console starts its own node. */
   readonly node?: MeshNode | undefined;
-  /** Receives the function that closes the console, before the console serves requests. */
+  /** Called before the console starts to serve requests. Its argument is a function that closes the console. */
   readonly onOpening?: (close: (reason: string) => Promise<void>) => void;
 }
 
-/** Resolves when the console serves requests. `url` is for clients on this machine. */
+/**
+ * Resolves once the console is serving requests. The result's `url` is the address at which clients on this machine
+ * reach the console.
+ */
 export async function openConsole(options: OpenOptions, { env, bundleUrl, node: used, onOpening }: Surroundings) {
   const { address, dataDir } = options;
   const consoleFile = join(dataDir, "console.json");

@@ -55,7 +55,7 @@ function serverOptions(flags: ConsoleFlags, { env, cwd }: Place) {
     address: consoleAddress(flags.host, flags.allowRemote),
     maxRate: flags.maxRate,
     dataDir: resolve(cwd, flags.dataDir),
-    /** A token that is not given is taken from the last start, or else generated. */
+    /** If the user gives no token, the console reuses the token of its last start, or else generates one. */
     token: tokenOf(flags, env, cwd),
     readToken: checked("MESH_CONSOLE_READ_TOKEN", readCommandVariable(env, "MESH_CONSOLE_READ_TOKEN")),
     telemetryToken: checked("MESH_CONSOLE_TELEMETRY_TOKEN", readCommandVariable(env, "MESH_CONSOLE_TELEMETRY_TOKEN")),

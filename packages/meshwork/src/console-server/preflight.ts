@@ -39,7 +39,10 @@ export function portTaken(port: number): MeshError {
   return new MeshError("MESH_E_PORT_TAKEN", `port ${port} is held by ${holder}`);
 }
 
-/** Creates the directory if it is missing. Throws MESH_E_CLUSTER_RUNNING if it contains the console file of a running launcher. */
+/**
+ * Creates the data directory if it is missing. Throws MESH_E_CLUSTER_RUNNING if `consoleFile` (console.json) shows that
+ * a running launcher already uses the directory.
+ */
 export function claimDataDir(dataDir: string, consoleFile: string): void {
   try {
     makeDirectory(dataDir, 0o700);

@@ -26,8 +26,8 @@ const CLOSING = /^(error |\{"code":")MESH_E_CLOSED\b/;
 const SILENT_MS = 10_000;
 
 /**
- * Runs the command in the node, and resolves with the exit code. If the node falls silent, it warns and keeps waiting.
- * With `mayRepeat`, it throws `NodeEnded` if the node ends before any output.
+ * Runs the command in the node, and resolves with the exit code. If the node falls silent, this function prints a
+ * warning and keeps waiting. With `mayRepeat`, this function throws `NodeEnded` if the node ends before any output.
  */
 export async function askNode(
   conversation: Conversation,

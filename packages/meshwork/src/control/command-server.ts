@@ -55,8 +55,8 @@ async function answer(
 ): Promise<void> {
   const messages = read<Order | FromCommand>(socket);
   const first = await messages.next().catch(() => undefined);
-  // No command has arrived, so there is nothing to run. The caller only wanted the node's `Greeting`, or does not speak
-  // this protocol.
+  // No command has arrived, so there is nothing to run. The caller only wanted the greeting in which the node describes
+  // itself, or does not speak this protocol.
   if (first === undefined || first.done) return;
   const order = first.value as Order;
   const io = remoteIo(socket, order, messages as AsyncGenerator<FromCommand>);

@@ -1,8 +1,9 @@
 /**
- * The messages between a command and the node that runs it. Each line holds one JSON value.
+ * The messages between the `mesh` process in a user's terminal and the node that runs the user's command. Each line
+ * holds one JSON value.
  *
- * The node begins with a `Greeting`. The command answers with an `Order`. Then the node sends the command's output, and
- * finally its exit code.
+ * The node first describes itself in a `Greeting`. The `mesh` process answers with an `Order`, which holds the
+ * command's arguments. Then the node sends the command's output, and finally its exit code.
  */
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
@@ -21,19 +22,23 @@ export interface Order extends Pick<Io, "pid" | "cwd" | "env" | "interactive" | 
   readonly args: readonly string[];
   /** Whether the command has a terminal on which the user can answer a yes/no question. */
   readonly answers: boolean;
-  /** Whether the terminal's process can stream standard input in `input-part` messages. Earlier versions cannot. */
+  /**
+   * Whether the `mesh` process in the user's terminal can stream standard input in `input-part` messages. Earlier
+   * versions cannot.
+   */
   readonly sendsInputParts?: boolean;
 }
 
 export type FromNode =
   | { readonly kind: "out" | "err"; readonly text: string }
   | { readonly kind: "confirm"; readonly question: string }
-  /** Asks the terminal's process for all of standard input. */
+  /** Asks the `mesh` process in the user's terminal for all of standard input. */
   | { readonly kind: "input" }
-  /** Asks the terminal's process for the next chunk of standard input. */
+  /** Asks the `mesh` process in the user's terminal for the next chunk of standard input. */
   | { readonly kind: "input-part" }
   /**
-   * The command has begun to handle interruptions. The terminal's process must now forward Ctrl+C instead of exiting.
+   * The command that runs in the node now handles Ctrl+C itself. The `mesh` process in the user's terminal must forward
+   * Ctrl+C instead of exiting.
    */
   | { readonly kind: "interruptible" }
   /** A heartbeat, which shows that the command is still running. */
@@ -44,8 +49,8 @@ export type FromCommand =
   | { readonly kind: "confirmed"; readonly yes: boolean }
   | { readonly kind: "input"; readonly base64: string }
   /**
-   * A chunk of standard input. An empty chunk marks the end of the input. After Ctrl+C, the terminal's process sends
-   * the bytes that it has already read, and then an empty chunk.
+   * A chunk of standard input. An empty chunk marks the end of the input. After Ctrl+C, the `mesh` process in the
+   * user's terminal sends the bytes that it has already read, and then an empty chunk.
    */
   | { readonly kind: "input-part"; readonly base64: string; readonly error?: string }
   | { readonly kind: "interrupt" };
@@ -55,8 +60,8 @@ export function write(socket: Socket, message: Greeting | Order | FromNode | Fro
 }
 
 /**
- * Yields the messages until the connection ends. The length of a line is not limited, because only the node's own user
- * can connect.
+ * Yields the messages until the connection ends. The length of a line is not limited, because only the operating-system
+ * user that runs the node can connect.
  */
 export async function* read<T>(socket: Socket): AsyncGenerator<T, undefined> {
   if (socket.destroyed) return;

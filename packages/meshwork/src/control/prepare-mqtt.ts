@@ -38,8 +38,8 @@ export async function prepareMqtt(
     mqttExpire: options.mqttExpire ?? env.MESH_MQTT_EXPIRE,
   };
   const { topic, limits } = mqttSettings(given)!;
-  // The topic of messages is not compacted, because offline clients must get every message. The topics of retained
-  // messages and sessions need only their newest values.
+  // The topic that stores the MQTT messages is not compacted, because offline clients must get every message. The
+  // topics of retained messages and sessions need only the newest value of each key.
   const own = {
     [topic]: { days: Math.max(MESSAGE_DAYS, limits.sessionDays), whenFull: "delete" as const },
     ...Object.fromEntries(valueTopicsOf(topic).map((name) => [name, { compact: true }])),

@@ -24,8 +24,8 @@ export function remoteIo(socket: Socket, order: Order, messages: AsyncGenerator<
     });
   const { args: _, answers: hasAnswers, sendsInputParts, ...place } = order;
   /**
-   * Sends a question to the terminal, and resolves with its answer. It rejects when `signal` aborts, by default if the
-   * command is interrupted or the terminal is gone.
+   * Sends a question to the process that has the user's terminal, and resolves with the answer. Rejects when `signal`
+   * aborts. The default signal aborts if the command is interrupted or that process is gone.
    */
   const ask = <K extends FromCommand["kind"]>(kind: K, question: Parameters<typeof write>[1], signal = ended.signal) =>
     new Promise<Extract<FromCommand, { kind: K }>>((resolve, reject) => {

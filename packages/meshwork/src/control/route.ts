@@ -1,7 +1,7 @@
 /**
  * Decides where a command runs. A console is preferred, because it has the mesh's history. The command uses the console
- * given in its options or variables, or else a console that runs here. Without a console, one of the user's nodes runs
- * the command. Commands that use topics or streams always run in a node.
+ * given in its options or environment variables, or else a console on this machine. Without a console, one of the
+ * user's nodes runs the command. Commands that use topics or streams always run in a node.
  */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -75,9 +75,9 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
   const node = chosenNode(command) ?? directoryOfNode(io, flags.dataDir);
   if (node === undefined) {
     const console = answerer === "console" ? findConsoleIfAny(io, flags) : undefined;
-    // Always use a console that the user has specified. Use an automatically found console only if it accepts
-    // connections, because it may be restarting. Otherwise try a node. If no node answers either, the command reports
-    // the console's error.
+    // Always use a console that the user has specified. An automatically found console may be restarting, so use it
+    // only if it accepts connections. Otherwise try a node. If no node answers either, the command reports the
+    // console's error.
     const isNamed = [flags.url, flags.dataDir, readCommandVariable(io.env, "MESH_CONSOLE_URL")].some(
       (name) => name !== undefined,
     );
@@ -134,9 +134,9 @@ async function isListening(url: string): Promise<boolean> {
 }
 
 /**
- * Returns `dataDir` if it is a node's data directory, which is recognised by its command socket. The directory of `mesh
- * up` has no such socket. The default value `.mesh` is ignored if another user controls it, because the user has not
- * chosen that directory explicitly.
+ * Returns `dataDir` if it is a node's data directory. Such a directory contains the socket through which `mesh`
+ * commands reach the node. The directory of `mesh up` has no such socket. The default directory `.mesh` is ignored if
+ * another system account controls it, because the user has not chosen that directory explicitly.
  */
 function directoryOfNode({ cwd }: Io, dataDir: string | undefined): string | undefined {
   if (dataDir === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
- * A list of the user's running nodes, so that commands find a node whose data directory is elsewhere. Each node has a file in the user's cache
- * directory, which contains the path of its data directory.
+ * A list of the user's running nodes, so that `mesh` commands can find a node wherever its data directory is. Each node
+ * has a file in the user's cache directory. That file contains the path of the node's data directory.
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -6,15 +6,15 @@
  * 3. the nodes below `./.mesh`
  * 4. the user's other nodes on this machine
  *
- * Locations 3 and 4 are defaults, so nodes of other users are ignored there (console-client/file-owner.ts). If the
- * command specifies no mesh, the mesh in `mesh.env` also restricts these two locations. A node must then belong to that
- * mesh, or to the mesh of the command's target.
+ * The user has not explicitly chosen locations 3 and 4, so nodes of other users are ignored there
+ * (console-client/file-owner.ts). If the command specifies no mesh, the mesh in `mesh.env` also restricts these two
+ * locations. A node must then belong to that mesh, or to the mesh of the node that the command calls (its target).
  *
  * Among several nodes, a member of the requested mesh is preferred, and then an observer of that mesh. If no mesh is
- * requested, a member of the target's mesh is preferred. Suspended nodes are reported and skipped.
+ * requested, a member of the target's mesh is preferred. Nodes whose process is suspended are reported and skipped.
  *
- * A command that changes something never guesses its node. It asks the user to specify a node or mesh if an earlier
- * location has a stopped node, or if location 4 is ambiguous.
+ * A command that changes something never guesses its node. It asks the user to specify a node or mesh if the search
+ * passed a stopped node before it found a running one, or if location 4 has several candidates.
  */
 import { setMaxListeners } from "node:events";
 import { connect, type Socket } from "node:net";
@@ -38,9 +38,12 @@ const GREETING_MS = 5_000;
  * by this time.
  */
 const FURTHER_MS = 1_000;
-/** The maximum number of nodes that a message names. */
+/** The maximum number of nodes that an error or warning lists by name. */
 const MAX_NAMED = 3;
-/** The maximum number of nodes that are asked, because one directory can hold several hundred. */
+/**
+ * The maximum number of data directories in which a command looks for a running node at once. One parent folder can
+ * hold several hundred data directories.
+ */
 const MAX_ASKED = 64;
 
 export interface Conversation {
@@ -67,8 +70,9 @@ export interface NodeChoice {
 }
 
 /**
- * Connects to the node that should answer. Returns undefined if no node runs. Throws if the named node does not run or
- * belongs to another user, or if all running nodes are silent.
+ * Connects to the node that should answer the command. Returns undefined if no suitable node runs. Throws if the node
+ * that the user specified does not run or belongs to another user. Also throws if only unresponsive nodes were found
+ * and the command names no mesh.
  */
 export async function findNode(
   io: Io,

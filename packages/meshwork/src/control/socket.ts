@@ -26,9 +26,10 @@ export function socketOf(dataDir: string): string {
 export const isTooLong = (path: string) => process.platform !== "win32" && Buffer.byteLength(path) > MAX_SOCKET_BYTES;
 
 /**
- * If `path` is too long, the socket is placed in a temporary directory. This function returns the prefix of that
- * directory's name, which contains a hash of the data directory's path. A copy of the data directory has a different
- * hash. Commands therefore do not follow the copied symbolic link to the original node's socket.
+ * If `path` is too long, the socket is placed in a temporary directory, and `path` becomes a symbolic link to it. This
+ * function returns the prefix of the temporary directory's name. The prefix contains a hash of the data directory's
+ * path, and commands follow the link only if the prefix matches. A copy of the data directory has a different hash, so
+ * its link cannot lead commands to the original node.
  */
 const prefixOf = (path: string) => `meshwork-${hashOf(realpathSync(dirname(path))).slice(0, 8)}-`;
 

@@ -1,6 +1,6 @@
 /**
- * The library's `startNode`, which adds a socket for commands to a node. The node processes of this package use the
- * same code to open their sockets.
+ * Defines the library's `startNode`. It starts a node, and also opens the socket through which `mesh` commands reach
+ * the node. The node processes of this package use the same code to open their sockets.
  */
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -78,8 +78,8 @@ async function servePrograms(node: MeshNode, options: ClientOptions): Promise<vo
 const allowsCommands = (env: Io["env"]): boolean => readSwitch(env.MESH_CONTROL ?? "1") ?? true;
 
 /**
- * Lets this user's commands use the node, unless the option or MESH_CONTROL forbids it. If the directory cannot hold a
- * socket, the node warns and runs without the socket.
+ * Opens the socket through which this user's `mesh` commands reach the node. Does nothing if `isAllowed` is false; its
+ * default comes from MESH_CONTROL. If the socket cannot be created, the node warns and runs without it.
  */
 export async function takeCommands(node: MeshNode, isAllowed = allowsCommands(process.env)): Promise<void> {
   if (!isAllowed) return;
@@ -92,8 +92,8 @@ export async function takeCommands(node: MeshNode, isAllowed = allowsCommands(pr
 }
 
 /**
- * Returns a function that loads the commands. They are a separate file in `dist`, so that bundlers do not add them to
- * the user's program.
+ * Returns a function that loads the code of the `mesh` commands. That code is a separate file in `dist`, so that
+ * bundlers do not add it to the user's program.
  *
  * An upgrade can replace the package while a node runs. The node then loads the new commands, because the old files are
  * gone. The function throws MESH_E_REPLACED if that fails.

@@ -1,4 +1,7 @@
-/** The behaviour of a demo type: the handlers that it registers on its node, and the operations that its traffic runs in turn. */
+/**
+ * Defines what each type of demo node does: the handlers that it registers, and the operations that it runs in turn to
+ * create demo traffic.
+ */
 import type { MeshNode, RequestOptions } from "@meshwork/node";
 import type { Operation } from "./traffic.js";
 

@@ -1,8 +1,8 @@
 /**
- * The demo's compute node. `run` takes an offset, or an empty body for the newest record. It fetches the record from a
- * broker of its own mesh and replies with the SHA-256 in hex. `revenue` replies with the number and total value of the
- * orders that the node has read. As demo traffic, the node fetches the newest record, reads new orders, and streams a
- * report to a broker.
+ * The demo's compute node, which has two handlers. `run` fetches a record from the in-memory log of a broker in the
+ * same mesh, and replies with the record's SHA-256 in hex. The request's body is the record's offset, or empty for the
+ * newest record. `revenue` replies with the number and total value of the orders that the node has read. As demo
+ * traffic, the node fetches the newest record, reads new orders, and streams a report to a broker.
  */
 import { createHash } from "node:crypto";
 import type { MeshNode } from "@meshwork/node";

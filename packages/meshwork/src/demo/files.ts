@@ -13,7 +13,10 @@ import { FILE_OPERATION } from "../inbox/inbox.js";
 import type { Operation } from "./traffic.js";
 
 const CHUNK_BYTES = 64 * 1024;
-/** A report is sent in this many chunks, with pauses. It takes about 8 s, so that a user can watch its stream. */
+/**
+ * A demo node sends each report file in this many chunks, with pauses between them. The transfer takes about 8 s, so
+ * that a user has time to watch it.
+ */
 const CHUNKS = 32;
 const PAUSE_MS = 250;
 
@@ -23,7 +26,8 @@ const PAUSE_MS = 250;
  */
 export function takeFiles(node: MeshNode, inbox: StreamHandler = refuseFile): () => void {
   return node.handleStream(FILE_OPERATION, async (stream, incoming) => {
-    // A stream that announces its size comes from `mesh cp`, and is not a demo report.
+    // A stream that announces its size is a user's file from `mesh cp`. The reports that the demo's nodes send do not
+    // announce a size.
     if (incoming.body.length > 0 && incoming.json<{ bytes?: unknown }>()?.bytes !== undefined)
       return inbox(stream, incoming);
     const hash = createHash("sha256");

@@ -24,13 +24,16 @@ export interface DemoOptions {
   readonly intervalMs?: number;
   /** Receives the files that users send with `mesh cp`. Default: such files are refused. */
   readonly inbox?: StreamHandler;
-  /** Further operations, which start and stop with the traffic but run on their own schedule. Default: none. */
+  /**
+   * Additional operations for the node to run. They start and stop together with the standard demo requests, but run on
+   * their own schedule. Default: none.
+   */
   readonly also?: Behaviour | undefined;
 }
 
 export interface Demo {
   readonly running: boolean;
-  /** How many operations of this node's traffic succeeded and failed. */
+  /** How many of the demo operations that this node started have succeeded, and how many have failed. */
   readonly counts: { readonly done: number; readonly failed: number };
   start(): void;
   stop(): void;

@@ -1,4 +1,7 @@
-/** The demo's registry. `schema` takes the name of a schema and replies with its description as JSON. */
+/**
+ * The demo's schema registry. Its operation `schema` takes the name of a schema, and replies with that schema's
+ * description as JSON.
+ */
 import type { MeshNode } from "@meshwork/node";
 import type { Behaviour } from "./behaviour.js";
 

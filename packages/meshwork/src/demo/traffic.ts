@@ -38,7 +38,7 @@ export class Traffic {
     this.#detached = AsyncResource.bind((work: () => void) => work());
   }
 
-  /** True if the traffic is switched on, even without any operations. */
+  /** True between `start` and `stop`, even if the list of operations to run is empty. */
   get running(): boolean {
     return this.#abort !== undefined;
   }

@@ -1,6 +1,6 @@
 /**
- * Sanitises the name of a received file. Another node chooses the name, so it must not escape the directory or disguise
- * the file.
+ * Sanitises the name of a received file. The name comes from another node, which must not be able to write outside the
+ * inbox or to disguise the file.
  */
 
 /**

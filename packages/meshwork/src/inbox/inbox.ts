@@ -14,7 +14,10 @@ import { MeshError } from "@meshwork/protocol";
 import { numbered, safeFileName } from "./file-name.js";
 import { StoredFiles } from "./stored-files.js";
 
-/** The operation with which nodes receive files. The stream's body is `{ name, bytes }`, and its answer is a string. */
+/**
+ * The operation with which nodes receive files. The sender opens a stream with the body `{ name, bytes }`, and the
+ * receiver answers with a string.
+ */
 export const FILE_OPERATION = "file";
 export const DEFAULT_MAX_BYTES = 10e9;
 const MAX_SAME_NAME = 10_000;

@@ -86,9 +86,10 @@ function earlierAuthority(path: string, site: Site): Authority | undefined {
 }
 
 /**
- * Returns whether an earlier `mesh init` has created this authority. `mesh init` creates a closed authority, signs the
- * rules, and then makes the mesh's first node (the office) an issuer. It may have been interrupted after any of these
- * steps. If the office's data directory is lost, the settings file or the signed rules serve as evidence instead.
+ * Returns whether an earlier `mesh init` has created this authority. `mesh init` creates the authority of a closed
+ * mesh, signs the rules, and then makes the mesh's first node (the office) an issuer. It may have been interrupted
+ * after any of these steps. A finished run is normally recognised by the office's id among the issuers. If the data
+ * directory with that id is lost, the settings file or the signed rules serve as evidence instead.
  */
 function isOfEarlierRun(authority: Authority, site: Site): boolean {
   const { issuers, admission } = authority.charter;

@@ -16,7 +16,10 @@ export interface Site {
   readonly mesh: string;
   readonly type: string;
   readonly cwd: string;
-  /** The directory that contains `etc` and `var` for a service. Undefined without `--service`. */
+  /**
+   * If the node is set up as a systemd service, its files go into `etc` and `var` below this directory. Undefined
+   * without `--service`.
+   */
   readonly serviceRoot: string | undefined;
 }
 
@@ -47,8 +50,8 @@ export function readSettings(site: Site): Values | undefined {
 }
 
 /**
- * Throws MESH_E_USAGE if the settings or the data directory belong to another node. A file from an earlier run is
- * accepted, even if it was edited.
+ * Throws MESH_E_USAGE if the settings or the data directory belong to another node. A settings file that an earlier
+ * `mesh init` wrote for this node is accepted, even if it was edited.
  */
 export function checkSettingsFiles(site: Site): void {
   const { config, dataDir } = pathsOf(site);
@@ -80,8 +83,8 @@ export function checkSettingsFiles(site: Site): void {
 export function makeDataDirectory({ serviceRoot }: Site, dataDir: string): void {
   orCannotWrite(dataDir, () => {
     if (serviceRoot !== undefined) makeDirectory(dirname(dataDir), 0o755);
-    // systemd turns a service's directory into a symbolic link. The link remains if the data is lost, so recreate its
-    // target.
+    // systemd turns a service's data directory into a symbolic link. If the directory behind the link is lost, the link
+    // still exists. In that case, create the directory to which the link points.
     const target = attempt(() => resolve(dirname(dataDir), readlinkSync(dataDir)));
     makeDirectory(target ?? dataDir, 0o700);
     removeTemporaryFiles(join(dataDir, "identity.json"));

@@ -37,7 +37,8 @@ export interface Plan {
 const MAX_SEEDS = 64;
 
 /**
- * Builds the plan, and prints any warnings. With `isCheck`, it writes nothing, and treats a running node as stopped.
+ * Works out which node to start and with which settings, and prints any warnings. With `isCheck` (`mesh node --check`),
+ * it writes no files, and treats a running node as stopped.
  */
 export async function planStart(given: Io, flags: Values, isCheck: boolean): Promise<Plan> {
   const warn = (text: string) => given.err(`warning: ${text}\n`);
@@ -63,8 +64,8 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
   return { ...plan, file, start, notes: file === undefined ? plan.notes : [`using ${file.name}`, ...plan.notes] };
 
   /**
-   * Repeats the choice of node and settings, now including the flags of the last start. The first choice could not
-   * include these flags, because they are stored in the data directory that it had to find.
+   * Chooses the node and its settings a second time, now including the flags of the last start. These flags are stored
+   * in the node's data directory, which is known only after the first choice.
    */
   async function again(before: Chosen, directory: string, remembered: Values): Promise<Chosen> {
     const used = mergeSettings({ ...sources, remembered }).filter(({ source }) => source === "remembered");

@@ -1,4 +1,7 @@
-/** Reads the settings of `mesh node` that `startNode` does not handle, such as the inbox and the demo traffic. */
+/**
+ * Reads the settings of `mesh node` that `startNode` does not handle. Examples are the demo traffic, and the inbox
+ * directory that receives files from `mesh cp`.
+ */
 import type { NodeOptions } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
 import { findConsoleIfAny } from "../console-client/console-client.js";

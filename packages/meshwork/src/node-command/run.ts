@@ -38,7 +38,8 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   });
   remember(node, plan);
   const hasSeeds = (choice.seeds ?? io.env.MESH_SEED_NODES ?? "").length > 0 || choice.ticket !== undefined;
-  // A leaf is ready at once, because it never has a neighbour and accepts appends even without a home.
+  // A node with seeds normally counts as ready once it has a neighbour. A leaf is ready at once, because it never has a
+  // neighbour and accepts appends even without a home.
   watchers.booted(node, hasSeeds && !saysLeaf(io.env));
   onShutdown(async (reason) => {
     watchers.stopping();

@@ -33,7 +33,10 @@ export interface LauncherChaos
     readonly abilities: Abilities | null;
     readonly obstacles: Readonly<Record<string, string>>;
   }>;
-  /** The host of each slot, including the console's. */
+  /**
+   * Returns the lab host of each node and of the console. The keys are slot ids, by which the launcher identifies its
+   * nodes.
+   */
   hosts(): Promise<Readonly<Record<string, LabHost>>>;
   /** Calls a function of the lab's fault injector by name. */
   inject(call: string, args: readonly unknown[]): Promise<unknown>;
@@ -42,7 +45,10 @@ export interface LauncherChaos
   endTwin(): Promise<void>;
 }
 
-/** Calls a method of `LauncherChaos` by name. */
+/**
+ * The operation `chaos` calls one of the launcher's methods for chaos runs (`LauncherChaos`). `call` is the method's
+ * name.
+ */
 export type ChaosOperations = {
   chaos: { params: { readonly call: string; readonly args: readonly unknown[] }; result: unknown };
 };
@@ -50,8 +56,8 @@ export type ChaosOperations = {
 type ChaosLink = Link<SupervisorOperations & ChaosOperations>;
 
 /**
- * The timeout of a call to the launcher. The slowest call is the one that delays all network links of a node, because
- * it creates a network device on each host. Even on a busy machine, starting a node takes less time than that.
+ * The timeout of a call to the launcher. The slowest call injects a delay into all network links of a node, for which
+ * it has to create a network device on each host. Starting a node is faster than that call, even on a busy machine.
  */
 const TIMEOUT_MS = 60_000;
 

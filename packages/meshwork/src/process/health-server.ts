@@ -41,7 +41,7 @@ export async function serveHealth(address: string, obstacle: () => string | unde
   server.prependListener("connection", (socket: Socket) => void connections.add(socket));
   server.setTimeout(REQUEST_TIMEOUT_MS);
   try {
-    // Without a host, Node.js listens on all addresses of both families, or of IPv4 alone if the machine has no IPv6.
+    // Without a host, Node.js listens on all IPv4 and IPv6 addresses, or only on IPv4 if the machine has no IPv6.
     await once(server.listen({ ...(parsed.ip !== "::" && { host: parsed.ip }), port, exclusive: true }), "listening");
   } catch (cause) {
     const code = (cause as NodeJS.ErrnoException).code === "EADDRINUSE" ? "MESH_E_PORT_TAKEN" : "MESH_E_BIND";

@@ -1,6 +1,6 @@
 /**
- * Runs the node of a process that the supervisor started, with options from the environment and the demo's behaviour for its type.
- * `attach` can extend the node before it is reported as ready.
+ * Runs the node in a process that the supervisor has started. The node takes its options from environment variables,
+ * and runs the demo's code for its node type. The callback `attach` can extend the node before it is reported as ready.
  */
 import { join } from "node:path";
 import { bootNode, type MeshNode } from "@meshwork/node";

@@ -26,7 +26,7 @@ export function serviceManager(
     try {
       child = spawn("systemd-notify", args, { env, stdio: "ignore", timeout: SEND_LIMIT_MS });
     } catch (error) {
-      // Only warn if `spawn` throws, which it does when the permission model of Node.js forbids child processes.
+      // `spawn` throws if the permission model of Node.js forbids child processes. Log a warning, and carry on.
       return fail((error as Error).message);
     }
     child.once("error", (error) => fail(error.message));

@@ -1,10 +1,10 @@
 /**
- * Handles the shutdown of a node's process. On the first stop message or stop signal, the process closes the node and
- * exits with 0. On a second signal, it exits at once. An uncaught error is printed with its code, and the process exits
- * with 1.
+ * Handles the shutdown of a node's process. On a stop message from the launcher, or on the first stop signal, the
+ * process closes the node and exits with 0. On a second signal, it exits at once. An uncaught error is printed with its
+ * code, and the process exits with 1.
  *
- * If a child does not react to its stop message, the supervisor also sends SIGTERM. The first signal after a stop
- * message therefore does not force an immediate exit.
+ * The first signal after a stop message does not force an immediate exit, because the launcher itself sends SIGTERM if
+ * the process does not react to the message.
  */
 
 import type { connectParent } from "@meshwork/supervisor";

@@ -39,8 +39,8 @@ export class Readiness {
       hadNeighbor ||= [node.mesh, ...node.observes].some((mesh) => node.neighbors(mesh).length > 0);
       if (hadNeighbor) unsubscribe();
     };
-    // A new neighbour changes the directory. Checking on each change therefore notices even a neighbour that comes and
-    // goes between two probes.
+    // Check for neighbours whenever the directory changes, because a new neighbour causes such a change. This catches
+    // even a neighbour that comes and goes between two health probes.
     const unsubscribe = node.directory.onChange(look);
     look();
     this.#obstacle = () => {

@@ -14,7 +14,10 @@ export function withConfiguredNode(place: Place): Place["env"] {
   return dataDir ? { ...env, MESH_DATA_DIR: dataDir } : env;
 }
 
-/** Returns the mesh that the settings file names. Commands do not fall back to the nodes of other meshes. */
+/**
+ * Returns the mesh that the settings file names. If the file names a mesh, commands ignore this machine's nodes of
+ * other meshes by default.
+ */
 export const configuredMesh = (place: Place): string | undefined => configured(place, "MESH_ID") || undefined;
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Maps each flag of `mesh node` to an environment variable. The command converts its flags to these variables. Flags,
- * the environment, `mesh.env` and the remembered flags can then be merged by name.
+ * Maps each flag of `mesh node` to an environment variable. The command converts its flags to these variables. It can
+ * then merge all settings by variable name: the flags, the environment, `mesh.env`, and the flags saved at the node's
+ * last start.
  */
 import type { NodeVariable } from "@meshwork/node";
 import type { CommandVariable } from "../terminal/variables.js";
@@ -68,7 +69,7 @@ export const VARIABLE_OF_FLAG = {
   "--log-format": "MESH_LOG_FORMAT",
 } as const satisfies Record<string, Variable>;
 
-/** The values of the flags that take no argument. */
+/** Maps each flag that takes no argument to the value that the flag gives its environment variable. */
 export const VALUE_OF_SWITCH: Values = {
   "--no-authority": "off",
   "--leaf": "1",

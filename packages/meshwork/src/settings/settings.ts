@@ -1,7 +1,7 @@
 /**
- * Merges the settings of `mesh node`. The order of precedence is: flags, environment, settings file, remembered flags.
- * Each setting takes its whole value from one source, even if it is a list. An empty value also overrides the later
- * sources, and so restores the default.
+ * Merges the settings of `mesh node`. The order of precedence is: flags, environment, settings file, flags remembered
+ * from the node's last start. Each setting takes its whole value from one source, even if the value is a list. An empty
+ * value also overrides the sources of lower precedence, and so restores the default.
  */
 import { isAbsolute, resolve } from "node:path";
 import { NODE_VARIABLES, pathList, userPath } from "@meshwork/node";
@@ -54,8 +54,8 @@ export function mergeSettings({ flags, env, cwd, file, remembered = {} }: Source
 /** Returns a copy of `env` in which `settings` replace all of meshwork's variables. */
 export function withSettings(env: Place["env"], settings: readonly Setting[]): Place["env"] {
   const others = Object.entries(env).filter(([name]) => !VARIABLES.includes(name));
-  // Drop empty values, except for MESH_OBSERVE. An empty MESH_OBSERVE makes the node observe no mesh, while an unset
-  // one keeps the meshes of the last start.
+  // Drop empty values, except for MESH_OBSERVE. If MESH_OBSERVE is empty, the node observes no mesh. If it is unset,
+  // the node observes the same meshes as in its previous run.
   const set = settings.filter(({ variable, value }) => value !== "" || variable === "MESH_OBSERVE");
   return Object.fromEntries([...others, ...set.map(({ variable, value }) => [variable, value])]);
 }

@@ -21,8 +21,8 @@ export function readerOf({ path }: ConfigFile): "systemd" | "mesh node" | "unkno
 }
 
 /**
- * Returns an error for each line that systemd would misread. No message repeats a value, because a value can be a
- * ticket.
+ * Returns an error for each line that systemd would misread. The error messages never quote a variable's value, because
+ * the value can be a ticket, which is secret.
  */
 export function systemdMistakes({ path, name, lines }: ConfigFile): ReportedError[] {
   const bytes = readFileSync(path);

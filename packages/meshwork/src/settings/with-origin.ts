@@ -1,5 +1,6 @@
 /**
- * Extends an error about a setting with the origin of its value. The error itself names only the flag or the variable.
+ * Extends an error about a setting so that it says where the value came from, such as the settings file. The original
+ * error names only the flag or the variable.
  */
 import { describeFailure, ReportedError } from "../terminal/failure.js";
 import { flagsOf, type Values } from "./flag-table.js";

@@ -1,10 +1,10 @@
-/** Decides which bodies the sink offers to PostgreSQL as JSON. PostgreSQL may still refuse them. */
+/** Decides which event bodies the sink tries to store in PostgreSQL as JSON. PostgreSQL may still refuse them. */
 import { isUtf8 } from "node:buffer";
 import { isJson } from "@meshwork/events";
 
 /**
- * The deepest nesting that is stored as JSON. PostgreSQL's own limit depends on its stack size, so another server might
- * be unable to restore a deeper value.
+ * A body is stored as JSON only if it is nested at most this deeply. PostgreSQL's own limit depends on each server's
+ * stack size. So one server might accept a deeper value that another server cannot restore from a dump.
  */
 const MAX_DEPTH = 1_000;
 /**

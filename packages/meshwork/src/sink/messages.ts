@@ -2,7 +2,10 @@
 import type { SinkReport } from "@meshwork/events/sink";
 import { describeFailure } from "../terminal/failure.js";
 
-/** If a failure persists, or the sink keeps missing events, the message is repeated at this interval. */
+/**
+ * If a failure persists, or the sink keeps missing events, the log message about that problem is repeated at this
+ * interval.
+ */
 const REPEAT_MS = 60_000;
 /**
  * These error codes mean that no keeper answers. The sink prints its own message for them, because the original

@@ -1,8 +1,8 @@
 /**
  * Tracks the sinks that run in one node, whether its settings or a `mesh sink` command started them.
  *
- * All sinks end when the node closes. A node has at most its configured sinks, plus one sink for each command that it
- * may run.
+ * All sinks end when the node closes. The number of sinks is bounded: apart from the configured sinks, each sink needs
+ * a running command, and the node limits how many commands it runs.
  */
 import { Sink, type SinkOptions } from "@meshwork/events/sink";
 import type { MeshNode } from "@meshwork/node";

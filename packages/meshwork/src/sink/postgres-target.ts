@@ -25,7 +25,7 @@ class Connection implements SinkConnection {
   readonly #session: Session;
   readonly #table: TableName;
   readonly #topic: string;
-  /** Set by `checkpoint`, which is a sink's first call on each connection. */
+  /** The method `checkpoint` sets this field. A sink calls that method first on each new connection. */
   #tables: Tables | undefined;
 
   constructor(session: Session, table: TableName, topic: string) {

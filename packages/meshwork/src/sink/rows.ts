@@ -44,7 +44,7 @@ const PLAIN_VALUES = `e.id, split_part(e.id, '/', 1), e.n, to_timestamp(e.time /
 /** The number of events in one INSERT. The sink encodes the next statement while the server runs the current one. */
 const STATEMENT_EVENTS = 1_000;
 
-/** Inserts many events with each statement, and fails if PostgreSQL refuses one of them. */
+/** Inserts the events in bulk, with many rows per statement. Rejects if PostgreSQL refuses any row. */
 export async function insertAll(query: Query, table: string, events: readonly ReadEvent[]): Promise<void> {
   const statement = `INSERT INTO ${table} (${PLAIN_COLUMNS}, key, headers, body, body_bytes)
      SELECT ${PLAIN_VALUES}, e.key, e.headers::jsonb, e.body::jsonb, e.bytes
@@ -101,11 +101,11 @@ export async function insertEach(query: Query, table: string, events: readonly R
     body: base64(event.isDeletion ? undefined : event.body),
   }));
   await query("SELECT set_config('meshwork.events', $1, true) IS NULL", [JSON.stringify(rows)]);
-  // Check constraints at once, because a deferred constraint would fail at the commit, where the loop cannot catch its
-  // error.
+  // Check constraints after each insert. A deferred constraint would fail only at the commit, where the PL/pgSQL loop
+  // that inserts the rows cannot catch the error.
   await query("SET CONSTRAINTS ALL IMMEDIATE");
-  // Forbid sequential scans. PostgreSQL may plan the loop's query while the table is still small, and would then scan
-  // the growing table for each row.
+  // Forbid sequential scans. The PL/pgSQL loop looks up each event's id in the table. PostgreSQL may plan that lookup
+  // while the table is still small, and would then scan the whole growing table for each event.
   await query(`SET LOCAL enable_seqscan = off; SET LOCAL jit = off; DO ${pg.escapeLiteral(loopFor(table))}`);
 }
 

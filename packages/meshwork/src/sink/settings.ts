@@ -4,7 +4,10 @@ import type { Place } from "../terminal/io.js";
 import { readCommandVariable } from "../terminal/variables.js";
 import { badSetting, type Database, parseDatabase } from "./database.js";
 
-/** The table in which sinks store their positions. It has one row for each target table in the same schema. */
+/**
+ * The PostgreSQL table in which sinks store their positions. It is in the same schema as the tables that the sinks
+ * fill, and has one row for each of those tables.
+ */
 export const POSITIONS_TABLE = "mesh_sinks";
 /** The longest allowed name. PostgreSQL would silently truncate a longer name. */
 const MAX_NAME_BYTES = 63;
@@ -20,7 +23,7 @@ export interface SinkSettings {
   readonly topic: string;
   readonly database: Database;
   readonly table: TableName;
-  /** The database and the table, as they appear in messages. */
+  /** Names the database and the table in messages to the user. */
   readonly label: string;
 }
 

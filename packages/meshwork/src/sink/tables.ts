@@ -16,7 +16,10 @@ import { POSITIONS_TABLE, type TableName } from "./settings.js";
 
 /** Sinks take this advisory lock before they create or repair anything. The number is "mesh" in ASCII. */
 const SETUP_LOCK = 0x6d657368;
-/** Identifies the files of the table `$2` and of its partitions. */
+/**
+ * An SQL expression that identifies the files in which PostgreSQL stores a table and its partitions. The query
+ * parameter `$2` is the table's name.
+ */
 const STORAGE = `concat_ws('/', to_regclass($2)::oid, pg_relation_filenode(to_regclass($2)),
   (SELECT sum(pg_relation_filenode(relid)::bigint) FROM pg_partition_tree(to_regclass($2))))`;
 
@@ -56,7 +59,10 @@ export class Tables {
     this.#topic = topic;
   }
 
-  /** Reads the stored position without writing anything. Returns undefined if the tables need `prepare`. */
+  /**
+   * Reads the sink's stored position without writing anything. Returns undefined if no position is stored, or if the
+   * target table's files have been replaced since. The caller must then call `prepare`.
+   */
   async checkpoint(query: Query): Promise<Checkpoint | undefined> {
     const row = (await exists(query, this.#positions)) ? await this.#row(query) : undefined;
     return row?.is_current ? this.#checked(row) : undefined;
@@ -88,7 +94,8 @@ export class Tables {
    * transaction ends.
    */
   async move(query: Query, { from, to, events }: SinkBatch): Promise<boolean> {
-    // The WITH clause locks the target table before the statement checks that the table's files are unchanged.
+    // The condition on `storage` checks that nothing, such as TRUNCATE, has replaced the target table's files. The WITH
+    // clause locks the target table before that check.
     const { rowCount } = await query(
       `WITH locked AS (SELECT FROM ${this.rows} LIMIT 0)
        UPDATE ${this.#positions} SET position = $5, events = $6, last_id = $7

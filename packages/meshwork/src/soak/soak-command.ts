@@ -121,7 +121,10 @@ function newState(flags: SoakFlags): SoakState {
   });
 }
 
-/** Throws MESH_E_USAGE if a fault is unknown or needs a lab. */
+/**
+ * Throws MESH_E_USAGE if `--faults` names an unknown fault, or if a named fault needs a network lab and `--lab` is not
+ * set.
+ */
 function chosenFaults({ faults: names, lab }: SoakFlags): readonly SoakFault[] {
   const possible = SOAK_FAULTS.filter((fault) => lab || !needsLab(fault));
   if (names === undefined) return possible;

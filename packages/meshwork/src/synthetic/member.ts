@@ -96,7 +96,7 @@ export class SyntheticMember {
     await transport?.close("shutdown");
   }
 
-  /** Switches to another load class. */
+  /** Changes the member's simulated load to a different, random level: `idle`, `normal`, `high` or `full`. */
   changeLoad(): void {
     const before = this.#load;
     while (this.#load === before) this.#drawLoad();
@@ -152,8 +152,8 @@ export class SyntheticMember {
   }
 
   /**
-   * Returns the member's statistics. Its CPU and memory use are made up, but its frames are really counted. The process
-   * statistics are those of the console's process.
+   * Returns the member's statistics. Its CPU and memory use are made up, but the counts of sent and received frames are
+   * real. The process statistics are those of the console's process.
    */
   #figures(transport: Transport): NodeStats {
     const { mesh, type, neighbors, directorySize } = this.#options;

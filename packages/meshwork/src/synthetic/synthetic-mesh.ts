@@ -28,8 +28,8 @@ import { createMemoryTransport, type MemoryNetwork, type Transport } from "@mesh
 import { SyntheticMember } from "./member.js";
 
 /**
- * The number of carriers, which are the real nodes that gossip on behalf of the made-up members. A node has up to five
- * neighbours, so with six carriers, every carrier and the console can have a full set.
+ * The number of carriers, which are the real nodes that gossip on behalf of the made-up members. With six carriers,
+ * every carrier and the console can have the maximum of five neighbours.
  */
 const CARRIERS = 6;
 const MIN_REFRESH_MS = 30_000;
@@ -40,7 +40,10 @@ const INTRODUCED_AT_ONCE = 50;
 const BOOT_SPACING_MS = 2;
 /** How much virtual time the members get at the start to form a stable gossip overlay. */
 const SETTLE_MS = 20_000;
-/** The fractions of all changes that are crashes, leaves and restarts. The remaining changes affect the load. */
+/**
+ * The fractions of all simulated changes in which a member crashes, leaves or restarts. The remaining changes affect a
+ * member's load.
+ */
 const CRASHES = 0.08;
 const LEAVES = 0.04;
 const RESTARTS = 0.08;

@@ -36,7 +36,10 @@ export interface SyntheticOptions {
   /** The types of the members, with their proportions. */
   readonly types: ReadonlyMap<string, number>;
   readonly dataDir: string;
-  /** The fraction of the members that changes in each simulated second. Default: 0.05. */
+  /**
+   * The fraction of the members that restart, crash, leave or report a new load in each simulated second. Default:
+   * 0.05.
+   */
   readonly changedShare?: number;
   /** How many times faster than real time the members' time passes. Default: 1. */
   readonly speed?: number;

@@ -12,8 +12,8 @@ interface Output {
 }
 
 /**
- * Returns an `Io` that sanitises all output. With `isJson`, control characters become JSON escapes, so that no value
- * changes.
+ * Returns an `Io` that sanitises all output. With `isJson`, control characters become JSON escapes, so that the printed
+ * JSON still parses to the same values.
  */
 export function cleanIo<Io extends Output>(io: Io, isJson: boolean): Io {
   const { confirm } = io;
@@ -36,12 +36,15 @@ export function ownColours(isEnabled: boolean): Colours {
 }
 
 /**
- * Marks the line breaks and colours in a node's command output as trusted. That is safe, because `cleanIo` has already
- * sanitised the output inside the node.
+ * Use this for the output of a command that ran inside a node. It marks the line breaks and colour codes as trusted, so
+ * that this process does not strip them when it prints the output. That is safe, because the node has already sanitised
+ * the output.
  */
 export const relayed = (text: string): string => ownCodes(ownLines(text));
 
-/** Prints to standard error in a process that has no `Io`. */
+/**
+ * Sanitises a string and prints it to standard error. Use this where no command's output object (`Io`) is available.
+ */
 export function printToStderr(text: string): void {
   process.stderr.write(printable(text));
 }

@@ -13,17 +13,20 @@ export interface ConsoleAddress {
 
 export type StartConsole = typeof startConsole;
 
-/** The node in whose process a command runs (../control). */
+/**
+ * Describes the running node in whose process a `mesh` command is executed. See ../control for how the command gets
+ * there.
+ */
 export interface Beside {
   readonly node: MeshNode;
   /**
-   * True if the package was replaced after the node started, so that the command may have a different version than the
-   * node.
+   * True if the installed meshwork package was replaced after the node started. The command may then have a different
+   * version than the node.
    */
   readonly isReplaced?: boolean;
   /**
-   * Starts the console's API for this node. `load` imports the console's code from the command's version of the
-   * package. The command calls `release` when it has ended.
+   * Starts the console's API for this node. `load` imports the console's code from the same meshwork version as the
+   * command, which may differ from the node's version. When the command has ended, it calls `release`.
    */
   console(
     load: () => Promise<StartConsole>,
@@ -40,7 +43,10 @@ export interface CommandContext {
   /** The console that the command calls unless its options specify another one. */
   console: ConsoleAddress | undefined;
   readonly colours: ReturnType<typeof pc.createColors>;
-  /** URL of a module in the directory of the bundled programs. */
+  /**
+   * The URL of any module in the directory of meshwork's bundled scripts. Other files of the package are located
+   * relative to this URL.
+   */
   readonly bundleUrl: string;
   /** Sets the exit code. It applies only if the command ends without throwing. */
   setExitCode(code: number): void;
@@ -93,7 +99,10 @@ export function examples(lines: readonly string[]): string {
   return `\nExamples:\n${lines.map((line) => `  $ ${line}`).join("\n")}\n`;
 }
 
-/** The command line that repeats a run. Options that are undefined or false are left out. */
+/**
+ * Builds a command line from words and options, so that the user can run a command again. Options that are undefined or
+ * false are left out.
+ */
 export function commandLine(
   words: readonly string[],
   options: Readonly<Record<string, string | number | boolean | undefined>>,

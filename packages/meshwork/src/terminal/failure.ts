@@ -69,7 +69,10 @@ export function usage(detail: string): MeshError {
   return new MeshError("MESH_E_USAGE", detail);
 }
 
-/** Runs `work`, and reports any failure as a usage error. `source` names the option, file or variable. */
+/**
+ * Runs `work`, and reports any failure as a usage error. The error's message begins with `source`, which names the
+ * option, file or variable that supplied the input.
+ */
 export function orUsageError<T>(source: string, work: () => T): T {
   try {
     return work();

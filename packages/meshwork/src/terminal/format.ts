@@ -46,7 +46,7 @@ export function pathKind(path: PathView | Unknown): string {
   return path.kind === "direct" ? "direct" : `relay ${relayName(path.address)}`;
 }
 
-/** Like `pathKind`, but also shows the remote address of a direct path. */
+/** Describes a network path as `direct to <address>` or `relayed by <relay>`. */
 export function pathLine(path: PathView | Unknown): string {
   if (path?.kind === "direct" && path.address !== null) return `direct to ${path.address}`;
   return path?.kind === "relay" ? `relayed by ${relayName(path.address)}` : pathKind(path);

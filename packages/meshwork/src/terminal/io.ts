@@ -20,7 +20,10 @@ export interface Place {
 }
 
 export interface Io extends Place {
-  /** Prints one line of results. Text with several lines needs `table`, `pairs` or `ownLines` (`plain-text.ts`). */
+  /**
+   * Prints one line of results. Line breaks in `text` are replaced, unless the text comes from `table`, `pairs` or
+   * `ownLines` (`plain-text.ts`).
+   */
   out(text: string): void;
   /** Like `out`, for progress, errors and hints. */
   err(text: string): void;
@@ -38,8 +41,8 @@ export interface Io extends Place {
   readInput(): Promise<Uint8Array>;
   /**
    * Yields standard input as it arrives. `stop` must abort when the command is interrupted or ends. The iterator then
-   * yields any buffered bytes, and ends. This method is missing if the node or the terminal's process has an earlier
-   * version.
+   * yields any buffered bytes, and ends. This method is missing if the node, or the `mesh` process in the user's
+   * terminal, runs an earlier version of meshwork.
    */
   readInputParts?(stop: AbortSignal): AsyncIterable<Uint8Array>;
   /**
@@ -163,8 +166,9 @@ export function drained(stream: Writable, signal: AbortSignal): Promise<void> {
 /**
  * Returns a function that writes to standard output or standard error.
  *
- * The streams of Node.js ignore a partial write to a full disk, and write nothing more after the first error. Files are
- * therefore written directly, so that a log continues when the disk has room again.
+ * The streams of Node.js ignore a partial write to a full disk, and write nothing more after the first error. If the
+ * output goes to a file, the function therefore bypasses the stream, so that logging continues when the disk has room
+ * again.
  */
 function writerOf(
   stream: NodeJS.WriteStream & { readonly fd: number },

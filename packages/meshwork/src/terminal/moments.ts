@@ -1,6 +1,6 @@
 /**
- * Parses and formats times such as `yesterday 18:00`. It uses the time zone of the command's environment, because a
- * command can run inside a node with a different time zone.
+ * Parses and formats times such as `yesterday 18:00`. The time zone comes from the environment in which the user typed
+ * the command. This process may have a different time zone, because a command can be executed by a running node.
  */
 import { readQuantity } from "@meshwork/protocol";
 import type { Place } from "./io.js";
@@ -113,7 +113,7 @@ export function roughly(ms: number): string {
   return `${Math.floor(ms / unitMs)} ${unit}`;
 }
 
-/** Like `roughly`, but without rounding, as in `90 min` or `1 h`. */
+/** Formats a duration in the largest unit that needs no rounding, as in `90 min` or `1 h`. */
 export function exactly(ms: number): string {
   const units = [
     [DAY_MS, "d"],

@@ -1,6 +1,9 @@
 /** Helpers for values that may be missing. */
 
-/** Removes the properties whose value is undefined, for options that may be absent but must not be undefined. */
+/**
+ * Removes the properties whose value is undefined. Use it where a type allows an option to be absent, but not to be
+ * undefined.
+ */
 export const defined = <T extends object>(options: T) =>
   Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as {
     [K in keyof T]?: Exclude<T[K], undefined>;

@@ -89,14 +89,12 @@ export const plainJson = (json: string): string =>
   json.replace(CONTROL_IN_JSON, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 /**
- * Removes the trust markers that `ownLines` and `ownCodes` have added, and leaves all other text unchanged. Use it for
- * files and JSON values.
+ * `ownLines` and `ownCodes` mark line breaks and colour codes as safe to print. This function removes their markers,
+ * and leaves all other text unchanged. Use it for files and JSON values.
  */
 export const unmarked = (text: string): string => mapParts(text, codeOf, same);
 
-/**
- * Sanitises the text of one call of `out` or `err` for the terminal. One leading and one trailing line break are kept.
- */
+/** Sanitises a string that a command prints to stdout or stderr. One leading and one trailing line break are kept. */
 export function printable(text: string, isJson = false): string {
   const before = text.startsWith("\n") ? "\n" : "";
   const after = text.length > before.length && text.endsWith("\n") ? "\n" : "";

@@ -13,7 +13,7 @@ export class Progress {
     this.#io = io;
   }
 
-  /** Replaces the temporary text. */
+  /** Shows a temporary progress line in the terminal, in place of the previous one. */
   update(text: string): void {
     if (!this.#io.interactive) return;
     this.#io.err(`${ERASE_LINE}${text}`);

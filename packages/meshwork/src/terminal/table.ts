@@ -15,7 +15,7 @@ export interface Column<Row> {
 
 /**
  * Formats a table with a title line and one line per row. If `width` is given, lines are cut to that many characters.
- * Cells may contain colours from `ownColours`.
+ * To colour a cell, use `ownColours` (clean-output.ts), which marks its escape codes as trusted.
  */
 export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[], width?: number): string {
   const cells = [

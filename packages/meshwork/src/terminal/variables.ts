@@ -158,7 +158,10 @@ export const COMMAND_VARIABLES = {
 
 export type CommandVariable = keyof typeof COMMAND_VARIABLES;
 
-/** Returns the trimmed value. Undefined if the variable is unset or empty, or if Kubernetes has set it for a service with a similar name. */
+/**
+ * Returns the variable's trimmed value, or undefined if the variable is unset or empty. Variables that Kubernetes
+ * generates also count as unset, such as `MESH_CONSOLE_PORT=tcp://…` for a service named `mesh-console`.
+ */
 export function readCommandVariable(
   env: Readonly<Record<string, string | undefined>>,
   name: CommandVariable,

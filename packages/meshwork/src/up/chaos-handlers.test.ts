@@ -66,7 +66,7 @@ class FakeSupervisor {
   }
 }
 
-/** A fake `ChaosResources`, which replaces the nodes' hosts and services. */
+/** A fake of `ChaosResources`, the class that injects faults into the nodes' hosts and reverts them. */
 class FakeStand {
   readonly done: string[] = [];
   harmedSlots: readonly string[] = [];

@@ -48,7 +48,7 @@ export function createLauncherChaos(
 
   const undo = async (slot: string, action: UndoAction): Promise<void> => {
     const { state } = supervisor.get(slot) ?? {};
-    // Check the state, because a user may already have undone the fault.
+    // Check the state of the node's process, because a user may already have undone the fault.
     if (action === "thaw" && state === "frozen") supervisor.thaw(slot);
     else if (action === "restart" && state === "exited") await supervisor.restart(slot);
     else if (action === "dismiss" && state !== undefined) await dismiss(slot);
@@ -182,7 +182,7 @@ export function createLauncherChaos(
   };
 }
 
-/** Lets the console call these methods, and nothing else. */
+/** Lets the console call the methods of `launcher` over IPC, and nothing else. */
 export function chaosHandlers(launcher: LauncherChaos) {
   return {
     chaos: async (params: unknown) => {

@@ -73,8 +73,8 @@ export async function launch(input: LaunchInput): Promise<number> {
     const owner = supervise(input, intake, telemetry, chaos?.stand, closed);
     supervisor = owner;
     const chaosHandlers = chaos && handlersOf(createLauncherChaos(owner, chaos.stand, (line) => reporter.log(line)));
-    // If a soak has started this process, there is an IPC channel. The soak gets the same access to faults as the
-    // console, and must undo its own faults.
+    // If a soak test has started this process, the two are connected by an IPC channel. Through it, the soak test can
+    // inject the same faults as the console. The soak test must undo its faults itself.
     soak = chaosHandlers && connectSupervisor(undefined, { ...chaosHandlers, list: async () => owner.list() });
     const starting = start({
       ...input,
@@ -113,8 +113,8 @@ export async function launch(input: LaunchInput): Promise<number> {
 }
 
 /**
- * Creates the supervisor. With `--chaos`, `stand` decides on which host each process runs. In a lab, the nodes reach
- * the console at the address of its virtual host.
+ * Creates the supervisor. With `--chaos`, the parameter `stand` decides on which host each process runs. In the network
+ * lab, the console runs on a virtual host, and the nodes send their telemetry to that host's address.
  */
 function supervise(
   { options, bundleUrl, reporter, env }: LaunchInput,
@@ -240,8 +240,9 @@ export function commandsToTry(
 }
 
 /**
- * Prepares the chaos directory and the hosts and services for `mesh up --chaos`, before its first process starts. Throws MESH_E_LAB_UNABLE. `close` removes everything after the last process has ended, and logs what it
- * could not remove.
+ * Prepares the working directory, the hosts and the services for `mesh up --chaos`, before the cluster's first process
+ * starts. Throws MESH_E_LAB_UNABLE if this machine lacks a feature that the network lab needs. The returned `close`
+ * removes everything after the last process has ended, and logs what it could not remove.
  */
 async function openStand(
   { lab }: Pick<UpOptions, "lab">,

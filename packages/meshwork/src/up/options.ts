@@ -8,7 +8,7 @@ import { usage } from "../terminal/failure.js";
 
 export type UpOptions = ReturnType<typeof resolveUpOptions>;
 
-/** How many nodes may be added to a running cluster by default. */
+/** Without `--max-nodes`, a running cluster may grow by this many nodes. */
 const SPARE_NODES = 46;
 /** The maximum number of nodes. Each node is a process, so a larger number is probably a typing error. */
 const MAX_NODES = 1_000;
@@ -70,7 +70,7 @@ export function resolveUpOptions(flags: UpFlags, cwd: string) {
     chaos: flags.chaos ?? false,
     /** Whether each process runs on its own virtual host, which also allows host and link faults. */
     lab: flags.lab ?? false,
-    /** Number of made-up members, or undefined for real nodes. */
+    /** The number of simulated members, or undefined if the cluster runs real nodes. */
     synthetic: flags.synthetic,
   };
 }

@@ -18,9 +18,12 @@ export interface Reporter {
   waiting(live: number, missing: number): void;
   converged(live: number, elapsedMs: number): void;
   timeout(missing: readonly string[]): void;
-  /** Called with `--synthetic`, once the console lists all made-up members. */
+  /**
+   * `mesh up --synthetic` adds made-up members to the cluster. This method is called once the console lists all of
+   * them.
+   */
   synthetic(nodes: number, live: number, changedPerSecond: number, elapsedMs: number): void;
-  /** Suggests commands to the user, without `mesh` in front. */
+  /** Suggests commands to the user. Pass each command without the leading `mesh`. */
   tryNext(url: string, token: string, commands: readonly string[]): void;
   stopping(reason: string): void;
   stopped(elapsedMs: number): void;

@@ -1,6 +1,6 @@
 /**
- * Starts the console and writes its address to console.json. Resolves when the console serves requests. From then on, every node that
- * becomes ready is reported, beginning with the console's own.
+ * Starts the console and writes its address to console.json. Resolves when the console serves requests. From then on,
+ * the launcher reports each node that becomes ready, beginning with the console's own node.
  */
 import { createServer, type Socket } from "node:net";
 import type { ChaosResources } from "@meshwork/chaos";
@@ -36,7 +36,7 @@ export interface LaunchInput {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** The shared state for starting a cluster. */
+/** The values that all steps of a cluster's start share. */
 export interface Launch extends LaunchInput {
   readonly supervisor: Supervisor;
   readonly startedAtMs: number;
@@ -70,7 +70,8 @@ export async function startConsole(launch: Launch): Promise<ConsoleClient> {
     ...(options.synthetic === undefined && { nodeArgs: SMALL_YOUNG_SPACE }),
     handlers: {
       spawn: (params) => supervisor.spawnMany(withBudget(params as Parameters<Supervisor["spawnMany"]>[0])),
-      // With `--read-only` the traffic is on from the start, because the console would refuse to start it later.
+      // With `--read-only`, the demo traffic is on from the start, because a read-only console would refuse to start it
+      // later.
       ...demoMemory(
         options.readOnly && options.traffic && !options.exitWhenConverged && options.synthetic === undefined,
       ),

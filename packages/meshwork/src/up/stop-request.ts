@@ -19,8 +19,8 @@ export function watchForStop() {
     endWatch();
   };
   const endWatch = watchAncestors(({ pid, name }) => {
-    // The ancestor may have ended because of a hangup, which `onHangup` handles. Defer the decision, so that Node.js
-    // first delivers any pending SIGHUP.
+    // The ancestor process may have ended because of a hangup (SIGHUP), which must not stop the cluster. Wait one turn
+    // of the event loop, so that Node.js first delivers any pending SIGHUP.
     setImmediate(() => {
       if (!hungUp) ask(`parent process ${pid} (${name}) has ended`);
     });

@@ -1,4 +1,7 @@
-/** `mesh admit`: admits a node whose id is known, or another mesh to a backbone, without any running node. */
+/**
+ * `mesh admit` prints a ticket for the node with a given id, or admits another mesh to a backbone. The command needs no
+ * running node.
+ */
 import {
   formatLinkLine,
   formatTicket,

@@ -29,7 +29,8 @@ async function showStatus(context: CommandContext, name: string | undefined, fla
   const { mesh, root } = authority;
   const members = (await survey(authority, await findSeeds(io, mesh, flags.seed), () => {}))?.members;
   if (members === undefined) context.setExitCode(EXIT.unreachable);
-  // Read the charter only after the survey, which may have fetched a newer charter from the mesh.
+  // Read the charter only now, because the query for the members above (`survey`) may have fetched a newer charter from
+  // the mesh.
   const { admission, serial, issuers, revoked: inCharter } = authority.charter;
   const revoked = [...new Set([...inCharter, ...authority.revocations.pages.flatMap((page) => page.revoked)])];
   const more =

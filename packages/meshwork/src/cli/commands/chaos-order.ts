@@ -12,7 +12,7 @@ export interface ChaosOrder {
   readonly specs: readonly ChaosSpec[];
   readonly seed?: number;
   readonly blind?: boolean;
-  /** False for a cluster on loopback instead of a network lab. */
+  /** False if the run's nodes communicate over loopback instead of the virtual network of a lab. */
   readonly lab?: false;
 }
 
@@ -52,8 +52,9 @@ export function orderFromFlags(names: readonly string[], flags: OrderFlags, cwd:
 }
 
 /**
- * Builds a `ChaosOrder` that repeats the run in a report. If the report has no specs, the faults are taken from its
- * verdicts. Throws MESH_E_USAGE if the file is not a report.
+ * Reads the report of a chaos run, and builds a `ChaosOrder` that repeats that run. The faults normally come from the
+ * report's `specs`. If that field is missing, their names are taken from the report's results (`verdicts`). Throws
+ * MESH_E_USAGE if the file is not a report.
  */
 export function orderFromReport(path: string, { attach }: OrderFlags, cwd: string): ChaosOrder {
   return orUsageError(`${path} is not a report of \`mesh chaos run\``, () => {

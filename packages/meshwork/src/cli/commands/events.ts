@@ -1,4 +1,7 @@
-/** `mesh events`: prints past events of members and processes and, with `--follow`, new ones. */
+/**
+ * `mesh events`: prints what has happened to members and processes, for example that a member joined or died. With
+ * `--follow`, it keeps printing new events.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { EventView } from "@meshwork/console/api-types";
 import type { Command } from "commander";

@@ -38,7 +38,8 @@ export function addInit(program: Command, context: CommandContext): void {
       quantity("whole", 0, 65_535),
     );
   withUplinkFlags(command)
-    // Tests use this option to put the services' files below a directory, without calling systemd.
+    // With this option, the command writes the files of the systemd services below `dir`, and does not call systemd.
+    // Tests use it.
     .addOption(new Option("--root <dir>").implies({ service: true }).hideHelp())
     .addOption(jsonOption())
     .addHelpText(

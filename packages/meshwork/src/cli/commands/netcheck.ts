@@ -24,7 +24,7 @@ import { knownMembers } from "../known-members.js";
 import { describeNetwork } from "../network-report.js";
 import type { NodeFlags } from "../node-access.js";
 
-/** The maximum number of known members that the command asks. */
+/** By default, the command asks the members that a node on this machine knows. It asks at most this many. */
 const MAX_ASKED = 8;
 
 interface NetcheckOptions extends Pick<NodeFlags, "seed" | "ticket" | "json"> {

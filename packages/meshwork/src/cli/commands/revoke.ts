@@ -71,8 +71,8 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
   authority.refresh();
   const startedAtMs = performance.now();
   const { serial } = authority.revoke(id);
-  // Watch only members with a pass. A member without a pass may not trust the authority, and then keeps listing the
-  // revoked node.
+  // The command later waits until these members have dropped the revoked node from their directories. Leave out members
+  // without a pass, because they may not trust the authority, and would then never drop the node.
   const followers = others.filter((member) => member.pass !== undefined && !admittedBy(id)(member));
   let drop: Drop = { members: 0, keptBy: [] };
   const isBeyondCharter = authority.revocations.has(id);

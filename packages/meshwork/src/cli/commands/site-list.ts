@@ -1,4 +1,4 @@
-/** Prints the list of `mesh sites`. */
+/** Prints the list of sites for the command `mesh sites`. */
 import type { Site, SiteList } from "@meshwork/node";
 import { type CommandContext, printJson } from "../../terminal/command.js";
 import { text } from "../../terminal/format.js";
@@ -19,7 +19,10 @@ const HOME: Column<Site> = {
   cell: ({ isLeaf, home, state }) => (isLeaf ? (state === "present" && home) || "no home" : text(undefined)),
 };
 
-/** Returns a site's sort rank. Overdue sites come first, then the other offline sites. */
+/**
+ * Returns a site's sort rank. Sites that have been out of contact for longer than allowed come first, then the other
+ * offline sites.
+ */
 const rankOf = ({ isOverdue, state }: Site): number =>
   isOverdue ? 0 : state === "retired" ? 3 : state === "present" ? 2 : 1;
 

@@ -8,7 +8,7 @@ import { usage } from "../../terminal/failure.js";
 
 const MIN_INTERVAL_MS = 1_000;
 const DAY_MS = 86_400_000;
-/** Defaults of `--accelerated`. */
+/** The default times of a soak that runs with `--accelerated`. */
 const VIRTUAL = { duration: 4 * DAY_MS, interval: 120_000, quiet: DAY_MS + 3_600_000 } as const;
 /** Options that need real processes, and that the simulator therefore does not support. */
 const REAL_ONLY = ["faults", "churn", "plantLeak", "lab", "continue"] as const;
@@ -98,8 +98,8 @@ export function addSoak(program: Command, context: CommandContext): void {
     .addOption(jsonOption())
     .action(async (dir: string, flags: { readonly json?: boolean; readonly strict?: boolean }) => {
       const { reportCommand } = await import("../../soak/soak-command.js");
-      // Merge in the parent's options. `mesh soak` also has `--json` and `--strict`, and commander assigns them to the
-      // parent if they come before the directory.
+      // Merge in the options of the parent command, `mesh soak`, which also has `--json` and `--strict`. The commander
+      // library assigns these flags to the parent if they come before the argument `<dir>`.
       context.setExitCode(reportCommand(context, dir, { ...soak.opts<SoakFlags>(), ...flags }));
     });
 }

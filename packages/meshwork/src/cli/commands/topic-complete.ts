@@ -6,7 +6,10 @@ import type { Io } from "../../terminal/io.js";
 import { Moments, roughly } from "../../terminal/moments.js";
 import { untilKept } from "../topic-keepers.js";
 
-/** The first line names up to this many writers. If there are more, each writer gets its own line. */
+/**
+ * The command's summary line names up to this many writers whose events are missing. If there are more, each writer
+ * gets its own line.
+ */
 const IN_ONE_LINE = 3;
 
 export interface CompleteFlags {
