@@ -6,7 +6,7 @@ const MIB = 2 ** 20;
 
 export interface HubLimits {
   readonly connections: number;
-  /** The number of subscriptions of one client. */
+  /** The maximum number of subscriptions of one client. */
   readonly subscriptions: number;
   readonly sharedSubscriptions: number;
   readonly packetBytes: number;
@@ -18,10 +18,10 @@ export interface HubLimits {
   readonly queuedBytes: number;
   readonly retainedMessages: number;
   readonly retainedBytes: number;
-  /** The number of persistent sessions of one user. */
+  /** The maximum number of persistent sessions of one user. */
   readonly sessions: number;
   readonly sessionDays: number;
-  /** The interval at which a busy hub writes its messages with QoS 0. */
+  /** The interval at which a busy hub writes QoS 0 messages to its log. */
   readonly batchMs: number;
 }
 

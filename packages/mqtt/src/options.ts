@@ -33,7 +33,7 @@ export interface MqttSettings {
   readonly expire: readonly { readonly filter: string; readonly ms: number }[];
 }
 
-/** The upper limit of `--mqtt-copies`, the same as for `append`. */
+/** The upper limit of `--mqtt-copies`. The option `copies` of `append` has the same limit. */
 const MAX_COPIES = 3;
 /** The longest lifetime of a message. MQTT expresses it as a 32-bit number of seconds. */
 const MAX_EXPIRY_MS = 2 ** 32 * 1_000;

@@ -227,8 +227,8 @@ export class Broker {
     // Check again that the client may publish its will, because it may have lost that right since it connected.
     if (isReserved(will.topic) || !mayPublish(user, will.topic, clientId.slice(user.length + 1))) return;
     const publish = (qos: typeof will.qos) => {
-      // If the will cannot be stored, send it with QoS 0, so that this hub's clients still learn that the device is
-      // gone.
+      // If the will cannot be stored, publish it again with QoS 0. This hub's clients then get it although it is not
+      // stored, and still learn that the device is gone.
       const onDone = (error: unknown, n: number) => error !== undefined && n === 0 && qos > 0 && publish(0);
       try {
         this.intake.publish(clientId, { ...message, qos }, { heardAtMs, onDone });

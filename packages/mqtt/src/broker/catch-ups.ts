@@ -1,8 +1,10 @@
 /**
- * Reads the log for sessions that are behind, until they have caught up with the live feed. After a restart of the hub,
- * all its clients are behind at the same time, so one read serves many sessions.
+ * Reads the log for sessions that are behind, until they have caught up with the live feed, which delivers new messages
+ * as they arrive. After a restart of the hub, all its clients are behind at the same time, so one read serves many
+ * sessions.
  *
- * A read never overtakes the feed, because messages with QoS 0 come only from the feed and must stay in order.
+ * A read never delivers an event that the feed has not reached yet. That event could overtake earlier messages with QoS
+ * 0, which come only from the feed.
  *
  * `Dispatcher` owns this object, and stops it by aborting `signal`. The object holds only sessions of connected
  * clients. A session whose send queue is full leaves the read, and joins a later read.
@@ -25,7 +27,7 @@ export interface CatchUpsOptions {
   readonly followed: () => Position;
   /** Called with each batch. The read waits for the returned promise before it handles the batch. */
   readonly prepare: (events: readonly ReadEvent[]) => Promise<void> | undefined;
-  /** Calls `offer` once for each of the readers that wants the event. */
+  /** Calls `offer` once for each session in `readers` that wants the event. */
   readonly match: (
     event: ReadEvent,
     readers: ReadonlySet<Session>,
@@ -141,6 +143,9 @@ function sharedBy(sessions: ReadonlySet<Session>): Position {
   return others.reduce((shared, other) => shared.sharedWith(other), first!.copy());
 }
 
-/** Whether `position` contains all events of `other`, even if the two know different incarnations of a writer. */
+/**
+ * Whether `position` contains all events of `other`. The comparison also works if the two positions list different
+ * incarnations of a writer.
+ */
 export const includes = (position: Position, other: Position): boolean =>
   position.rebasedOn(new Incarnations(other.incarnations)).contains(other);

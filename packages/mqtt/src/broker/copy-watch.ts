@@ -17,7 +17,7 @@ export class CopyWatch {
     this.#tell = tell;
   }
 
-  /** Call this when a message is stored locally, and starts waiting for confirmations from other hubs. */
+  /** Call this when this hub has stored a message and begins to wait for other hubs to confirm it. */
   begin(): void {
     this.#waiting++;
     this.#timer ??= setInterval(() => this.#look(), PATIENCE_MS).unref();

@@ -26,8 +26,9 @@ import { Mailboxes, type Missed } from "./mailboxes.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
 
 /**
- * `recallRetained` reads this many of each writer's latest events. That covers all unstored retained values, because a
- * hub stores these values at least every 2,000 events.
+ * After a restart, the hub searches this many of each writer's latest events for retained messages that are not in
+ * `<topic>.retained` yet. That is enough, because a hub writes its retained messages to that topic at least every 2,000
+ * events.
  */
 const RECALLED_EVENTS = 4_000;
 
@@ -55,7 +56,10 @@ export class Dispatcher {
   readonly catchUps: CatchUps;
   /** The live feed of the topic's events. `follow` creates it. */
   feed!: Feed;
-  /** Counts the events with QoS 1 and 2. Only these events make it necessary to store the sessions' positions. */
+  /**
+   * Counts the dispatched events with QoS 1 and 2. When this count changes, the positions of persistent sessions need
+   * to be stored again.
+   */
   storedMessages = 0;
   readonly #options: DispatcherOptions;
   readonly #end = new AbortController();
@@ -103,7 +107,8 @@ export class Dispatcher {
     for (const writer of stored.writers)
       for (const { incarnation, n } of stored.endsOf(writer))
         after.remove(writer, incarnation, Math.max(1, n - RECALLED_EVENTS + 1), n);
-    // Skip events that were deleted from the local disk, so that a hub can start even if its archive is unreachable.
+    // Skip events that were deleted from the local disk. They would have to be read from the archive, and a hub must
+    // start even if its archive is unreachable.
     after.merge(await this.#options.topic.deleted());
     const isNew = ({ key = "", changedAtMs }: ReadEvent) => changedAtMs > this.retained.changedAtMs(key);
     const query = { after, from: "disk", includeExpired: true, signal: this.signal } as const;
@@ -191,8 +196,8 @@ export class Dispatcher {
 
   #offer(message: Message, origin: Origin): void {
     this.subscriptions.match(message, origin, (session, delivery) => {
-      // A closed session's subscriptions can stay indexed until a new connection takes them over. Skip the session,
-      // because its offline buffer (`Mailboxes`) receives the message.
+      // A closed session's subscriptions can still match until a new connection takes them over. Skip the session,
+      // because `Mailboxes` buffers the message for the offline client.
       if (session.isClosed) return;
       session.offer(delivery, origin.event);
       if (session.behind === undefined) return;

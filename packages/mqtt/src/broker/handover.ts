@@ -20,7 +20,10 @@ export class Handover {
     this.#index = index;
   }
 
-  /** Call this when a session closes. Its subscriptions leave the index unless a new session accepts them at once. */
+  /**
+   * Call this when a session closes. Its subscriptions are removed from the hub's index of subscriptions, unless a new
+   * session accepts them at once.
+   */
   offer({ clientId, subscriptions }: Session): void {
     this.#withdraw();
     this.#offered = { clientId, pages: subscriptions.pages() };
@@ -32,8 +35,8 @@ export class Handover {
   }
 
   /**
-   * Takes over the subscriptions that `pagesFor` returned, so that they stay in the index. From now on, the caller is
-   * responsible for removing them.
+   * Takes over the subscriptions that `pagesFor` returned, so that they stay in the hub's index of subscriptions. From
+   * now on, the caller is responsible for removing them.
    */
   accept(pages: Pages | undefined): void {
     if (pages === this.#offered?.pages) this.#offered = undefined;

@@ -23,13 +23,13 @@ import type { Dispatcher } from "./dispatcher.js";
 import { WriteBatches } from "./write-batches.js";
 
 /**
- * The timeout for copies is practically infinite, because a keeper may return after days. The client decides when to
- * retry.
+ * How long an append waits for keepers to confirm a message. The timeout is practically infinite, because an offline
+ * keeper may return after days. The MQTT client decides when to retry.
  */
 const COPIES_MS = 2 ** 31 - 1;
 /**
  * The options for an append that does not wait for other keepers. The event is pushed to other nodes only after it is
- * stored locally, so a refused message never reaches another hub.
+ * stored locally. So if the local write fails and the hub refuses the message, the message never reaches another hub.
  */
 const WITHOUT_COPIES = { copies: 0, timeoutMs: COPIES_MS, hooks: { staysUntilStored: true } } as const;
 /**
@@ -37,8 +37,8 @@ const WITHOUT_COPIES = { copies: 0, timeoutMs: COPIES_MS, hooks: { staysUntilSto
  */
 const LAST_EVENTS = 10_000;
 /**
- * Pending retained values are stored after this many events. So after a crash, the unstored values are well within the
- * last `LAST_EVENTS` events, which the hub searches.
+ * The hub writes its unsaved retained values to disk each time that it has stored this many events. After a crash, the
+ * hub recovers unsaved values from its last `LAST_EVENTS` events, so this number must be well below `LAST_EVENTS`.
  */
 const WRITE_RETAINED_EVERY = 2_000;
 
@@ -73,7 +73,10 @@ interface Prepared {
 }
 
 export class Intake {
-  /** The number of QoS 1 and 2 messages received so far. Pass an earlier value of this counter to `isOffered`. */
+  /**
+   * The number of QoS 1 and 2 messages received so far. A caller can save this number and later pass it to `isOffered`,
+   * to learn whether these messages have been dispatched to subscribers.
+   */
   count = 0;
   readonly #options: IntakeOptions;
   readonly #batches: WriteBatches;
@@ -123,12 +126,13 @@ export class Intake {
   }
 
   /**
-   * Stores a message with QoS 1 or 2. The callbacks drop the payload once it is on disk, because the wait for copies
-   * can last days.
+   * Stores a message with QoS 1 or 2. The callbacks in this method keep no reference to the payload once it is on disk,
+   * because they may wait for days until other keepers confirm the message.
    */
   #store({ event: { key }, value, bytes }: Prepared, { heardAtMs, onStored, onDone }: Publishing): void {
     const { topic, dispatcher } = this.#options;
-    // A will needs no copies, because no client is waiting for its acknowledgement.
+    // For an MQTT will message, do not wait for other keepers to confirm it, because no client is waiting for an
+    // acknowledgement.
     const copies = heardAtMs === undefined ? this.#options.copies : 0;
     const { retained, feed } = dispatcher;
     let isOnDisk = false;
@@ -212,8 +216,9 @@ export class Intake {
   }
 
   /**
-   * Calls `done` when the required number of keepers has confirmed all of this node's events. To find that out, it
-   * appends an already expired event, which readers skip.
+   * Calls `done` when the required number of keepers has confirmed all of this node's events. To find that out, the
+   * method appends one more event and waits until the keepers confirm it. That event has already expired, so readers
+   * skip it.
    */
   confirmCopies(done: (error: unknown) => void): void {
     const { topic, copies } = this.#options;

@@ -27,7 +27,10 @@ const ONE_BOX_BYTES = 256 * 1024;
 
 export interface Letter {
   readonly delivery: Delivery;
-  /** The change time of the message's event. Undefined if the message is left over from the last connection. */
+  /**
+   * The `changedAtMs` of the message's event, by which the hub tells whether a newer retained message has replaced this
+   * message. Undefined if the message is left over from the client's last connection.
+   */
   readonly changedAtMs: number | undefined;
 }
 
@@ -50,18 +53,21 @@ export interface Missed {
   /** The session need not read these events from the log. */
   readonly passed: Position;
   readonly letters: readonly Letter[];
-  /** Whether `letters` includes all pending retained messages that the stored session lists. */
+  /**
+   * A stored session lists the retained messages that still have to be delivered to its client. This field is true if
+   * the mailbox's messages (`letters`) include all of them.
+   */
   readonly hasLeftovers: boolean;
   /**
    * The position at which the mailbox began to collect messages. Missed events up to this position must be sent before
-   * `letters`.
+   * the collected messages (`letters`).
    */
   readonly since: Position;
 }
 
 /**
- * Whether a subscription queues messages for an offline client. QoS 0 does not, and a shared subscription queues them
- * in its group.
+ * Whether a subscription queues messages for an offline client. A subscription with QoS 0 does not. Neither does a
+ * shared subscription, because its messages wait in its group instead.
  */
 export const letsMessagesWait = ({ qos, earlier, filter }: Subscribed | StoredSubscription): boolean =>
   Math.max(qos, earlier?.qos ?? 0) > 0 && parseShared(filter) === undefined;
@@ -157,11 +163,14 @@ export class Mailboxes {
     else for (const subscription of box?.subscriptions ?? []) this.#subscriptions.remove(subscription);
   }
 
-  /** Removes the mailbox, and returns what the session has missed. `stored` is the position in the session's record. */
+  /**
+   * Removes the client's mailbox, and returns the messages that its session has missed. `stored` is the position that
+   * was saved with the session. `followed` is the position up to which the hub has dispatched events.
+   */
   take(clientId: string, stored: string, followed: Position): Missed {
     const box = this.#boxes.get(clientId);
     this.remove(clientId);
-    // Use the feed's incarnations, because a stored position names only the last incarnations of each writer.
+    // Take the incarnations from `followed`, because a stored position names only the last incarnations of each writer.
     const passed = new Position(new Incarnations(followed.incarnations));
     passed.merge(positionFromText(stored));
     const { letters = [], since = followed, until = followed, hasLeftovers = false } = box ?? {};

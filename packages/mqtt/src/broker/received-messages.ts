@@ -26,9 +26,15 @@ export interface ReceivedMessagesOptions {
 
 export class ReceivedMessages {
   readonly #options: ReceivedMessagesOptions;
-  /** The messages of disconnected clients that are still being stored, by client id and packet id. */
+  /**
+   * The messages that are still being stored although their clients have disconnected. The outer key is the client id,
+   * and the inner key is the packet id.
+   */
   readonly #storing = new Map<string, Map<number, ReceivedMessage>>();
-  /** The numbers of this node's latest QoS 2 events, by client id and packet id. */
+  /**
+   * The event numbers under which this hub has stored its latest QoS 2 messages. The outer key is the client id, and
+   * the inner key is the packet id.
+   */
   #own: Promise<ReadonlyMap<string, ReadonlyMap<number, number>>> | undefined;
 
   constructor(options: ReceivedMessagesOptions) {
@@ -61,7 +67,10 @@ export class ReceivedMessages {
     else if (session.isClosed && session.isLasting) this.#storedLate(session.clientId, packetId, n);
   }
 
-  /** Updates the session's record for a message that was stored after its connection ended. */
+  /**
+   * Handles a QoS 2 message that was stored only after its client had disconnected. Adds the packet id and the event
+   * number `n` to the client's saved session.
+   */
   #storedLate(clientId: string, packetId: number, n: number): void {
     const { store } = this.#options;
     this.#storing.get(clientId)?.delete(packetId);
@@ -77,7 +86,10 @@ export class ReceivedMessages {
       if (each?.get(packetId) === message) each.delete(packetId);
   }
 
-  /** Restores the session's QoS 2 messages that were stored but not yet released when this node crashed. */
+  /**
+   * After a crash, restores the session's QoS 2 messages that this node had stored, but for which the client had not
+   * yet sent PUBREL.
+   */
   async recall(session: Session): Promise<void> {
     const { clientId, received, releasedN } = session;
     this.#own ??= this.#readOwn();
@@ -86,7 +98,10 @@ export class ReceivedMessages {
     session.mustRecall = false;
   }
 
-  /** Reads the packet ids of all clients in one pass, because after a crash they all reconnect at the same time. */
+  /**
+   * Reads the packet ids of QoS 2 messages from this hub's latest events. One read covers all clients, because all
+   * clients reconnect at the same time after the hub has crashed.
+   */
   async #readOwn(): Promise<ReadonlyMap<string, ReadonlyMap<number, number>>> {
     const found = new Map<string, Map<number, number>>();
     for await (const { name, event } of this.#options.topic.ownEvents(OWN_EVENTS)) {

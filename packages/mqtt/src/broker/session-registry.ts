@@ -28,7 +28,10 @@ import { delayMsOf, type LastWill, Wills } from "./wills.js";
  * it delivered since the last checkpoint.
  */
 const CHECKPOINT_MS = 5_000;
-/** If only QoS 0 messages arrive, the sessions' progress is stored only once in this many intervals. */
+/**
+ * The sessions' progress is normally stored every `CHECKPOINT_MS`. If only QoS 0 messages arrive, the interval is this
+ * many times longer.
+ */
 const QUIET_CHECKPOINTS = 120;
 /**
  * A will's delay can run out while the hub is down. After a restart, the hub holds that will for up to this long, so
@@ -60,7 +63,10 @@ export class SessionRegistry {
   readonly #handover: Handover;
   #timer: NodeJS.Timeout | undefined;
   #checkpoints = 0;
-  /** Describes the progress that the last checkpoint has stored. */
+  /**
+   * The counts of messages, acknowledgements and events at the last checkpoint. The next checkpoint compares them to
+   * see whether there is progress to store.
+   */
   #noted = { messages: 0, confirmations: 0, events: 0 };
 
   constructor(options: SessionRegistryOptions) {
@@ -89,8 +95,8 @@ export class SessionRegistry {
     const { store } = this.#options;
     const { clientId, expirySeconds, endedAtMs = store.nowMs, lastPacketId = 0 } = record;
     const isCrash = record.endedAtMs === undefined;
-    // After a crash, advance the packet id by `MAX_IN_FLIGHT`. The ids that were in use last were not stored, and must
-    // not be used again for other messages.
+    // After a crash, advance the session's packet id by `MAX_IN_FLIGHT`. The ids that the hub used just before the
+    // crash were not stored, and must not be used again for other messages.
     const ended = {
       ...record,
       endedAtMs,
@@ -169,8 +175,8 @@ export class SessionRegistry {
 
   /**
    * Stops sending to persistent sessions, and waits for their outstanding acknowledgements, so that no message is
-   * delivered twice. Sessions with shared subscriptions are skipped, because their groups wait for those
-   * acknowledgements on close.
+   * delivered twice. Sessions with shared subscriptions are skipped. A shared subscription is served by a group, which
+   * itself waits for the acknowledgements when it closes.
    */
   async drain(drainMs: number): Promise<void> {
     const lasting = [...this.connected].filter(({ isLasting, subscriptions }) => isLasting && !subscriptions.hasShared);
@@ -189,14 +195,15 @@ export class SessionRegistry {
 
   /**
    * Adds a subscription, or replaces the one with the same filter. For a shared subscription, it resolves when the hub
-   * has joined the group. Throws a LimitError.
+   * has joined the group. Throws a LimitError if a limit on subscriptions is exceeded.
    */
   subscribe(session: Session, wanted: Omit<Subscribed, "since" | "earlier">): Promise<unknown> | undefined {
     const { dispatcher } = this.#options;
     const known = session.subscriptions.get(wanted.filter);
     const since = known === undefined && session.behind !== undefined ? dispatcher.feed.position : known?.since;
     const ofShared = parseShared(wanted.filter) && { sinceMs: known?.sinceMs ?? Date.now() };
-    // Messages that still wait in the log keep the old QoS, so that they are neither lost nor repeated (MQTT-3.8.4-4).
+    // A client may subscribe to the same filter again with another QoS. Its undelivered messages in the log then keep
+    // the old QoS, so that they are neither lost nor repeated (MQTT-3.8.4-4).
     const hasOtherQos = known !== undefined && known.qos !== wanted.qos;
     const qos = known?.earlier !== undefined && known.earlier.qos > known.qos ? known.earlier.qos : known?.qos;
     const change = hasOtherQos ? { qos: qos!, until: dispatcher.feed.position } : known?.earlier;
@@ -232,8 +239,9 @@ export class SessionRegistry {
     if (!this.connected.delete(session)) return;
     const subscriptions = [...session.subscriptions.values()];
     const own = new Set(pinned.values());
-    // A search for a subscription's retained messages starts over when the client reconnects, and so repeats messages.
-    // QoS 2 allows no duplicates, so finish those searches now.
+    // The hub may still be searching for the retained messages that match a subscription. An unfinished search starts
+    // over when the client reconnects, and so repeats messages. QoS 2 allows no duplicates, so finish the searches of
+    // QoS 2 subscriptions now.
     if (isLasting) session.outbox.queue.unroll((filter) => session.subscriptions.get(filter)?.qos === 2);
     for (const each of session.outbox.unconfirmed) if (!own.has(each)) each.share?.onEnd?.(false);
     const settle = (error?: unknown) => {
@@ -260,7 +268,8 @@ export class SessionRegistry {
   #publishWill(last: LastWill): void {
     const { store, publishWill } = this.#options;
     publishWill(last);
-    // Remove a delayed will from the record, so that it is not sent again after a restart.
+    // If the will was delayed, the stored session still contains it. Remove it there, so that it is not sent again
+    // after a restart.
     const record = store.get(last.clientId);
     if (record?.will !== undefined && record.endedAtMs !== undefined) store.save({ ...record, will: undefined });
   }
@@ -270,7 +279,7 @@ export class SessionRegistry {
     else this.#options.store.save(session.record(undefined), done, changedPages(session));
   }
 
-  /** Resolves when the session as it is now is on the disk. Several calls share a write. */
+  /** Resolves when the session's current state is on disk. One disk write can serve several calls. */
   saved(session: Session): Promise<void> {
     session.write ??= new SharedWrite(
       () => new Promise((resolve, reject) => this.#save(session, (error) => (error ? reject(error) : resolve()))),

@@ -1,6 +1,6 @@
 /**
- * Maps shared subscriptions to groups of the mesh, and finds out which are still in use. It reads the stored sessions
- * of all hubs, including hubs that are unreachable now.
+ * Maps MQTT's shared subscriptions to groups of the mesh, and finds out which of these subscriptions are still in use.
+ * It reads the stored sessions of all hubs, including hubs that are unreachable now.
  */
 import { createHash } from "node:crypto";
 import { type Events, isExpired, LatestValues, type ReadQuery } from "@meshwork/events";
@@ -46,7 +46,8 @@ export async function sharedFilters(
     .topic(sessionsTopicOf(topic), mesh)
     .read({ ...query, key: "+/+/+", includeExpired: true })) {
     for (const { key, from, changedAtMs, id, labels } of batch) {
-      // Accept a session only if its key begins with its writer's id, because any node can append events with any key.
+      // Accept a stored session only if the event's key begins with the id of the node that wrote the event. Any node
+      // can append events with any key, and could otherwise overwrite another hub's sessions.
       if (!key?.startsWith(`${from.id}/`) || from.id === except) continue;
       const record = labels === undefined || isExpired(labels, events.clock) ? undefined : readSession(labels.body);
       const filters =

@@ -21,14 +21,20 @@ import { LARGE_KEY, loadLarge, PART_BYTES, readHead } from "../topics/large-even
 import { type KeyedEvent, type Message, messageOf } from "../topics/message.js";
 import { groupOf } from "./shared-groups.js";
 
-/** The group's retry limit. It is very high, because in MQTT the client decides how often it tries. */
+/**
+ * How often the group retries a message. The limit is very high, because in MQTT the client decides how often it tries
+ * to receive a message.
+ */
 const RETRIES = 1_000;
 /**
  * The timeout for leaving a group after the hub's last subscriber has gone. If the leader is not told, it waits 30 s
  * for the hub.
  */
 const LEAVING_MS = 1_000;
-/** How long a job waits for the parts of its large message, which can arrive later than the job. */
+/**
+ * A large MQTT message is stored in several parts, which can arrive later than the message's job. The job waits this
+ * long for them.
+ */
 const PARTS_MS = 60_000;
 /**
  * While the send queues of all subscribers are full, a large message stays on disk, and the hub checks again at this
@@ -41,7 +47,7 @@ const FULL_QUEUES_MS = 100;
  */
 const TIGHT_WAITS = 20;
 const JOIN_AGAIN_MS = 1_000;
-/** The approximate memory of the log reads that a shared subscription's group runs when it starts. */
+/** When a shared subscription's group starts, it reads from the log. These reads take about this much memory. */
 const BEGINNING_BYTES = 64 * 1024;
 
 type Answer = (result: Omit<GroupResult, "id">) => void;
@@ -50,18 +56,24 @@ export interface SharedSubscriptionsOptions {
   readonly groups: Groups;
   readonly topic: Topic;
   readonly signal: AbortSignal;
-  /** Returns the message as clients get it, or undefined if it is too old or was replaced. */
+  /**
+   * Returns the message as clients get it. Returns undefined if the message is too old, or if a newer retained message
+   * has replaced it.
+   */
   readonly checked: (message: Message, job: GroupJob) => Message | undefined;
   /**
-   * Resolves with the events to skip. If no other session has this subscription, it starts afresh and skips all earlier
-   * events.
+   * Resolves with the events that a new shared subscription must skip. If no other session has the same subscription,
+   * it must skip all earlier events.
    */
   readonly unwanted: (filter: string, share: Share) => Promise<Position | undefined>;
   readonly onError: (error: unknown) => void;
 }
 
 interface Group {
-  /** The group is charged to the long-lived share of its first subscriber's MQTT user. */
+  /**
+   * The share to which the group is charged. It belongs to the MQTT user who subscribed first, and outlives that user's
+   * connection.
+   */
   readonly account: Share;
   readonly slot: Hold;
   readonly isWanted: (topic: string | undefined) => boolean;
@@ -101,8 +113,9 @@ export class SharedSubscriptions {
   #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
     const { groups, topic, unwanted } = this.#options;
     const { account } = session.share;
-    // Limit memory as well as the number of subscriptions. The count alone is not enough: a client can unsubscribe at
-    // once, which frees the slot while the group's start still uses memory.
+    // Limit memory as well as the number of subscriptions. The number alone is not enough, because a client can
+    // unsubscribe at once. Its subscription then no longer counts, although the group is still starting and using
+    // memory.
     if (isNew && !account.hasRoom("overhead", BEGINNING_BYTES)) throw noRoom(account, "overhead", BEGINNING_BYTES);
     const slot = account.tryHold("mqttSharedSubscriptions");
     if (slot === undefined)

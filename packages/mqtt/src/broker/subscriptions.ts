@@ -1,8 +1,9 @@
 /**
- * Finds the subscribers that want a message. Shared subscriptions are not in this index.
+ * An index of subscriptions, which finds the subscribers that want a message. Shared subscriptions are not in this
+ * index.
  *
- * `Dispatcher` owns one index for connected clients, and `Mailboxes` owns one for offline clients. Each session's
- * limits bound the size of the index.
+ * `Dispatcher` owns one index for connected clients, and `Mailboxes` owns one for offline clients. The index has no
+ * size limit of its own, because each session's subscriptions are limited.
  */
 import type { ReadEvent } from "@meshwork/events";
 import { FilterTree } from "../packets/filters.js";
@@ -50,8 +51,8 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
   }
 
   /**
-   * Estimates the work of dispatching to a topic: the number of matching subscriptions, plus an amount for a long
-   * search.
+   * Estimates the work of dispatching a message with this MQTT topic. The result is the number of matching
+   * subscriptions, and is higher if finding them requires searching many filters.
    */
   cost(topic: string): number {
     return this.#tree.size === 0 ? 0 : this.#tree.cost(topic);

@@ -1,8 +1,10 @@
 /**
- * Deletes the groups of shared subscriptions that no client has any more, so that no messages pile up for them. The hub
- * that leads the groups does this for all sites.
+ * Each MQTT shared subscription is implemented as a group. This class deletes the group once no client has the
+ * subscription, so that no messages pile up for it. Only the hub that leads the groups does this, on behalf of all
+ * hubs.
  *
- * `Broker` owns this object and calls `close`. It holds the topic's groups and sessions in memory only during a check.
+ * `Broker` owns this object and calls `close`. The object holds the topic's groups and sessions in memory only while it
+ * looks for unused groups.
  */
 import type { Events } from "@meshwork/events";
 import { MeshError } from "@meshwork/protocol";
@@ -15,9 +17,9 @@ import { isSharedGroup, sharedFilters } from "./shared-groups.js";
  */
 const UNUSED_MS = 100_000;
 /**
- * The sessions of a hub that never comes back are never marked as ended. So a group is also deleted if it has been idle
- * for longer than this time. The idle time must also exceed the expiry interval of every session that has the
- * subscription.
+ * Normally, the group of a shared subscription is kept while any session has that subscription. But the sessions of a
+ * hub that never comes back are never marked as ended. So a group is also deleted if it has been idle for longer than
+ * this time. The idle time must also exceed the expiry interval of every session that has the subscription.
  */
 const ABANDONED_MS = 31 * 86_400_000;
 const ANSWER_MS = 5_000;
@@ -34,8 +36,8 @@ export class UnusedGroups {
 
   constructor(options: UnusedGroupsOptions) {
     this.#options = options;
-    // A check fails if other hubs do not answer. Their clients may still use a group, so nothing is deleted until a
-    // later check succeeds.
+    // Look for unused groups regularly. This check fails if other hubs do not answer. Their clients may still use a
+    // group, so nothing is deleted until a later check succeeds.
     this.#timer = setInterval(() => void this.look().catch(() => {}), UNUSED_MS).unref();
   }
 

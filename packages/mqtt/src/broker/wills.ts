@@ -1,9 +1,9 @@
 /**
- * Holds the wills of clients that have disconnected unexpectedly, until their delay has passed. Publishing a will
+ * Holds the wills of clients that have disconnected unexpectedly, until each will's delay has passed. Publishing a will
  * counts against its MQTT user's CPU time, because hundreds of wills are due at once when a network fails.
  *
- * `SessionRegistry` owns this object and calls `close`. It holds at most one will for each client, and charges the
- * wills' memory to the pool `stored`.
+ * `SessionRegistry` owns this object and calls `close`. This object holds at most one will for each client, and charges
+ * the wills' memory to the pool `stored`.
  */
 import { clientUser, type Hold, type Shares } from "@meshwork/protocol";
 import type { Will } from "../packets/packet.js";
@@ -24,7 +24,10 @@ export interface LastWill {
 export const delayMsOf = (will: Will, expirySeconds: number): number =>
   1_000 * Math.min(will.properties.willDelayInterval ?? 0, expirySeconds);
 
-/** Estimates a will's memory. Its payload keeps the whole packet alive, and its properties also exist as strings. */
+/**
+ * Estimates how much memory a will takes. The properties count several times, because they are held both as decoded
+ * strings and in the received packet. That whole packet stays in memory, because the payload is a view of it.
+ */
 export const memoryOfWill = ({ payload, properties }: Will): number =>
   1_024 + payload.length + 3 * propertiesSize(properties);
 

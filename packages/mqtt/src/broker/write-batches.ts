@@ -1,15 +1,15 @@
 /**
- * Writes the messages with QoS 0 in batches, because even the smallest write makes an SD card write about 18 kB.
+ * Writes QoS 0 messages to disk in batches, because even the smallest write makes an SD card write about 18 kB.
  *
- * A quiet hub writes at once, so that a switch's message reaches a lamp at another site without delay. A busy hub
- * writes once in `batchMs`.
+ * A quiet hub writes at once, so that a light switch's message reaches a lamp at another site without delay. A busy hub
+ * writes once every `batchMs`.
  *
  * `Intake` owns this object, and flushes it before any other write and on close. A batch is also flushed when it
  * reaches `MAX_EVENTS` or `MAX_BYTES`.
  */
 const MAX_EVENTS = 1_000;
 const MAX_BYTES = 256 * 1024;
-/** After a quiet time, this many writes may follow each other at once. */
+/** After a period without messages, the hub may write this many batches without pausing between them. */
 const BURST = 5;
 
 export class WriteBatches {
@@ -17,8 +17,8 @@ export class WriteBatches {
   #writes: (() => void)[] = [];
   #bytes = 0;
   /**
-   * The state of the rate limit for writes. Each batch advances this time by `batchMs`, so it lies in the past while
-   * the hub is quiet.
+   * The time until which earlier writes have used up the rate limit. Each batch advances this time by `batchMs`. While
+   * the hub is quiet, the time lies in the past.
    */
   #paidUntilMs = Number.NEGATIVE_INFINITY;
   #cancel: (() => void) | undefined;

@@ -21,7 +21,8 @@ export function takeAcknowledgement(peer: Peer, { type, packetId, reason }: Ack)
 
 function release({ broker, session, write, fail }: Peer, packetId: number, isKnown: boolean): void {
   const send = () => write({ type: "pubrel", packetId, reason: Reason.success });
-  // Store the session before the PUBREL, so that the client does not get the message again after a crash.
+  // Store the session before sending the PUBREL, so that the hub does not send the message again if it crashes and
+  // restarts.
   if (session.isLasting && isKnown) broker.sessions.saved(session).then(send, fail);
   else send();
 }

@@ -30,11 +30,14 @@ export interface ClientThatLeft extends Pick<ConnectedClient, "address"> {
 
 export interface ClientsSource {
   readonly connected: readonly ConnectedClient[];
-  /** The records of persistent sessions whose client is offline, the most recently disconnected first. */
+  /**
+   * The encoded state of each persistent session whose client is offline. The most recently disconnected client comes
+   * first.
+   */
   readonly away: readonly Uint8Array[];
   /** The clients that have disconnected, by client id, the most recent last. */
   readonly left: ReadonlyMap<string, ClientThatLeft>;
-  /** The events that the live feed has dispatched. */
+  /** The position up to which the hub has dispatched new events to its subscribers. */
   readonly followed: Position;
 }
 

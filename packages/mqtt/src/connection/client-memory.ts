@@ -12,14 +12,14 @@ import type { Hold, Share } from "@meshwork/protocol";
 
 /**
  * A buffer of at least this size is charged only once, even if several messages refer to it. Smaller buffers come from
- * Node's pool, or belong to one message.
+ * the buffer pool of Node.js, or belong to one message.
  */
 const SHARED_FROM_BYTES = 16 * 1024;
 /** This much memory is not counted, because the connection's fixed memory charge covers it. */
 const FREE_BYTES = 2 * 1024;
 /**
- * The queued messages are recounted exactly when their size has grown by this much, or by `WALK_BYTES_EACH` per message
- * if that is more.
+ * An exact count of the queued messages' memory is due when their size has grown by `WALK_BYTES`. For a long queue, the
+ * threshold rises to `WALK_BYTES_EACH` times the number of messages.
  */
 const WALK_BYTES = 64 * 1024;
 const WALK_BYTES_EACH = 256;
@@ -36,15 +36,24 @@ export interface MemorySource {
 }
 
 export class ClientMemory {
-  /** Whether the MQTT user has used half of its memory. The connection then shrinks its buffers to the minimum. */
+  /**
+   * Whether the MQTT user uses more than half of its share of the hub's memory. The connection then shrinks its buffers
+   * to the minimum.
+   */
   isTight = false;
   readonly #share: Share;
   readonly #source: MemorySource;
   readonly #hold: Hold;
-  /** The value of `messageBytes` at the last exact count, and how much of it was in shared buffers. */
+  /**
+   * `#walkedBytes` is the size of the client's queued messages at the last exact count. `#sharedBytes` is the part of
+   * that size that was in shared buffers.
+   */
   #walkedBytes = 0;
   #sharedBytes = 0;
-  /** The value of `messageBytes` at the last count, and when the client's queue last shrank or was empty. */
+  /**
+   * `#countedBytes` is the size of the client's queued messages at the last count. `#movedAtMs` is the time at which
+   * the queue last shrank or was empty.
+   */
   #countedBytes = 0;
   #movedAtMs = 0;
   #isDue = false;
@@ -58,7 +67,7 @@ export class ClientMemory {
     share.mayGiveWay(giveWay, () => this.#countedBytes > 0 && performance.now() - this.#movedAtMs > STALLED_MS);
   }
 
-  /** Call this whenever one of the source's sizes may have changed. */
+  /** Call this whenever the size of the connection's buffers or queued messages may have changed. */
   changed(): void {
     if (this.#isDue) return;
     this.#isDue = true;

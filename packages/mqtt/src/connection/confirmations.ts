@@ -1,8 +1,8 @@
 /**
  * Acknowledges a client's messages in the order of their arrival, as the MQTT standard requires.
  *
- * Each connection has one instance. The Receive Maximum that the hub announced to the client bounds the pending
- * acknowledgements.
+ * Each connection has one instance. The number of pending acknowledgements is limited by the MQTT property Receive
+ * Maximum, which the hub announces to the client.
  */
 import type { Ack } from "../packets/packet.js";
 

@@ -51,7 +51,10 @@ const UNCOPIED_BYTES = 16 * 1024;
  */
 const REST_WORK = 10_000;
 const PACKET_WORK = 10;
-/** How much of `REST_WORK` one packet uses up if the MQTT user's disk queue is already full. */
+/**
+ * The work units that one packet of a closing connection costs if its MQTT user already has too many bytes waiting for
+ * the disk. A closing connection may spend `REST_WORK` units in total.
+ */
 const CROWDED_PACKET_WORK = 2_500;
 
 export interface ConnectionOptions {
@@ -62,9 +65,14 @@ export interface ConnectionOptions {
   readonly stranger: User;
   /** Returns a promise if the hub needs time to check the password. */
   readonly prepareLogin?: (connect: Connect, share: Share) => Promise<unknown> | undefined;
-  /** Returns a promise while an earlier connection of the same client has packets to handle. */
+  /**
+   * Returns a promise to wait for if the hub still has to handle packets from an earlier connection of the same client.
+   */
   readonly waitForEarlier?: (connect: Connect) => Promise<unknown> | undefined;
-  /** Throws a PacketError if the client may not connect. `clientId` is the client's own id, or a new one. */
+  /**
+   * Throws a PacketError if the client may not connect. `clientId` is the id that the client has sent, or an id that
+   * the hub has generated if the client sent none.
+   */
   readonly login: (connect: Connect, clientId: string) => Access;
   /** Called when the client has logged in. An earlier connection of the same client has to end now. */
   readonly onConnected: (clientId: string) => void;
@@ -139,8 +147,8 @@ export class Connection implements SessionClient {
       onEnd: () => this.#close(),
     });
     stream.once("close", () => this.#lingers());
-    // Charge the connection's memory explicitly. A slot in `mqttConnections` would include this memory, but only
-    // logged-in connections have a slot.
+    // Charge the connection's memory to the pool `overhead`. A logged-in connection pays for this memory through its
+    // slot in the pool `mqttConnections`, but this client has not logged in yet.
     if (this.#share.tryHold("overhead", CONNECTION_BYTES) === undefined)
       queueMicrotask(() => this.fail(noRoom(this.#share, "overhead", CONNECTION_BYTES)));
   }
@@ -211,8 +219,8 @@ export class Connection implements SessionClient {
       this.fail(
         new PacketError(Reason.quotaExceeded, `it holds the most memory of its user's connections; ${message}`),
       );
-      // Destroy the stream at once, or its unsent responses and an unfinished frame would hold memory for another
-      // second.
+      // Destroy the stream at once if its buffers are large. A graceful close would keep the unsent packets and any
+      // partly received frame in memory for another second.
       if (stream.writableLength + (framing?.bufferedBytes() ?? 0) > stream.writableHighWaterMark) stream.destroy();
     });
   }
@@ -234,7 +242,10 @@ export class Connection implements SessionClient {
     return check ?? this.#options.waitForEarlier?.(packet);
   }
 
-  /** Like `Input.whileBehind`. */
+  /**
+   * Returns a promise if packets from the client may still be waiting to be handled. Call this method again when the
+   * promise has resolved.
+   */
   whileBehind(): Promise<void> | undefined {
     return this.#input.whileBehind();
   }
@@ -243,8 +254,8 @@ export class Connection implements SessionClient {
     const parts = this.#parts;
     this.#options.broker.traffic.packetsIn++;
     if (packet.type === "connect") {
-      // If the client has already left, defer its CONNECT. Resuming the session only to end it would be costly and
-      // change nothing.
+      // If the client has already disconnected, defer its CONNECT until a later packet needs the session. Resuming the
+      // session only to end it would be costly and change nothing.
       if (this.#options.stream.destroyed && !packet.cleanStart && packet.will === undefined) this.#lateConnect = packet;
       else this.#connect(packet);
       return;
@@ -300,8 +311,8 @@ export class Connection implements SessionClient {
     const expirySeconds = Math.min(wantedSeconds, this.#longestSeconds);
     const share = broker.shares.open(clientUser(access.user));
     broker.store.checkRoom(share, clientId, expirySeconds > 0, will);
-    // Only an unusually large will is refused for lack of memory. So an ordinary device can always reconnect while its
-    // old connection still uses up the memory.
+    // Only an unusually large will is refused for lack of memory. A device with an ordinary will can therefore
+    // reconnect, even if its old connection is still open and fills the MQTT user's share.
     const willBytes = will === undefined ? 0 : memoryOfWill(will);
     if (willBytes > CONNECTION_BYTES && !share.hasRoom("overhead", willBytes))
       throw noRoom(share, "overhead", willBytes);
@@ -356,8 +367,8 @@ export class Connection implements SessionClient {
       this.#options.broker.traffic.messagesOut++;
       return true;
     } catch (error) {
-      // Skip the message. Programs can append events that cannot be sent, and such an event must not block later
-      // messages.
+      // Skip the message. Programs can append events that cannot be sent as an MQTT packet to this client, for example
+      // because they are too large. Such an event must not block later messages.
       this.#options.onFault(error as Error, `a message to ${shown(delivery.message.topic)} is not sent`);
       return false;
     }
@@ -379,15 +390,17 @@ export class Connection implements SessionClient {
   // The following methods end the connection.
 
   /**
-   * Called when the socket has closed. Closing the socket releases the connection's slot, which covered its memory. The
-   * connection lives on until its queued packets are handled, so this method charges that memory separately.
+   * Called when the socket has closed. Until then, the connection's memory was charged as part of its slot in the pool
+   * `mqttConnections`, and that slot is now released. The connection lives on until its queued packets are handled, so
+   * this method charges the memory separately.
    */
   #lingers(): void {
     const { session } = this;
     if (this.#isClosed || session === undefined) return;
     this.#share.count("overhead", CONNECTION_BYTES);
     this.#parts!.publications.socketClosed();
-    // Drop a non-persistent session's subscriptions now, because they would only slow down the remaining messages.
+    // Drop a non-persistent session's subscriptions now. The client can receive nothing any more, and its subscriptions
+    // would only slow down the handling of the messages that it sent before it left.
     for (const { filter } of session.isLasting ? [] : [...session.subscriptions.values()])
       this.#options.broker.sessions.unsubscribe(session, filter);
   }
@@ -428,8 +441,9 @@ export class Connection implements SessionClient {
   }
 
   /**
-   * Ends the connection, although the client has done nothing wrong. Received packets are still handled, up to
-   * `REST_WORK`. The remaining packets get no acknowledgement, so the client resends those with QoS 1 and 2.
+   * Ends the connection, although the client has done nothing wrong. Packets that have already arrived are still
+   * handled, until the work limit `REST_WORK` is reached. That limit does not apply when the hub shuts down. The
+   * remaining packets get no acknowledgement, so the client resends those with QoS 1 and 2.
    */
   end(reason: number, why?: string): void {
     const publications = this.#parts?.publications;
@@ -440,7 +454,8 @@ export class Connection implements SessionClient {
         workLeft -= this.#share.hasRoom("diskQueue") ? PACKET_WORK : CROWDED_PACKET_WORK;
         if (reason !== Reason.serverShuttingDown && publications!.exceedsCopyWaits(packet)) continue;
         if (packet.type === "publish") workLeft -= publications!.deliveriesFor(packet);
-        // Skip QoS 2 packets that would need a search of the log. The client resends them, because it gets no answer.
+        // Skip a QoS 2 packet if the hub would first have to search the log for the messages that it stored before a
+        // crash. The client resends the packet, because it gets no answer.
         if (!publications!.needsRecall(packet)) this.#handle(packet);
       }
     } catch (error) {
@@ -477,8 +492,8 @@ export class Connection implements SessionClient {
       // An error in one session must not end the hub.
       this.#options.onFault(error as Error, "its session is not stored");
     }
-    // Release the session and handlers now, because their memory is no longer accounted for. The socket can keep this
-    // object alive for a moment.
+    // Release the session and the packet handlers now, because their memory no longer counts against any limit.
+    // Otherwise they would stay in memory for as long as the socket refers to this connection.
     this.#parts = undefined;
   }
 }

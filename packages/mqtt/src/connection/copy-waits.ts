@@ -1,13 +1,16 @@
 /**
  * Limits a client's messages that wait to be copied to another hub (`--mqtt-copies`). That wait has no time limit, and
- * a device that gets no answer reconnects and resends its messages. So the messages are charged to the MQTT user's
- * long-lived share, which outlasts the connection.
+ * a device that gets no answer reconnects and resends its messages. A limit per connection would start from zero at
+ * each reconnect. So the messages are charged to the MQTT user's share, which outlasts the connection.
  *
  * A connection's `Publications` owns this object. The pool `mqttCopyWaits` limits the memory of the waiting messages.
  */
 import { type Hold, isThenable, type Share } from "@meshwork/protocol";
 
-/** The callbacks of a waiting message take about this much memory. Its payload is only on the disk. */
+/**
+ * The approximate memory cost of a message that waits to be copied to another hub. Only the message's callbacks count,
+ * because its payload is on disk and not in memory.
+ */
 const WAIT_BYTES = 2 * 1024;
 
 export class CopyWaits {
@@ -27,8 +30,8 @@ export class CopyWaits {
   }
 
   /**
-   * Reserves memory for the next message, and returns a promise if that has to wait. Call this before reserving
-   * anything else for the message.
+   * Reserves memory for the next message. If no memory is free, returns a promise that resolves once the memory is
+   * reserved. Call this before reserving anything else for the message.
    */
   waitForRoom(): Promise<unknown> | undefined {
     if (this.#room !== undefined) return undefined;
@@ -50,7 +53,8 @@ export class CopyWaits {
   }
 
   /**
-   * Goes on charging the `bytes` of a closed connection, because the callbacks of waiting messages keep it in memory.
+   * Call this when the connection closes. `bytes` is the memory that the connection uses. It stays charged to the MQTT
+   * user while messages still wait to be copied, because their callbacks keep the connection in memory.
    */
   close(bytes: number): void {
     if (this.#messages.amount > 0) this.#closedConnection = this.#share.account.count("mqttCopyWaits", bytes);

@@ -19,8 +19,8 @@ import { FILTER_BYTES } from "./subscribing.js";
 const MAX_AHEAD_BYTES = 256 * 1024;
 const LARGE_BYTES = 128 * 1024;
 /**
- * The maximum number of bytes that Node buffers internally for a paused socket. Node reads until it has 16 KiB, and the
- * last read can add 64 KiB.
+ * The maximum number of bytes that Node.js buffers internally for a paused socket. Node.js reads until it has 16 KiB,
+ * and the last read can add 64 KiB.
  */
 const READ_BYTES = 80 * 1024;
 /** A chunk takes about this much memory besides its bytes. */
@@ -39,11 +39,14 @@ export interface InputOptions {
   /** Returns a promise if the client's user has to wait for CPU time. */
   readonly step: () => Promise<void> | undefined;
   readonly roomFor: (packetBytes: number) => Promise<Hold>;
-  /** Whether the user is short of memory. In that case, nothing is read ahead while a packet waits. */
+  /**
+   * Whether the client's MQTT user is short of memory. In that case, the hub stops reading from the socket while a
+   * packet waits to be handled.
+   */
   readonly isTight: () => boolean;
-  /** Called when `bytes` may have changed. */
+  /** Called when the amount of received but unhandled data may have changed. */
   readonly onChange: () => void;
-  /** Returns a promise if the packet cannot be handled yet. It is called again when the promise has resolved. */
+  /** Returns a promise if the packet cannot be handled yet. `waitFor` is called again when the promise has resolved. */
   readonly waitFor: (packet: ClientPacket) => Promise<unknown> | undefined;
   readonly handle: (packet: ClientPacket) => void;
   readonly onBytes: (bytes: number) => void;
@@ -66,16 +69,16 @@ export class Input {
   /** The size of the chunk that is being handled, including the earlier bytes of a packet that ends in this chunk. */
   #currentBytes = 0;
   /**
-   * The memory of the most recently decoded packet object, which the splitter keeps alive until it decodes the next
-   * packet.
+   * The memory of the most recently decoded packet object. The packet decoder keeps that object alive until it decodes
+   * the next packet.
    */
   #objectBytes = 0;
   #packets: Generator<ClientPacket> | undefined;
   /** The next packet to handle, if it could not be handled immediately. */
   #next: ClientPacket | undefined;
   /**
-   * The memory reservation for the large packet that is arriving. If the connection ends first, closing its share
-   * releases the reservation.
+   * The memory reservation for the large packet that is arriving. If the connection ends before the packet is complete,
+   * closing the connection's share releases the reservation.
    */
   #room: Hold | undefined;
   #isWaiting = false;
@@ -123,7 +126,7 @@ export class Input {
     return this.#socketPauses > 0 || this.#options.stream.isPaused();
   }
 
-  /** Records that the socket below a WebSocket's stream is not read until the promise has resolved. */
+  /** Records that the hub has paused the underlying socket of a WebSocket connection until `turn` resolves. */
   socketWaitsFor(turn: Promise<void>): void {
     this.#socketPauses++;
     void turn.then(() => {
@@ -223,8 +226,8 @@ export class Input {
   }
 
   /**
-   * Returns a promise if unhandled packets may still be queued here or in the socket. Call it again when the promise
-   * has resolved.
+   * Returns a promise if unhandled packets may still be queued here or in the socket. Call this method again when the
+   * promise has resolved.
    */
   whileBehind(): Promise<void> | undefined {
     if (!this.#isWaiting && !this.isPaused && performance.now() - this.#resumedMs > SETTLE_MS) return this.#behind;
@@ -239,7 +242,10 @@ export class Input {
     return this.#behind;
   }
 
-  /** Yields the packets that have arrived and are not handled, for a connection that has to end at once. */
+  /**
+   * Yields the packets that have arrived but have not been handled yet. Use this when the connection has to end at
+   * once.
+   */
   *rest(): Generator<ClientPacket> {
     for (let packet = this.#next ?? this.#take(); packet !== undefined && !this.#isStopped; packet = this.#take())
       yield packet;
@@ -256,7 +262,7 @@ export class Input {
   }
 }
 
-/** Returns about how much more memory a decoded packet takes than its bytes. */
+/** Estimates how much more memory a packet takes as a decoded object than in its encoded form. */
 function objectBytesOf(packet: ClientPacket): number {
   if (packet.type === "subscribe") return FILTER_BYTES * packet.subscriptions.length;
   if (packet.type === "unsubscribe") return FILTER_BYTES * packet.filters.length;

@@ -1,6 +1,6 @@
 /**
- * Authenticates MQTT clients and determines their rights. `Server` owns this object, whose only growing state is
- * limited by `PasswordChecks`.
+ * Authenticates MQTT clients and determines their rights. `Server` owns this object. Only its waiting and cached
+ * password checks can grow in number, and `PasswordChecks` limits both.
  */
 
 import {
@@ -35,8 +35,8 @@ export class Logins {
   }
 
   /**
-   * Starts the check of a password that the operator has chosen. If this method returns a promise, wait for it before
-   * calling `accessOf`.
+   * Starts checking the client's password. A password that the operator has chosen is stored as a slow hash, so it is
+   * checked in the background. If this method returns a promise, wait for it before calling `accessOf`.
    */
   prepare({ username, password }: Connect, share: Share): Promise<void> | undefined {
     const user = this.#named(username);

@@ -9,20 +9,23 @@ import type { Duplex } from "node:stream";
 const MAX_UNSENT_BYTES = 1024 * 1024;
 /** An ended connection is destroyed after this time, even if its client has not read the last bytes. */
 const ENDING_MS = 1_000;
-/** A write that waits takes about this much memory besides its bytes. */
+/** The approximate memory overhead of each write that is queued in the stream. */
 const WRITE_OBJECT_BYTES = 300;
 
 export interface OutputOptions {
-  /** Whether the client's user is short of memory. The output buffer is much smaller then. */
+  /**
+   * Whether the client's MQTT user is running short of its share of the node's memory. The output buffer is much
+   * smaller then.
+   */
   readonly isTight: () => boolean;
-  /** Called when the waiting bytes have changed. */
+  /** Called when the number of unsent bytes has changed. */
   readonly onChange: () => void;
   /** Called when `hasRoom` may have become true again. */
   readonly onRoom: () => void;
 }
 
 export class Output {
-  /** These payloads wait in the stream without having been copied. */
+  /** The payloads that were passed to the stream without being copied, and that the stream has not sent yet. */
   readonly uncopied = new Set<Uint8Array>();
   uncopiedBytes = 0;
   readonly #stream: Duplex;
@@ -53,7 +56,10 @@ export class Output {
     return this.#options.isTight() ? this.#stream.writableHighWaterMark : MAX_UNSENT_BYTES;
   }
 
-  /** The memory of the waiting bytes that belong to this client alone. */
+  /**
+   * The memory that this client's unsent data takes in the stream. Payloads that were queued without being copied are
+   * not counted, because other clients may share them.
+   */
   get copiedBytes(): number {
     const waiting = this.#stream.writableLength;
     return waiting && Math.max(0, waiting - this.uncopiedBytes) + WRITE_OBJECT_BYTES * this.#writes;
@@ -74,7 +80,8 @@ export class Output {
   }
 
   #sendUncopied(shared: Uint8Array): void {
-    // Create a separate view for each write, because the same payload can be queued twice and `uncopied` is a set.
+    // Create a separate view of the payload for each write. The same payload can be queued twice, and the set
+    // `uncopied` needs one entry for each write.
     const payload = shared.subarray();
     this.#stream.cork();
     this.#flush();

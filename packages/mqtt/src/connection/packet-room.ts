@@ -6,7 +6,8 @@ import type { Hold, Share } from "@meshwork/protocol";
 
 /**
  * A large packet waits until other large packets have fully arrived and released their memory. If the hub receives
- * little data for this long, those packets must be on slow connections, and the wait ends.
+ * little data for this long, the other packets are evidently on slow connections. The hub then reads the waiting packet
+ * anyway.
  */
 const WAIT_MS = 3_000;
 const MAX_WAITS = 10;

@@ -10,7 +10,7 @@ export interface Peer {
   readonly broker: Broker;
   readonly session: Session;
   readonly access: Access;
-  /** The user's share for this connection. */
+  /** The share of the node's resources to which this connection is charged. It belongs to the logged-in MQTT user. */
   readonly share: Share;
   readonly version: Version;
   /** Whether the client is another broker, which must not get back what it sends. */

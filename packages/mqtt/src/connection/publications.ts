@@ -35,13 +35,19 @@ export class Publications {
   readonly #peer: Peer;
   readonly #confirmations = new Confirmations((ack) => this.#confirm(ack));
   readonly #aliases = new Map<number, string>();
-  /** These messages with QoS 2 have arrived on this connection. */
+  /** The QoS 2 messages that have arrived on this connection, and not only on an earlier connection of the session. */
   readonly #own = new WeakSet<ReceivedMessage>();
   readonly #pace: PublishPace;
-  /** Counts the messages that wait for copies. Undefined if the hub needs no copies. */
+  /**
+   * Counts the messages that wait for other hubs to confirm a copy. Undefined if this hub does not wait for such
+   * confirmations.
+   */
   readonly #copyWaits: CopyWaits | undefined;
   #aliasBytes = 0;
-  /** The value of `Intake.count` after this client's last message. */
+  /**
+   * How many QoS 1 and 2 messages the hub had received from all clients (`Intake.count`) right after this client's last
+   * message.
+   */
   #lastCount = 0;
   #maxUnconfirmed: number;
   #wake: (() => void) | undefined;
@@ -75,12 +81,18 @@ export class Publications {
     this.#copyWaits?.close(connectionBytes + outbox.memoryBytes + (will === undefined ? 0 : memoryOfWill(will)));
   }
 
-  /** Whether this packet would exceed its MQTT user's limit on messages that wait for other hubs' confirmations. */
+  /**
+   * Whether this packet would exceed a limit of its MQTT user: the number of messages that may wait for other hubs to
+   * confirm a copy.
+   */
   exceedsCopyWaits(packet: ClientPacket): boolean {
     return packet.type === "publish" && packet.qos > 0 && this.#copyWaits?.hasRoom === false;
   }
 
-  /** Returns a promise if the packet has to wait. */
+  /**
+   * Returns undefined if the hub can handle the packet now. Otherwise returns a promise that the caller must await
+   * first.
+   */
   waitFor(packet: ClientPacket): Promise<unknown> | undefined {
     const { broker, session } = this.#peer;
     if (this.needsRecall(packet)) return broker.received.recall(session);
@@ -172,7 +184,7 @@ export class Publications {
       throw noRoom(share, "mqttSessionBytes");
   }
 
-  /** Answers a resent message with QoS 2. Returns false if the message is new. */
+  /** Answers a QoS 2 message that the client has resent. Returns false if the message is new. */
   #answerRepeat(packetId: number): boolean {
     const known = this.#peer.session.received.get(packetId);
     const confirm = known?.n === undefined ? undefined : this.#confirmations.begin("pubrec", packetId);
@@ -259,7 +271,8 @@ export class Publications {
     // Answer with success even if the packet id is unknown. In that case the client has missed the first PUBCOMP, and
     // some clients would treat any other reason code as a failed message.
     const complete = () => write({ type: "pubcomp", packetId, reason: Reason.success });
-    // Delay the PUBCOMP: a client that subscribes to its own topic expects to receive the message first.
+    // Send the PUBCOMP only after the message has been dispatched. A client that subscribes to the topic to which it
+    // publishes expects the message before the PUBCOMP.
     const afterOffer = () => (known?.n ? broker.dispatcher.feed.afterOwn(known.n, complete) : complete());
     if (session.isLasting && known !== undefined) broker.sessions.saved(session).then(afterOffer, fail);
     else afterOffer();

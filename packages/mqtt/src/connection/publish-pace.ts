@@ -1,19 +1,25 @@
 /**
- * Makes a publisher wait while its MQTT user has too much pending work. Pending work means unwritten bytes and
- * outstanding deliveries to subscribers. The hub dispatches all messages through one queue, so this limits how long one
- * user can delay other users.
+ * Makes a publisher wait while its MQTT user has too much pending work. Pending work means bytes that wait for the
+ * disk, and outstanding deliveries to subscribers. The hub dispatches all messages through one queue, so the limit on
+ * pending work also limits how long one user can delay other users.
  *
- * A connection's `Publications` owns this object. Messages outlive their connection, so they are charged to the user's
- * long-lived share.
+ * A connection's `Publications` owns this object. Messages can still be pending after their connection has closed, so
+ * they are charged to the user's share and not to the connection's share.
  */
 import { type Hold, isThenable, type Share } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
 
-/** Bytes are charged in steps of this size, so that most small messages need no update of the share. */
+/**
+ * The bytes that wait for the disk are charged to the MQTT user's share in steps of this size, so that most small
+ * messages need no update of the share.
+ */
 const STEP_BYTES = 8 * 1024;
 /** A message with up to this many subscribers is charged only for its bytes, and not for its deliveries. */
 const FEW_DELIVERIES = 8;
-/** Copying this many bytes takes as long as one delivery. A message of up to 16 KiB is copied for each subscriber. */
+/**
+ * A large message counts as several deliveries per subscriber, because messages of up to 16 KiB are copied for each
+ * subscriber. Copying this many bytes takes as long as delivering one small message.
+ */
 const DELIVERY_BYTES = 1024;
 const MAX_WEIGHT = 16;
 
@@ -28,7 +34,10 @@ export class PublishPace {
    */
   #forBytes: Hold | undefined;
   #forDeliveries: Hold | undefined;
-  /** Counts the memory of the unstored messages after the connection has ended. */
+  /**
+   * After the connection has ended, this charges the MQTT user for the memory of the messages that still wait for the
+   * disk.
+   */
   #leftBehind: Hold | undefined;
 
   constructor(share: Share, broker: Broker) {
@@ -62,12 +71,15 @@ export class PublishPace {
     this.#leftBehind?.set(this.memoryBytes);
   }
 
-  /** The memory of the unstored messages. Each exists twice: as the received packet, and as an event. */
+  /** The memory of the messages that wait for the disk. Each exists twice: as the received packet, and as an event. */
   get memoryBytes(): number {
     return 2 * this.unstoredBytes;
   }
 
-  /** Charges the unstored messages to the MQTT user's long-lived share, because the connection's share has closed. */
+  /**
+   * Called when the connection's share has closed. Charges the memory of the messages that still wait for the disk to
+   * the MQTT user's share, which outlives the connection.
+   */
   close(): void {
     this.#leftBehind = this.#share.account.count("memory", this.memoryBytes);
   }

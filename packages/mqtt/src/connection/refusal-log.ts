@@ -1,8 +1,8 @@
 /**
- * Logs each refusal, at a limited rate. When a limit of the hub is hit for the first time, this class also emits a
- * warning. The operator sees that warning even if logging is off.
+ * Logs the requests that the hub refuses, at a limited rate. When a limit of the hub is hit for the first time, this
+ * class also emits a warning. The operator sees that warning even if logging is off.
  *
- * `Server` owns this object, and `LimitedLog` bounds its memory.
+ * The hub's `Server` owns this object. Lines are written through a `LimitedLog`, whose memory use is bounded.
  */
 import { LimitedLog } from "@meshwork/clients";
 import { type Fault, LimitError, type LimitName } from "../limits.js";

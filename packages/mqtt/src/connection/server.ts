@@ -2,7 +2,8 @@
  * Manages all MQTT connections of a node. It closes a connection if the client is silent for too long, or has lost its
  * rights.
  *
- * `serveMqtt` owns the server and calls `close`. The listeners limit the number of connections.
+ * `serveMqtt` owns the server and calls `close`. The number of connections is limited by the network listeners that
+ * accept them.
  */
 
 import { randomBytes } from "node:crypto";
@@ -23,8 +24,8 @@ const CHECK_MS = 1_000;
 /** If the periodic check runs this much too late, the hub was stalled and could not read from its clients. */
 const PAUSE_MS = 500;
 /**
- * How long a CONNECT waits for the same client's earlier connection to finish its packets. This is half of the login
- * timeout.
+ * If a client reconnects, its CONNECT waits up to this long for the hub to process the remaining packets of the earlier
+ * connection. This is half of the login timeout.
  */
 const TAKEOVER_MS = 5_000;
 /** The server remembers this many disconnected clients for the console. */
@@ -39,7 +40,7 @@ export interface ServerOptions {
 interface Known {
   readonly connection: Connection;
   readonly address: string;
-  /** The user's rights when its subscriptions were last checked. */
+  /** The rights that the client's user had when the hub last checked the client's subscriptions. */
   rights?: object | undefined;
 }
 
@@ -99,7 +100,8 @@ export class Server {
       login: (connect, given) => {
         const access = logins.accessOf(incoming, connect, given);
         known.rights = access.rights();
-        // A device that replaces its own connection takes over that connection's slot.
+        // If a device replaces its own connection, the new connection does not count a second time against the user's
+        // connection limit.
         if (incoming.trust(access.user, this.#byClient.has(`${access.user}/${given}`))) return access;
         throw new LimitError(Reason.serverBusy, "its user has too many connections", "connections");
       },
@@ -122,12 +124,12 @@ export class Server {
   }
 
   /**
-   * Starts the periodic check. This is a separate method, because a timer created inside `accept` would keep that
-   * call's connection in memory.
+   * Starts the periodic check of all connections. This is a separate method, because a timer callback created inside
+   * `accept` would capture the accepted connection and keep it in memory.
    */
   #beginChecks(): void {
     this.#checkedAtMs = performance.now();
-    // `setImmediate` lets Node read the bytes that wait in the sockets before the check.
+    // `setImmediate` delays the check until Node.js has read the bytes that are waiting in the sockets.
     this.#timer = setInterval(() => setImmediate(() => this.#check()), CHECK_MS).unref();
   }
 
@@ -147,8 +149,8 @@ export class Server {
   #check(): void {
     const nowMs = performance.now();
     const lateMs = nowMs - this.#checkedAtMs - CHECK_MS;
-    // A stall of the hub does not count against the clients' keep-alive. Short delays are ignored, because normal load
-    // causes them.
+    // The time for which the hub was stalled does not count against the clients' keep-alive. A delay of up to
+    // `PAUSE_MS` is not treated as a stall, because normal load causes such delays.
     if (lateMs > PAUSE_MS) for (const { connection } of this.#connections) connection.excuse(lateMs);
     this.#checkedAtMs = nowMs;
     for (const known of this.#connections) {

@@ -1,7 +1,7 @@
 /**
  * Handles a client's SUBSCRIBE and UNSUBSCRIBE packets. Each packet takes effect immediately, and is acknowledged when
- * the session is stored. Consecutive packets share one write. Packets of other types wait until these acknowledgements
- * are sent.
+ * the session is stored. For consecutive packets, the session is written to disk only once. Packets of other types wait
+ * until the acknowledgements are sent.
  *
  * Each `Connection` owns one instance, in which at most `MAX_UNANSWERED` packets wait for their acknowledgement.
  */
@@ -20,13 +20,13 @@ import { memoryOfFilter } from "../sessions/subscription-set.js";
 import { type Peer, shown } from "./peer.js";
 
 const MAX_UNANSWERED = 1_000;
-/** A decoded filter takes about this much memory besides its characters. */
+/** A decoded topic filter takes about this much memory in addition to the filter string itself. */
 export const FILTER_BYTES = 150;
 
 export class Subscribing {
   readonly #peer: Peer;
   #unanswered = 0;
-  /** Resolves when all packets so far are answered. */
+  /** Resolves when the hub has acknowledged all SUBSCRIBE and UNSUBSCRIBE packets that the client has sent so far. */
   #answered: Promise<void> = Promise.resolve();
 
   /**
@@ -34,20 +34,28 @@ export class Subscribing {
    * taken effect. Undefined if no packet is paused.
    */
   #working: Promise<void> | undefined;
-  /** The memory of the packet that waits for CPU time. */
+  /**
+   * The estimated memory of the packet that is paused until the client gets more CPU time. 0 if no packet is paused.
+   */
   bytes = 0;
 
   constructor(peer: Peer) {
     this.#peer = peer;
   }
 
-  /** Returns a promise if the packet has to wait. */
+  /**
+   * Returns a promise if this packet has to wait until the client's earlier SUBSCRIBE and UNSUBSCRIBE packets are
+   * handled.
+   */
   waitFor({ type }: ClientPacket): Promise<void> | undefined {
     const most = type === "subscribe" || type === "unsubscribe" ? MAX_UNANSWERED : 1;
     return this.#working ?? (this.#unanswered >= most ? this.#answered : undefined);
   }
 
-  /** Handles the filters of a packet in order, as the user's CPU time allows, and then calls `done`. */
+  /**
+   * Handles the filters of a packet one after the other, and then calls `done`. It pauses whenever the client has used
+   * up its share of CPU time.
+   */
   #forEach<T>(items: readonly T[], handle: (item: T, at: number) => void, done: () => void, from = 0): void {
     const { share, session, fail } = this.#peer;
     for (let at = from; at < items.length; at++) {

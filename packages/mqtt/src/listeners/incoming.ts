@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import type { Client } from "@meshwork/clients";
 
 export interface Framing {
-  /** Counts the bytes of unfinished frames, and of unsent ones. */
+  /** Estimates the buffered bytes of partly received frames, and of outgoing frames that are not sent yet. */
   readonly bufferedBytes: () => number;
   /**
    * Registers a listener for each read from the socket. If the listener returns a promise, the socket is paused until
@@ -28,14 +28,17 @@ export interface Incoming {
   readonly isLocal: boolean;
   /** The authenticated client, if the HTTP server has already checked a token. */
   readonly client?: Client;
-  /** Whether this user may log in on this connection. A web page's origin must be among the user's `origins`. */
+  /**
+   * Whether this user may log in on this connection. If a web page has opened the connection, the user's setting
+   * `origins` must list that page's origin.
+   */
   readonly isOpenTo: (client: Client) => boolean;
   /**
    * Marks the connection as logged in. Call this right after the login, before any `await`. Returns false if the user
    * has too many connections.
    *
-   * Without this call, a connection is closed after 10 seconds or 128 KiB, or if too many connections are waiting to
-   * log in.
+   * Without this call, a connection is closed after 10 seconds, after it has sent 128 KiB, or if too many connections
+   * are waiting to log in.
    */
   readonly trust: (user: string, isReplacing?: boolean) => boolean;
 }

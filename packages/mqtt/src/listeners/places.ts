@@ -13,8 +13,8 @@ import { type Fault, LimitError } from "../limits.js";
 import { Reason } from "../packets/packet.js";
 
 /**
- * At most this many connections may wait for their login. The number is high, so that all devices of a user can
- * reconnect at once. It is also capped at half of the connection limit.
+ * The maximum number of connections that have not logged in yet. The number is high, so that all devices of a user can
+ * reconnect at once. These connections may also take at most half of the hub's connection limit.
  */
 const MAX_STRANGERS = 2_048;
 const LOGIN_MS = 10_000;
@@ -81,8 +81,8 @@ export class Places {
         stream.on("data", count);
       },
       trust: (user, isReplacing = false) => {
-        // A sensor may disconnect before its password is checked. Accept the login without a slot, so that the packets
-        // that it sent are still handled.
+        // A sensor may disconnect before its password is checked. Accept the login anyway, so that the hub still
+        // handles the sensor's packets. The closed connection does not count towards its user's connection limit.
         if (socket.destroyed) return true;
         const share = this.#shares.open(clientUser(user));
         const slot = isReplacing ? share.count("mqttConnections", 1) : share.tryHold("mqttConnections");

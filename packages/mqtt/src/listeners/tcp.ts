@@ -38,8 +38,8 @@ export class TcpListener {
       });
       return;
     }
-    // A slot is assigned to the TCP socket before the TLS handshake creates a second socket object. This map finds the
-    // slot again by remote address and port.
+    // Each TCP socket gets a `Place`, which is a slot within the connection limit. The TLS handshake then creates a
+    // second socket object. This map finds that object's `Place` by remote address and port.
     const byEnd = new Map<string, Place>();
     this.#server = createTlsServer({ ...SOCKET_OPTIONS, ...this.#certificate.read() }, (socket) => {
       const place = byEnd.get(endOf(socket));

@@ -74,8 +74,8 @@ export function acceptWebSockets(
           return place.trust(user, isReplacing);
         },
       });
-      // Apply the pre-login byte limit to the TCP socket, because the WebSocket's stream does not see incomplete
-      // frames.
+      // A client may send only a limited number of bytes before it logs in. Count them at the TCP socket, because the
+      // WebSocket's stream does not see incomplete frames.
       place.limit(socket);
     });
   };
@@ -119,8 +119,9 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
         webSocket.pause();
         void turn.then(() => {
           waitingForTime.delete(webSocket);
-          // A read cannot be interrupted, so charge its CPU time in advance, estimated from the previous read.
-          // Otherwise all of the user's paused sockets would resume in the same turn.
+          // The processing of a socket read cannot be interrupted, so charge its CPU time to the MQTT user in advance.
+          // The time is estimated from the previous read. Without this charge, the user would still seem to have CPU
+          // time left, and all its paused sockets would resume in the same turn of the event loop.
           spend(FRAME_MS * framesOfRead);
           if (stream.readableLength < stream.readableHighWaterMark) webSocket.resume();
         });

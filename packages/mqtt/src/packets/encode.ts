@@ -28,9 +28,9 @@ const returnCodes: ReadonlyMap<number, number> = new Map([
 const nothing: Buffer = Buffer.alloc(0);
 
 /**
- * Encodes a packet. The result is empty if the client's MQTT version cannot express the packet. The client then sees
- * only that the connection closes. Before MQTT 5, that applies to AUTH, a DISCONNECT with a reason, and a CONNACK whose
- * reason has no return code.
+ * Encodes a packet. The result is empty if the client's MQTT version cannot express the packet. Versions before MQTT 5
+ * cannot express AUTH, a DISCONNECT with a reason, or a CONNACK whose reason has no return code. In these cases the
+ * client gets no packet, and sees only that the connection closes.
  *
  * Throws a RangeError if a string has more than 65,535 bytes, or the packet more than 256 MB.
  */

@@ -5,8 +5,8 @@ import { PacketError, Reason } from "./packet.js";
 const MAX_TEXT_BYTES = 65_535;
 const MAX_VARIABLE = 268_435_455;
 /**
- * A payload is copied if the underlying buffer is more than this many bytes larger than the payload. Node's pool for
- * small buffers has the same size.
+ * A payload is copied if the underlying buffer is more than this many bytes larger than the payload. The limit equals
+ * the size of the pool from which Node.js allocates small buffers.
  */
 const MAX_EXCESS_BYTES = 8_192;
 
@@ -57,7 +57,8 @@ export class FieldReader {
     const length = this.uint16();
     const start = this.#skip(length);
     const text = this.#bytes.toString("utf8", start, start + length);
-    // Node decodes invalid bytes as U+FFFD. A valid string can contain that character too, so compare the bytes.
+    // Node.js decodes invalid bytes as U+FFFD. A valid string can contain that character too, so encode the string
+    // again and compare the result with the original bytes.
     const isChanged = text.includes("\ufffd") && !Buffer.from(text).equals(this.#bytes.subarray(start, start + length));
     if (isChanged || text.includes("\0")) throw new PacketError(failure, "a text is not valid UTF-8");
     return text;

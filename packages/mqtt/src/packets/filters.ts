@@ -39,11 +39,14 @@ export function topicMatcher(filter: string): (topic: string | undefined) => boo
 
 /** A search that visits up to this many tree nodes adds nothing to `cost`. Ordinary topics need fewer. */
 const FREE_NODES = 64;
-/** Visiting this many nodes is taken to cost as much as handling one match. */
+/** The cost estimate assumes that visiting this many tree nodes takes as long as handling one match. */
 const NODES_PER_MATCH = 4;
 
 interface Node<T> {
-  /** The children by the name of their level. Wildcards are ordinary keys here, because no topic name contains them. */
+  /**
+   * The child nodes, keyed by the next level of the filter. The wildcards `+` and `#` are ordinary keys here. They
+   * cannot collide with a level of a topic name, because topic names contain no wildcards.
+   */
   children?: Map<string, Node<T>> | undefined;
   values?: Set<T> | undefined;
 }
@@ -57,8 +60,8 @@ interface Node<T> {
 export class FilterTree<T> {
   readonly #root: Node<T> = {};
   /**
-   * Filters without wildcards are stored whole, as direct children of this node. Splitting them into levels would only
-   * take time.
+   * Filters without wildcards are stored whole, as direct children of this tree node. Splitting them into levels would
+   * take time and gain nothing.
    */
   readonly #exact: Node<T> = {};
   #size = 0;
@@ -116,8 +119,9 @@ export class FilterTree<T> {
   }
 
   /**
-   * Estimates the work of `match`. The result is `count`, plus a surcharge if the search visits many tree nodes. That
-   * happens if many filters match all levels of the topic except the last.
+   * Estimates the work that `match` would do for the topic. The result is the number of matches, plus a surcharge if
+   * the search visits many tree nodes. A search visits many tree nodes if many filters match all levels of the topic
+   * except the last.
    */
   cost(topic: string): number {
     let count = 0;
@@ -137,7 +141,10 @@ export class FilterTree<T> {
     });
   }
 
-  /** Returns the number of visited nodes. */
+  /**
+   * Calls `take` with the values of each filter that matches the topic. Returns the number of tree nodes that the
+   * search visited.
+   */
   #visit(topic: string, take: (values: ReadonlySet<T>) => void): number {
     const found = (node: Node<T> | undefined) => node?.values && take(node.values);
     found(this.#exact.children?.get(topic));

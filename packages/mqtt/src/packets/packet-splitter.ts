@@ -36,8 +36,8 @@ export class PacketSplitter {
   #bytesToSkip = 0;
 
   /**
-   * `maxBytes` includes the header of a packet. A packet may name up to `maxFilters` or 10,000 filters, whichever is
-   * more.
+   * `maxBytes` is the maximum size of a packet, including its header. A packet may contain up to 10,000 topic filters,
+   * or up to `maxFilters` if that number is higher.
    */
   constructor(maxBytes: number, maxFilters = 0) {
     this.#maxFilters = Math.max(MAX_FILTERS, maxFilters);

@@ -1,4 +1,4 @@
-/** The types of packets, in the upper half of their first byte (section 2.1.2 of MQTT 5). */
+/** The packet types. A packet's type is stored in the upper four bits of its first byte (section 2.1.2 of MQTT 5). */
 export const PacketType = {
   connect: 1,
   connack: 2,

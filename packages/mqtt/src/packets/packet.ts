@@ -177,8 +177,8 @@ export const Reason = {
 } as const;
 
 /**
- * The hub's reason codes that the standard does not allow in a CONNACK, and those that it does not allow in a
- * DISCONNECT.
+ * For CONNACK and for DISCONNECT, lists the reason codes that the hub uses but that MQTT 5 does not allow in that
+ * packet type.
  */
 const NOT_IN = {
   connack: [0x8b, 0x8d, 0x8e, 0x8f, 0x91, 0x92, 0x93, 0x94, 0x96, 0x98, 0x9e],

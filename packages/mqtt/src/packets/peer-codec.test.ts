@@ -122,7 +122,10 @@ class RandomPackets {
     };
   }
 
-  /** Returns some of the properties. User properties of one name are adjacent, because `mqtt-packet` groups them. */
+  /**
+   * Returns a random subset of `possible`, sometimes with random user properties. User properties with the same name
+   * are adjacent, because `mqtt-packet` groups them.
+   */
   #properties(possible: Properties): Properties {
     if (this.#version < 5) return {};
     const names = this.#several(() => this.#random.pick(["a", "b", "ü"])).sort();

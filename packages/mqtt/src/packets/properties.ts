@@ -73,8 +73,8 @@ const PROPERTIES: readonly Property[] = [
   { id: 0x2a, name: "sharedSubscriptionAvailable", kind: "flag", places: ["connack"] },
 ];
 /**
- * At most this many user properties are decoded. Without a limit, a packet of 4 MiB could have 800,000. No storable
- * message is affected, because even 2,000 do not fit into an event.
+ * At most this many user properties are decoded. Without a limit, a packet of 4 MiB could have 800,000 of them. The
+ * limit affects no message that the hub could store, because 2,000 user properties are already too large for an event.
  */
 const MAX_PAIRS = 2_000;
 

@@ -56,8 +56,8 @@ export class EarlyValues {
   }
 
   /**
-   * Call this for each event from another node. A delayed retained value does not time out while older events from the
-   * same hub are still arriving.
+   * Call this for each event from another node. A retained value that is waiting for its event does not time out while
+   * older events from the same hub are still arriving.
    */
   eventArrived(node: string, writtenMs: number): void {
     if (this.#values.size > 0) this.#progress.set(node, { atMs: performance.now(), writtenMs });

@@ -1,7 +1,9 @@
 /**
- * Lists and deletes retained messages from a node that need not be a hub. A deletion is appended to `<topic>.retained`,
- * so the node needs the right to append to the hubs' topic. The deletion has no matching event in the main topic, so
- * hubs send it to subscribers only after a timeout (`early-values.ts`).
+ * Lists and deletes retained messages. The node that runs this code need not be a hub. A deletion is appended to
+ * `<topic>.retained`, so the node needs the right to append to the hubs' topic.
+ *
+ * When a retained message changes, a hub normally waits for the matching event in the main topic (`early-values.ts`).
+ * These deletions have no such event, so subscribers get them only after that wait has timed out.
  *
  * During a call, only the first `TEXT_BYTES` of each retained message stay in memory.
  */
@@ -16,7 +18,7 @@ const TIMEOUT_MS = 5_000;
 
 export interface RetainedQuery {
   readonly mesh: string;
-  /** The kept topic of the hubs. */
+  /** The topic in which the hubs store their MQTT messages. */
   readonly topic: string;
 }
 
@@ -52,8 +54,9 @@ export async function listRetained(events: OfNode, query: RetainedQuery) {
 }
 
 /**
- * Deletes an MQTT topic's retained message, or resolves with false if there is none. Pass 0 as `copies` if this node is
- * a hub, and otherwise 1.
+ * Deletes an MQTT topic's retained message, or resolves with false if there is none. `copies` is the number of keepers
+ * that must confirm the deletion. Pass 0 if this node keeps the retained messages itself, as a hub does, and otherwise
+ * pass 1.
  */
 export async function deleteRetained(events: OfNode, query: RetainedQuery, name: string, copies: number) {
   const topic = events.topic(retainedTopicOf(query.topic), query.mesh);

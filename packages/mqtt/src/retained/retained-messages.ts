@@ -62,9 +62,14 @@ export class RetainedMessages {
   readonly #options: RetainedOptions;
   readonly #values: StoredValues;
   readonly #index = new TopicIndex();
-  /** For each MQTT topic, the timestamp of this hub's latest retained change that is still in progress. */
+  /**
+   * For each MQTT topic, the timestamp of the latest retained message that this hub has accepted but not yet applied.
+   */
   readonly #begun = new Map<string, number>();
-  /** The memory reservations for the changes in `#begun`, so that many concurrent changes cannot exceed a share. */
+  /**
+   * For each MQTT topic, the memory that is reserved for retained messages that are not applied yet. Without these
+   * reservations, many concurrent messages could together exceed their user's share.
+   */
   readonly #coming = new Map<string, readonly Hold[]>();
   #visited = 0;
 
@@ -114,8 +119,8 @@ export class RetainedMessages {
   reserve(topic: string, value: Value): void {
     const { self, shares } = this.#options;
     const share = shares.open(ownerOf(self, value));
-    // Deleting an existing retained message needs no reservation. Deleting an unknown message does, because it leaves a
-    // tombstone.
+    // Deleting an existing retained message needs no further memory. If the MQTT topic has no entry yet, memory must be
+    // reserved, because a new entry records the deletion.
     if (value.body === undefined && this.#values.lastOf(topic) !== undefined) return;
     const growth = this.#values.growthBy(topic, value);
     const [keys, bytes] = [this.#coming.has(topic) ? 0 : growth.keys, Math.max(0, growth.bytes)];
@@ -154,7 +159,10 @@ export class RetainedMessages {
     return changedAtMs;
   }
 
-  /** Frees what `begin` and `reserve` hold. Call this when the change has been applied or has failed. */
+  /**
+   * Call this when a change to a retained message has been applied or has failed. It forgets the timestamp that `begin`
+   * has recorded, and frees the memory that `reserve` has reserved.
+   */
   ended(topic: string, changedAtMs: number): void {
     if (this.#begun.get(topic) !== changedAtMs) return;
     this.#begun.delete(topic);
@@ -171,7 +179,7 @@ export class RetainedMessages {
     this.writes.add(topic, value, true);
   }
 
-  /** The time of the newest change, or 0. */
+  /** Returns when the MQTT topic's retained message last changed, or 0 if this hub knows of no change. */
   changedAtMs(topic: string): number {
     return this.#values.lastOf(topic)?.changedAtMs ?? 0;
   }
@@ -202,7 +210,7 @@ export class RetainedMessages {
     return this.#values.lastOf(topic)?.id.startsWith(`${this.#options.self}/`) === true;
   }
 
-  /** Returns the retained message of a topic, which is empty after a deletion. */
+  /** Returns the retained message of an MQTT topic. If the message was deleted, the result has an empty payload. */
   latest(topic: string): Message | undefined {
     return this.#messageOf(topic, this.#values.lastOf(topic));
   }
@@ -229,8 +237,8 @@ export class RetainedMessages {
   // The following methods find the retained messages for new subscriptions.
 
   /**
-   * Lazily yields the retained messages that match the filter now. Topics that change after the call are left out. It
-   * yields undefined when the caller should let other work run.
+   * Lazily yields the retained messages that match the filter now. An MQTT topic is left out if its retained message
+   * changes after this call. The iterator yields undefined when the caller should let other work run.
    */
   matching(filter: string): Iterable<Message | undefined> {
     return isKeyFilter(filter) ? this.#matching(filter, this.#values.changes) : [];
@@ -256,8 +264,8 @@ export class RetainedMessages {
 type Stamp = Pick<Value, "changedAtMs" | "id">;
 
 /**
- * Whether `change` is newer than `known`. One retained message is stored in two topics under different event ids, so
- * changes with the same hub and time are treated as equal.
+ * Whether `change` is newer than `known`. A retained message is stored both in the hub's topic and in
+ * `<topic>.retained`, under different event ids. Two changes with the same hub and time are therefore treated as equal.
  */
 function isNews(change: Stamp, known: Stamp | undefined): boolean {
   if (known === undefined) return true;

@@ -92,8 +92,8 @@ export class SystemTopics {
     const expiresAtMs = clock.wallMs() + KNOWN_MS;
     const known = this.#hubs.get(`${self}/hub`);
     const isCurrent = nameIn(known?.body) === name && expiresAtMs - (known?.expiresAtMs ?? 0) < DAY_MS;
-    // Write the name at most once per `UPDATE_MS`. If the write fails, for example on a full disk, a later update
-    // retries it.
+    // Store this hub's name at most once per `UPDATE_MS`. If the write fails, for example on a full disk, a later
+    // update of the `$SYS` topics retries it.
     if (isCurrent || performance.now() - this.#renewedAtMs < UPDATE_MS) return;
     this.#renewedAtMs = performance.now();
     this.#hubs.set(`${self}/hub`, { body: Buffer.from(JSON.stringify({ version: 1, name })), expiresAtMs }, () => {});
@@ -106,7 +106,8 @@ export class SystemTopics {
     for (const [key, { body, id }] of this.#hubs.entries()) {
       const node = key.slice(0, key.indexOf("/"));
       const name = nameIn(body);
-      // Accept an entry only if its key begins with its writer's id, because any node can append events with any key.
+      // Accept a hub's name only if the event's key begins with the id of the event's writer. Any node can append
+      // events with any key, and could otherwise pose as another hub.
       if (name !== undefined && id.startsWith(`${node}/`))
         yield [topicOf(name), alive.has(node) ? "online" : "offline"];
     }

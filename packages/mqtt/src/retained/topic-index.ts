@@ -10,7 +10,10 @@ interface Node {
   children?: Map<string, Node> | undefined;
 }
 
-/** The depth of the tree. Deeper levels share one node, so that a name with a thousand slashes takes little memory. */
+/**
+ * The number of levels of a topic name that get their own tree node. The rest of the name goes into a single tree node,
+ * so that a name with a thousand slashes takes little memory.
+ */
 const MAX_DEPTH = 8;
 
 function levelsOf(topic: string): string[] {
@@ -18,7 +21,10 @@ function levelsOf(topic: string): string[] {
   return levels.length <= MAX_DEPTH ? levels : [...levels.slice(0, MAX_DEPTH), levels.slice(MAX_DEPTH).join("/")];
 }
 
-/** The approximate memory of one level. The fixed charge for a retained message covers two levels. */
+/**
+ * The approximate memory that the tree needs for one level of a topic name. The first two levels are not counted here,
+ * because the fixed memory cost of each retained message includes them.
+ */
 const LEVEL_BYTES = 240;
 
 export const memoryOfLevels = (topic: string): number => LEVEL_BYTES * Math.max(0, levelsOf(topic).length - 2);
@@ -42,16 +48,16 @@ export class TopicIndex {
   }
 
   /**
-   * Yields all topic names that match. Names deeper than `MAX_DEPTH` may be yielded without matching. For each visited
-   * tree node without a match, it yields undefined, so that the caller can pause a long search. Names may be added and
-   * removed meanwhile.
+   * Yields all topic names that match the filter. A name with more than `MAX_DEPTH` levels may be yielded even if it
+   * does not match. For each visited tree node without a match, it yields undefined, so that the caller can pause a
+   * long search. Names may be added and removed during a pause.
    */
   candidates(filter: string): Generator<string | undefined> {
     return candidatesBelow(this.#root, filter.split("/"), 0);
   }
 }
 
-/** Returns whether the node is empty now. */
+/** Removes a topic name from the subtree of `node`. Returns true if that subtree holds no more names. */
 function removeBelow(node: Node, levels: readonly string[], depth: number): boolean {
   const level = levels[depth];
   const child = level === undefined ? undefined : node.children?.get(level);

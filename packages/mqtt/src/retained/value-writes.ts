@@ -1,8 +1,9 @@
 /**
  * Writes the retained messages of this hub's clients to `<topic>.retained`, after they were appended to the main topic.
- * If the hub crashes in between, it recovers the changes from its last events in the main topic.
+ * If the hub crashes between the two writes, it recovers the retained messages from its last events in the main topic.
  *
- * `RetainedMessages` owns this object and calls `close`. It holds at most one unwritten change for each MQTT topic.
+ * `RetainedMessages` owns this object and calls `close`. This object holds at most one unwritten change for each MQTT
+ * topic.
  */
 import type { StoredValues, Value } from "../topics/stored-values.js";
 
@@ -37,14 +38,17 @@ export class ValueWrites {
       this.#timer ??= setTimeout(() => this.#write(), this.#isFailing ? RETRY_MS : LAZY_MS).unref();
   }
 
-  /** Writes all changes at the end of this turn, unless the disk is failing. */
+  /**
+   * Writes all pending changes in the next microtask. If the last write has failed, the changes wait for the scheduled
+   * retry instead.
+   */
   hurry(): void {
     if (this.#isDue || this.#unwritten.size === 0 || (this.#isFailing && this.#timer !== undefined)) return;
     this.#isDue = true;
     queueMicrotask(() => this.#write());
   }
 
-  /** Forgets the changes that are not written yet, because their topic is deleted. */
+  /** Forgets the changes that are not written yet. Call this when a rule has deleted the hub's topic. */
   clear(): void {
     this.#unwritten.clear();
   }

@@ -25,7 +25,10 @@ interface Note {
   readonly version: 1;
   readonly begunMs: number;
   readonly history?: string | undefined;
-  /** The ids of the nodes whose old events are listed in `history`. */
+  /**
+   * The ids of the nodes for which the hub has recorded which events can date from before its first start. The position
+   * `history` covers those events.
+   */
   readonly met?: readonly string[];
 }
 
@@ -91,7 +94,7 @@ export class History {
       // The pull fails if a keeper does not answer. The timer below retries it.
     }
     this.#isPulling = false;
-    // Check again even after a successful pull, because a new keeper may have joined in the meantime.
+    // Look for new keepers again even after a successful pull, because one may have joined during the pull.
     if (!signal.aborted) this.#retry = setTimeout(() => void this.#pull(), RETRY_MS).unref();
   }
 
@@ -102,8 +105,9 @@ export class History {
   }
 
   /**
-   * Handles the first sight of a node that is not a keeper. All of that node's events count as new, and no pull is
-   * needed. The method does nothing while a new keeper may still deliver old events of that node.
+   * Registers a newly seen node that is not a keeper. All of that node's events then count as published after this
+   * hub's first start. The method does nothing while there is a keeper from which the hub has not pulled yet, because
+   * that keeper may hold older events of the node.
    */
   #meetIfProgram(id: string): void {
     if (this.#met.size === 0 || this.#met.size >= MAX_MET) return;

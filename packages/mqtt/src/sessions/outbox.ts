@@ -10,7 +10,9 @@ import { SendQueue } from "./send-queue.js";
 
 export const MAX_IN_FLIGHT = 1_000;
 const PACKET_IDS = 65_535;
-/** The approximate memory overhead of a waiting message, which the queue's limits do not count. */
+/**
+ * The approximate memory overhead of a queued or unacknowledged message. The queue's limits do not count this overhead.
+ */
 const OBJECT_BYTES = 250;
 /**
  * While the MQTT user is short of memory, a client is sent further messages only if it has fewer unacknowledged bytes
@@ -26,7 +28,10 @@ export interface Sender {
   readonly isTight: boolean;
   /** Resolves when the client's user gets CPU time. */
   turn(): Promise<void>;
-  /** Called when the messages that wait for the client have changed. */
+  /**
+   * Called when the client's queued or unacknowledged messages may have changed, so that the connection can recount its
+   * memory.
+   */
   onQueued(): void;
   /**
    * Sends a PUBLISH. Returns false if the message can never be sent to this client, for example because it is too
@@ -52,8 +57,8 @@ export interface OutboxOptions {
   /** The QoS 2 packet ids from an earlier connection for which the client has sent a PUBREC, but no PUBCOMP. */
   readonly unreleased: Set<number>;
   /**
-   * The last packet id in use. New ids continue after it, because a client would ignore a message with an id that it
-   * still holds.
+   * The last packet id in use. New ids continue after it, because a client would ignore a new message as a duplicate if
+   * it still remembers that packet id.
    */
   readonly lastId: number;
 }
@@ -92,17 +97,20 @@ export class Outbox {
     return this.#sentBytes + this.queue.bytes;
   }
 
-  /** Like `bytes`, plus the overhead that does not count towards the limits. */
+  /**
+   * The memory that the queued and unacknowledged messages use. Unlike `bytes`, it includes overhead that does not
+   * count towards the queue's limits.
+   */
   get memoryBytes(): number {
     return this.bytes + this.queue.otherBytes + OBJECT_BYTES * this.size;
   }
 
-  /** Returns the payloads that count in `bytes`. */
+  /** Returns the payloads of the queued and unacknowledged messages. Their sizes are included in `bytes`. */
   payloads(): Uint8Array[] {
     return this.unconfirmed.map(({ message }) => message.payload);
   }
 
-  /** The messages that were sent and may not have arrived, by their packet ids. */
+  /** The messages that were sent and may not have arrived. Each is paired with its packet id. */
   get inFlight(): readonly (readonly [packetId: number, delivery: Delivery])[] {
     return [...this.#sent].flatMap(([packetId, { delivery, isReceived }]) =>
       isReceived ? [] : [[packetId, delivery] as const],
@@ -152,7 +160,10 @@ export class Outbox {
     }
   }
 
-  /** Pauses a long search for retained messages until the client's user gets CPU time. */
+  /**
+   * Pauses sending during a long search for retained messages. MQTT users take turns on the CPU, and sending resumes at
+   * the next turn of this client's user.
+   */
   #pumpLater(): void {
     this.#isPaused = true;
     void this.#sender.turn().then(() => {

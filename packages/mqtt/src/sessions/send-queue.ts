@@ -26,12 +26,15 @@ const MAX_LATEST = 50_000;
 const MAX_CANCELLED = 1_000;
 const MAX_UNROLLED = 1_000;
 /**
- * Limits the work of `unroll`, which cannot yield the CPU. It stops once the searches for retained messages have asked
- * to yield this many times.
+ * When a session ends, `unroll` finishes its searches for retained messages without yielding the CPU. To limit that
+ * work, `unroll` stops once the searches have asked to yield this many times.
  */
 const MAX_UNROLL_PAUSES = 40;
 const TIGHT_BYTES = 64 * 1024;
-/** The approximate memory of a queued search for retained messages, and of a retained message queued by `addLatest`. */
+/**
+ * `RUN_BYTES` is the approximate memory of a queued search for retained messages. `LATEST_BYTES` is the approximate
+ * memory of a retained message that is queued although the queue is full.
+ */
 const RUN_BYTES = 3_000;
 const LATEST_BYTES = 600;
 
@@ -44,8 +47,8 @@ export interface RetainedRun {
 
 interface Entry {
   /**
-   * The message to send. A search for retained messages (`run`) puts its next result here. A cancelled entry has
-   * neither field.
+   * The message to send. If the entry is a search for retained messages (`run`), this field holds the search's next
+   * result. In a cancelled entry, both `delivery` and `run` are undefined.
    */
   delivery: Delivery | undefined;
   run: RetainedRun | undefined;
@@ -140,14 +143,17 @@ export class SendQueue {
     return this.#ready.count + this.#held.count < this.#limits.queuedMessages && this.bytes < this.#maxBytes;
   }
 
-  /** Queues a delivery. With `after`, the delivery is held back until the session has read these events. */
+  /**
+   * Queues a delivery. If `after` is set, the delivery is held back until the session has read the log up to that
+   * position.
+   */
   add(delivery: Delivery, after?: Position): void {
     this.#push({ delivery, run: undefined, bytes: bytesOf(delivery), after });
   }
 
   /**
-   * Queues a topic's newest retained message although the queue is full. Returns false if `MAX_LATEST` topics are
-   * already queued this way.
+   * Queues an MQTT topic's newest retained message, even if the queue is full. Returns false if this method has already
+   * queued messages for `MAX_LATEST` topics.
    */
   addLatest(delivery: Delivery, after: Position | undefined): boolean {
     if (this.#latest.size >= MAX_LATEST) return false;
@@ -167,8 +173,8 @@ export class SendQueue {
   }
 
   /**
-   * Finishes the searches for retained messages now, up to `MAX_UNROLLED` messages. Call this only when the session
-   * ends.
+   * Finishes the queued searches for retained messages now, and queues their results. It queues at most `MAX_UNROLLED`
+   * messages. Call this only when the session ends.
    */
   unroll(isWanted: (filter: string) => boolean): void {
     const unrolled = this.#lookUp(isWanted);
@@ -204,7 +210,10 @@ export class SendQueue {
     return entry;
   }
 
-  /** Drops the topic's change that `addLatest` has queued. Call this when a newer retained change is being sent. */
+  /**
+   * Drops this MQTT topic's retained message if it was queued beyond the queue's limits (see `addLatest`). Call this
+   * when a newer retained message of the topic is being sent.
+   */
   cancelLatest(topic: string): void {
     this.#cancel(this.#latest, topic);
   }
@@ -236,8 +245,8 @@ export class SendQueue {
   }
 
   /**
-   * Makes the held-back entries that precede this event ready to send. Without `eventId`, it does so for all held-back
-   * entries.
+   * Entries are held back while the session reads older events from the log. This method makes the entries that precede
+   * the event `eventId` ready to send. Without `eventId`, it makes all entries ready.
    */
   release(eventId?: string): void {
     for (let entry = this.#held.entries.first; entry !== undefined; entry = this.#held.entries.first) {
@@ -247,7 +256,10 @@ export class SendQueue {
     }
   }
 
-  /** Returns the next delivery, and leaves it in the queue. Returns "later" if a long search has to pause. */
+  /**
+   * Returns the next delivery, and leaves it in the queue. Returns "later" if a long search for retained messages has
+   * to pause so that other work can run.
+   */
   peek(): Delivery | "later" | undefined {
     for (let entry = this.#ready.entries.first; entry !== undefined; entry = this.#ready.entries.first) {
       const { delivery, run } = entry;

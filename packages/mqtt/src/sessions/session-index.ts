@@ -10,7 +10,10 @@ import { userOf } from "./client-id.js";
 import type { SessionRecord } from "./session-record.js";
 
 interface Entry {
-  /** Counts 1 for a persistent session, and otherwise 0. A non-persistent session has a record too if it has a will. */
+  /**
+   * Counts the session towards its user's share. The amount is 1 for a persistent session, and 0 for a non-persistent
+   * session. A non-persistent session is stored too if it has an MQTT will.
+   */
   readonly lasting: Hold;
   shared: readonly string[];
 }

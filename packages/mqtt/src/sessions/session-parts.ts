@@ -1,7 +1,7 @@
 /**
- * Encodes the parts of a session that would make its stored record too large. These parts are further pages of
- * subscriptions, and unacknowledged QoS 2 messages that cannot be reread from the log. Each part is stored under its
- * own key, and the session's record lists its parts.
+ * Encodes the parts of a session that would make its stored record too large. Subscriptions are split into pages, and
+ * each page after the first is a part. An unacknowledged QoS 2 message is also a part if it cannot be reread from the
+ * log. Each part is stored under its own key, and the session's record lists its parts.
  */
 import type { Delivery } from "./delivery.js";
 import {
@@ -30,8 +30,8 @@ export function pagePart(index: number, subscriptions: readonly StoredSubscripti
 }
 
 /**
- * Returns all pages of a session's subscriptions, starting with the page inside the record. Returns undefined if a page
- * is lost.
+ * Returns a session's subscriptions, which are stored in pages. The first page is inside `record`, and `read` loads the
+ * other pages. Returns undefined if a page is lost.
  */
 export function readPages(record: SessionRecord, read: ReadPart): (readonly StoredSubscription[])[] | undefined {
   const pages = [record.subscriptions];

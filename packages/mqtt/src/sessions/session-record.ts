@@ -10,11 +10,14 @@ import { addEvent } from "./delivery.js";
 
 export interface StoredSubscription extends Subscription {
   readonly identifier?: number | undefined;
-  /** The events that came before the subscription. It is set if the client subscribed while it was catching up. */
+  /**
+   * A position that covers the events from before the subscription. It is set if the client subscribed while it still
+   * had a backlog of events.
+   */
   readonly after?: string | undefined;
   /**
-   * Set if the client changed the subscription's QoS before it had caught up. The events up to `until` are delivered
-   * with the previous `qos`.
+   * Set if the client changed the subscription's QoS while it still had a backlog of events. The events up to the
+   * position `until` are delivered with the previous QoS, which is `qos`.
    */
   readonly earlier?: { readonly qos: Subscription["qos"]; readonly until: string } | undefined;
   /** The Unix time at which the client subscribed. Only shared subscriptions have it. */
@@ -37,11 +40,17 @@ export interface SessionRecord {
    * not all fit into this record.
    */
   readonly pages?: number | undefined;
-  /** The total number of subscriptions. It is set only if some of them are stored outside this record (`pages`). */
+  /**
+   * The total number of subscriptions. It is set only if the subscriptions do not all fit into this record, so that
+   * some are stored in separate pages.
+   */
   readonly subscriptionCount?: number | undefined;
   /** The packet ids of the unacknowledged QoS 2 messages that are stored with the session (`session-parts.ts`). */
   readonly shares?: readonly number[] | undefined;
-  /** The events that have reached the client, or that it has not subscribed to. */
+  /**
+   * The session's position. It covers the events that have reached the client, and the events that were skipped because
+   * the client has not subscribed to them.
+   */
   readonly position: string;
   /** The events that were sent but not acknowledged, each with its packet id. */
   readonly packetIds: readonly (readonly [event: string, packetId: number])[];
@@ -49,7 +58,10 @@ export interface SessionRecord {
   readonly unreleased: readonly number[];
   /** The packet id that was last assigned to an outgoing message. */
   readonly lastPacketId?: number | undefined;
-  /** The topics of unacknowledged retained messages, and the filters whose retained messages were not all sent. */
+  /**
+   * Lists which retained messages the client still has to get. Each entry is either the MQTT topic of an unacknowledged
+   * message, or a subscription filter whose retained messages were not all sent.
+   */
   readonly retained: readonly string[];
   /**
    * An event number in this node's log. The client has sent a PUBREL for all its QoS 2 messages up to this number,
@@ -58,8 +70,8 @@ export interface SessionRecord {
   readonly released: number;
   readonly received: readonly (readonly [packetId: number, n: number])[];
   /**
-   * Whether the node crashed while the client was connected. The log may then have QoS 2 messages that `received`
-   * lacks.
+   * Whether the node crashed while the client was connected. The log may then hold QoS 2 messages from the client that
+   * this record's field `received` does not list.
    */
   readonly hasCrashed?: boolean | undefined;
   readonly will?: Stored<Will> | undefined;
@@ -72,7 +84,7 @@ export interface SessionRecord {
 
 type Content = Pick<Will, "payload" | "properties">;
 
-/** A will or a message as JSON. Its payload is base64. */
+/** The JSON form of an MQTT message or of a client's last will. The payload is encoded as base64. */
 export type Stored<Whole extends Content> = Omit<Whole, "payload"> & { readonly payload: string };
 
 export const toStored = <Whole extends Content>({ payload, ...rest }: Whole): Stored<Whole> => ({
@@ -103,8 +115,9 @@ export const CHECKPOINT = "checkpoint";
 type Written = Pick<Value, "body" | "changedAtMs">;
 
 /**
- * Returns the position of a stored session. The hub's shared checkpoint applies only to clients that were connected
- * when the checkpoint was written. A client that connected later may still have been catching up.
+ * Returns the position of a stored session. The hub also stores a checkpoint, which is a position that its connected
+ * clients have reached. The checkpoint advances a session only if its client was connected when the checkpoint was
+ * written. A client that connected later may not have caught up with the checkpoint.
  */
 export function reachedIn(record: SessionRecord, changedAtMs: number, checkpoint: Written | undefined): Position {
   const reached = positionFromText(record.position);

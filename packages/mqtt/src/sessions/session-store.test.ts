@@ -1,4 +1,7 @@
-/** Tests sessions across a restart of their hub, with a wrong clock, a full disk, or records from other writers. */
+/**
+ * Tests that MQTT sessions survive a restart of their hub. In these tests, the clock is wrong, the disk is full, or
+ * other writers have put events among the hub's stored sessions.
+ */
 import { afterEach, expect, test, vi } from "vitest";
 import { Hubs } from "../testing/hubs.js";
 
@@ -105,7 +108,8 @@ test("a session does not end because the clock began in 1970", async () => {
   let hub = await start();
   const lamp = await hub.connect({ clientId: "lamp" });
   await lamp.subscribe("lamp");
-  // The full disk keeps the end of the connection from being recorded, as in a power failure.
+  // With a full disk, the hub cannot record that the client has disconnected. The restart then looks like a power
+  // failure.
   hub.isDiskFull = true;
   const correct = shiftClock(-Date.now());
   hub = await restart(hub);

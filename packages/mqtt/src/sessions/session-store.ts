@@ -31,8 +31,8 @@ import {
 const RECORD_BYTES = 1_024;
 
 /**
- * A session is stored under `<node>/<user>/<hash of the client id>`. Its separately stored parts (`session-parts.ts`)
- * have one more level.
+ * The number of segments in a session's key, `<node>/<user>/<hash of the client id>`. The keys of a session's
+ * separately stored parts (`session-parts.ts`) have one more segment.
  */
 const RECORD_LEVELS = 3;
 
@@ -48,15 +48,16 @@ interface Saving {
   readonly body: Uint8Array | undefined;
   readonly expiresAtMs: number | undefined;
   /**
-   * Whether the write has failed, for example on a full disk. This entry then still overrides the older value on the
-   * disk.
+   * Whether the write has failed, for example on a full disk. Reads from the store then still return this entry's
+   * `body`, and not the older value on the disk.
    */
   hasFailed: boolean;
 }
 
 export class SessionStore {
   /**
-   * Whether the records come from this disk. It is false on a new disk, and if other nodes have restored the records.
+   * Whether the sessions' records were found on this node's own disk at startup. It is false on a new disk, and if the
+   * records were copied back from other nodes.
    */
   isOfThisDisk = false;
   readonly #options: StoredValuesOptions;
@@ -83,8 +84,8 @@ export class SessionStore {
   }
 
   /**
-   * Indexes a record that was read from the topic instead of being passed to `save`. That happens at startup, and when
-   * another node restores the records after this node has lost its disk.
+   * Adds a session's record to the index if the record was read from the topic, and did not come through `save`.
+   * Records are read at startup, and when another node sends them back after this node has lost its disk.
    */
   #indexStored(key: string): void {
     const record = readSession(this.#bodyOf(key));
@@ -95,14 +96,15 @@ export class SessionStore {
   async start(): Promise<void> {
     await this.#values.start();
     this.isOfThisDisk = this.#values.wasOnDisk;
-    // This is a one-time check: the listener is called at once if other nodes have already restored this node's events.
+    // Find out whether this node's events were copied back from other nodes. If they were, the listener is called
+    // synchronously, so it can be removed right away.
     const stopListening = this.#options.topic.onOwnEventsRestored(() => {
       this.isOfThisDisk = false;
     });
     stopListening();
   }
 
-  /** Returns one of the hub's own entries, such as the time of its first start. */
+  /** Returns a stored value that belongs to the hub and not to a session, such as the time of the hub's first start. */
   readNote<Note extends { readonly version: 1 }>(name: string): Note | undefined {
     return readRecord<Note>(this.#bodyOf(this.#keyOf(name)));
   }
@@ -112,8 +114,9 @@ export class SessionStore {
   }
 
   /**
-   * The current time, but never earlier than the newest record. A clock without a battery can start in 1970. A session
-   * that ended with such a timestamp would expire as soon as the clock is corrected.
+   * The current time, but never earlier than the timestamp of the newest record in this store. A clock without a
+   * battery can start in 1970. A session that ended with a timestamp from 1970 would expire as soon as the clock is
+   * corrected.
    */
   get nowMs(): number {
     return Math.max(Date.now(), this.#values.latestMs);
@@ -179,7 +182,10 @@ export class SessionStore {
     return this.#bodyOf(`${this.#keyOfClient(clientId)}/${name}`);
   }
 
-  /** Returns the subscriptions of a session, page by page. Returns undefined if a page is lost. */
+  /**
+   * Returns a session's subscriptions, which are stored in chunks called pages. The result has one array for each page.
+   * Returns undefined if a page is lost.
+   */
   pagesOf(record: SessionRecord): (readonly StoredSubscription[])[] | undefined {
     return readPages(record, (name) => this.partOf(record.clientId, name));
   }
@@ -198,14 +204,18 @@ export class SessionStore {
     const lacksSlot = () => isLasting && !this.#index.isLasting(key) && !share.hasRoom("mqttSessions");
     const lacksBytes = () => bytes > 0 && !share.hasRoom("mqttSessionBytes", bytes);
     if (!lacksSlot() && !lacksBytes()) return;
-    // Expired sessions stay charged until they are swept, so sweep them before refusing.
+    // Expired sessions count against the user's limits until they are removed, so remove them before refusing the new
+    // session.
     this.#values.sweep();
     if (lacksBytes()) throw noRoom(share, "mqttSessionBytes", bytes);
     if (lacksSlot())
       throw new LimitError(Reason.quotaExceeded, "its user has too many persistent sessions", "sessions");
   }
 
-  /** Stores a session's record, and calls `done` when the record is on disk. The changed `parts` are written first. */
+  /**
+   * Stores a session's record, and calls `done` when the record is on disk. `parts` holds changed data that is stored
+   * outside the record, such as further subscriptions. The parts are written first.
+   */
   save(record: SessionRecord, done?: (error?: unknown) => void, parts: Parts = new Map()): void {
     const { clientId, endedAtMs, expirySeconds, will } = record;
     const key = this.#keyOfClient(clientId);
@@ -242,12 +252,12 @@ export class SessionStore {
   }
 
   /**
-   * Tracks a pending write and charges it to its user, so that many simultaneous sessions cannot exceed the user's
-   * share.
+   * Tracks the pending write of a key, or forgets it if `saving` is undefined. The pending bytes are charged to the
+   * session's MQTT user, so that the user cannot exceed its share by saving many sessions at once.
    */
   #setSaving(key: string, saving: Saving | undefined): void {
     const owner = ownerOf(key);
-    // Count the body twice, because its event holds a copy.
+    // Count the body twice, because it is copied into the event that is appended to the topic.
     const bytes = 2 * ((saving?.body?.length ?? 0) - (this.#saving.get(key)?.body?.length ?? 0));
     if (owner !== undefined) this.#shares.pool("mqttSessionBytes").add(owner, bytes);
     if (saving === undefined) this.#saving.delete(key);
@@ -270,8 +280,8 @@ export class SessionStore {
   }
 
   /**
-   * Stores one checkpoint for all sessions that are up to date, because their positions are equal. The `busy` sessions
-   * are stored individually.
+   * Stores a checkpoint: one position for all sessions that have received all their messages. `busy` lists the other
+   * sessions. The checkpoint does not apply to them, and the caller stores them individually.
    */
   note(position: Position, busy: readonly Session[]): void {
     const note: Checkpoint = {

@@ -49,7 +49,10 @@ export interface ReceivedMessage {
    * Whether the hub has found the message in its log after a crash. Other hubs may not have a copy of the message yet.
    */
   readonly isRecalled?: boolean;
-  /** Answers the client when the write ends. It is set if the client has resent the message meanwhile. */
+  /**
+   * This callback is set if the client resends the message while the hub is still storing it. The callback answers the
+   * resent message when the storing has succeeded or failed.
+   */
   onEnd?: (reason: number) => void;
 }
 
@@ -59,7 +62,7 @@ export interface SessionOptions {
   readonly will: Will | undefined;
   readonly receiveMaximum: number;
   readonly client: SessionClient;
-  /** The user's share for the connection. */
+  /** The MQTT user's share of the node's resources. This connection's usage is charged to that share. */
   readonly share: Share;
   readonly limits: HubLimits;
   /** The stored session to resume, if any. */
@@ -82,14 +85,20 @@ export class Session {
   releasedN: number;
   /** Whether the node has crashed since the client was last connected. */
   readonly hasCrashed: boolean;
-  /** Whether `received` still has to be restored from the log after a crash of this node. */
+  /**
+   * True after a crash of this node, until the client's QoS 2 messages that await their PUBREL (`received`) have been
+   * restored from the log.
+   */
   mustRecall: boolean;
   isClosed = false;
-  /** Stores the session's record. The registry creates it for the first caller that waits for a write. */
+  /**
+   * Writes the session to disk, and lets several callers share one write. `SessionRegistry` sets this field the first
+   * time that a caller waits for the session to be stored.
+   */
   write: SharedWrite | undefined;
   /** The number of QoS 0 messages that were dropped because the client's queue was full. */
   dropped = 0;
-  /** Counts the client's messages, and describes the newest one. */
+  /** The number of messages that the client has published, and the topic and time of the newest message. */
   readonly published = { count: 0, topic: "", atMs: 0 };
   readonly #feed: SessionOptions["feed"];
   #onRoom: (() => void) | undefined;
@@ -122,8 +131,8 @@ export class Session {
   }
 
   /**
-   * Whether the session's subscriptions are stored. Shared subscriptions always are, so that other hubs see that they
-   * are in use.
+   * Whether the session's subscriptions are stored. They are stored if the session outlives its connection. They are
+   * also stored if one of them is a shared subscription, so that other hubs see that this subscription is in use.
    */
   get isStored(): boolean {
     return this.isLasting || this.subscriptions.hasShared;
@@ -150,15 +159,16 @@ export class Session {
   }
 
   /**
-   * Queues a message that the session could not read from the log later. Messages of shared subscriptions bypass the
-   * queue's limit, because their group already limits them.
+   * Queues a message that must wait in memory, because the session has no way to read it from the log later. Messages
+   * of shared subscriptions bypass the queue's limit, because their group already limits them.
    */
   #queue(delivery: Delivery): void {
     const { queue } = this.outbox;
     const after = this.#heldUntil;
     if (queue.hasRoom || delivery.share !== undefined) return void queue.add(delivery, after);
     if (delivery.message.retain && queue.addLatest(delivery, after)) return;
-    // Disconnect rather than drop a retained change. The client gets the current state when it subscribes again.
+    // The queue is full. Disconnect the client rather than drop an update of a retained message. The client gets the
+    // current retained messages when it subscribes again.
     if (delivery.message.retain) return void this.client.fail(tooSlow("for the changes of retained messages"));
     if (this.dropped++ % 1_000 === 0) this.client.onFault(tooSlow("and loses messages with QoS 0"));
   }
@@ -199,7 +209,10 @@ export class Session {
     this.#onRoom = undefined;
   }
 
-  /** Resolves when there is room for further events, or the connection has ended. One caller may wait at a time. */
+  /**
+   * Resolves when the client's send queue has room for further events, or the connection has ended. One caller may wait
+   * at a time.
+   */
   room(): Promise<void> {
     return new Promise((resolve) => {
       this.#onRoom = resolve;
@@ -214,8 +227,9 @@ export class Session {
   }
 
   /**
-   * Returns the QoS 2 messages that were sent and cannot be reread from the log, by packet id. Each must be resent with
-   * the same id. A message of a shared subscription must also not go to another client (MQTT-4.8.2-4 and -5).
+   * Returns the QoS 2 messages that were sent and cannot be reread from the log. The keys are packet ids. Each message
+   * must be resent with the same id. A message of a shared subscription must also not go to another client
+   * (MQTT-4.8.2-4 and -5).
    */
   get pinned(): ReadonlyMap<number, Delivery> {
     const waiting = this.outbox.queue
@@ -228,7 +242,8 @@ export class Session {
         room -= bytesOf(delivery);
         return room >= 0;
       }
-      // If the user has no room to store the message, it goes back to its group, and another client may get it too.
+      // If the MQTT user's share has no room to store the message, the message goes back to the shared subscription's
+      // group. Another client may then get it too.
       sharedBytes += 2 * bytesOf(delivery);
       return this.share.hasRoom("mqttSessionBytes", sharedBytes);
     };
@@ -254,8 +269,9 @@ export class Session {
     const retained = new Set(queue.filters);
     const searches = new FilterTree<string>();
     for (const filter of retained) searches.add(filter, filter);
-    // List only the QoS 2 messages whose copies are stored. A message first sent on this connection is stored only when
-    // the connection ends.
+    // `pinned` holds the sent QoS 2 messages that cannot be reread from the log, so the hub stores copies of them. List
+    // only the messages that have such a copy. If a message was first sent on this connection, its copy is stored only
+    // when the connection ends.
     const shares = [...this.pinned].filter(([, { packetId }]) => endedAtMs !== undefined || packetId);
     const own = new Set(shares.map(([, delivery]) => delivery));
     for (const { eventId, message, share, qos } of unconfirmed.filter((each) => !own.has(each))) {

@@ -17,7 +17,10 @@ import type { StoredSubscription } from "./session-record.js";
 const PAGE_SIZE = 32;
 /** The size limit of a filter, the same as that of a topic name. */
 const MAX_FILTER_BYTES = 1_024;
-/** When filter sizes are limited, each level of a filter counts as this many bytes, which approximates its memory. */
+/**
+ * The total size of a client's topic filters is limited. Each level of a filter adds this many bytes to that size,
+ * which is about the memory that a level takes.
+ */
 const LEVEL_BYTES = 100;
 /** The allowed average size of a client's filters: 10 levels and 200 bytes. */
 const AVERAGE_BYTES = 10 * LEVEL_BYTES + 200;
@@ -28,14 +31,17 @@ const AVERAGE_BYTES = 10 * LEVEL_BYTES + 200;
 const LEAST_BYTES = MAX_FILTER_BYTES * (LEVEL_BYTES + 2);
 
 export interface Subscribed extends Omit<StoredSubscription, "after" | "earlier"> {
-  /** The events that came before the subscription, if the session was behind when the client subscribed. */
+  /**
+   * The events that came before the subscription. This field is set only if the client subscribed while its session was
+   * still catching up from the log.
+   */
   readonly since: Position | undefined;
   readonly earlier?: { readonly qos: Subscribed["qos"]; readonly until: Position } | undefined;
 }
 
 /**
- * Converts a stored subscription. The fields are listed one by one, because an object spread would account for a tenth
- * of the time needed to resume a session.
+ * Converts a subscription from its stored form to its form in memory. The fields are listed one by one, because an
+ * object spread would account for a tenth of the time needed to resume a session.
  */
 export function subscribedOf(stored: StoredSubscription): Subscribed {
   const { filter, qos, noLocal, retainAsPublished, retainHandling, identifier, sinceMs, after } = stored;
@@ -58,7 +64,10 @@ function countLevels(filter: string): number {
 
 const weightOf = (filter: string): number => Buffer.byteLength(filter) + LEVEL_BYTES * countLevels(filter);
 
-/** Returns about how much memory a subscription takes, with its levels in the hub's tree of filters. */
+/**
+ * Estimates the memory of a subscription, including the entry that each level of its filter has in the hub's tree of
+ * filters.
+ */
 export const memoryOfFilter = (filter: string): number => 700 + 2 * filter.length + 250 * countLevels(filter);
 
 export class SubscriptionSet {
@@ -66,7 +75,7 @@ export class SubscriptionSet {
   readonly #all = new Map<string, Subscribed>();
   readonly #pageOf = new Map<string, number>();
   readonly #pages: Set<string>[] = [new Set()];
-  /** These pages have changed since `takeChanged`. */
+  /** The numbers of the pages of subscriptions that have changed since the last call of `takeChanged`. */
   readonly #changed = new Set<number>();
   /**
    * Subscriptions are stored in pages of limited size. This is the index of the first page that may have room; all
@@ -88,7 +97,10 @@ export class SubscriptionSet {
     return this.#sharedCount > 0;
   }
 
-  /** The number of pages besides the first one. */
+  /**
+   * Subscriptions are stored in pages. This is the number of pages besides the first page, which is part of the
+   * session's record.
+   */
   get furtherPages(): number {
     return this.#pages.length - 1;
   }

@@ -30,7 +30,7 @@ export class TestHub {
   readonly warnings: unknown[] = [];
   /** The reasons for which the hub has refused clients or their messages. */
   readonly faults: string[] = [];
-  /** Counts the appends to each topic, by its name. */
+  /** The number of appends to each topic. The keys are topic names. */
   readonly appends: Record<string, number> = {};
   broker!: Broker;
   isDiskFull = false;
@@ -101,7 +101,10 @@ export class TestHub {
     return { clock: events.clock, groups: events.groups, removals: events.removals, shares: events.shares, topic };
   }
 
-  /** Appends an event as a hub would, with labels that programs cannot set. */
+  /**
+   * Appends an event as a hub would. The event may have internal fields, such as `changedAtMs`, that programs cannot
+   * set.
+   */
   add(topic: string, event: LabelledEvent): Promise<unknown> {
     return appendTo(eventsOf(this.node).topic(topic), encodeEvent(event));
   }

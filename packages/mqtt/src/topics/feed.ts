@@ -1,9 +1,9 @@
 /**
- * The feed is the hub's single live read of its topic. It passes each event to the dispatcher once, so that all clients
- * see the same order.
+ * The feed is the hub's single live read of its topic. It passes each event once to the `Dispatcher`, which delivers
+ * events to subscribers, so that all clients see the same order.
  *
- * `Dispatcher` owns the feed, and stops it on close. The feed holds at most two `afterOwn` callbacks for each
- * unacknowledged message of a client.
+ * `Dispatcher` owns the feed, and stops it on close. The feed also holds callbacks that wait until an event has been
+ * dispatched (`afterOwn`), at most two for each unacknowledged message of a client.
  */
 
 import { follow, type HostClock, Queue, type ReadEvent, type Topic } from "@meshwork/events";
@@ -50,14 +50,17 @@ export class Feed {
     this.ended = follow(topic, query, onBatch, { clock, onError, retriesRefusals: true });
   }
 
-  /** All events that were handed out so far. Neither the feed nor the caller changes the returned position. */
+  /**
+   * The position that covers all events that the feed has dispatched so far. The feed never changes the returned
+   * object, and the caller must not change it either.
+   */
   get position(): Position {
     if (this.#last !== undefined) this.#position = this.#last.reached;
     this.#last = undefined;
     return this.#position;
   }
 
-  /** The number of this node's last event that was handed out. */
+  /** The number of the last dispatched event that this node wrote. */
   get ownN(): number {
     return this.#ownN;
   }
@@ -66,7 +69,10 @@ export class Feed {
     return this.#waiting.size;
   }
 
-  /** Calls `run` when this node's event number `n` has been handed out. Call it in the order of the numbers. */
+  /**
+   * Calls `run` once the feed has dispatched the event number `n` that this node wrote. Calls of `afterOwn` must come
+   * in ascending order of `n`.
+   */
   afterOwn(n: number, run: () => void): void {
     if ((n <= this.#ownN && this.#waiting.size === 0) || this.#options.isDeleted()) run();
     else this.#waiting.push({ n, run });

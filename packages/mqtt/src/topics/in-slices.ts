@@ -2,10 +2,12 @@ import { setImmediate } from "node:timers/promises";
 import { SLICE_MS } from "@meshwork/protocol";
 
 /**
- * Handles items in their order, and lets other work run after each `SLICE_MS`. `afterSlice` gets the last item of each
- * slice, and returns false to stop. Returns a promise only if the items take more than one slice.
+ * Handles the items in array order, and pauses every `SLICE_MS` to let other work run. `afterSlice` gets the last item
+ * of each such time slice, and returns false to stop. `inSlices` returns a promise only if the items take more than one
+ * slice.
  *
- * The hub uses this for work that serves all users. That work must continue even if one user has used up its CPU time.
+ * The hub uses this function for work that serves all users. That work must continue even if one user has used up its
+ * CPU time.
  */
 export function inSlices<T>(
   items: readonly T[],

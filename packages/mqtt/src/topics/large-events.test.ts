@@ -1,4 +1,7 @@
-/** Tests messages that are larger than an event, on every path by which they can reach a client. */
+/**
+ * Tests MQTT messages that are too large to be stored as a single event, on every path by which they can reach a
+ * client.
+ */
 import { createHash, randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import { Hubs } from "../testing/hubs.js";

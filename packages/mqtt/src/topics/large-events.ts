@@ -12,8 +12,8 @@ import { HEAD_HEADER, isRetained, type KeyedEvent, PART_HEADER } from "./message
 
 export const PART_BYTES = 512 * 1024;
 /**
- * The number of events into which the largest allowed packet is split. A message that claims more parts is ignored,
- * because any member can write such a claim.
+ * The number of events into which the largest allowed MQTT packet is split. A message whose header states more parts is
+ * ignored. The header cannot be trusted, because any member can write it.
  */
 const MAX_PARTS = 65;
 /** The key of all events that make up a split message in the hub's main topic. */
@@ -102,8 +102,8 @@ export interface EventContentsOptions {
 }
 
 /**
- * Reassembles messages that are split across several events. `Dispatcher` owns this object, which caches only the
- * messages of the batches that are being dispatched.
+ * Reassembles MQTT messages that are split across several events. It caches only the messages of the batches that are
+ * being delivered to subscribers. `Dispatcher`, which delivers them, owns this object.
  */
 export class EventContents {
   readonly #options: EventContentsOptions;
@@ -129,8 +129,9 @@ export class EventContents {
   }
 
   /**
-   * Returns the event's whole message, and drops it from the cache. An idle read can keep its last events alive for a
-   * long time, and the cached payloads would stay in memory with them.
+   * Returns the MQTT message of an event. A large message that was reassembled from parts is also removed from the
+   * cache `#loaded`. Otherwise its payload would stay in memory as long as the event, which an idle read can hold for a
+   * long time.
    */
   take(event: ReadEvent): KeyedEvent {
     const { key, body, labels } = event;

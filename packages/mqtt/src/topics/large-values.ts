@@ -18,7 +18,7 @@ export class LargeValues {
   readonly #prefix: string;
   /** For each writer, the parts read so far of a large value that is still incomplete. */
   readonly #parts = new Map<string, ReadEvent[]>();
-  /** Counts the parts that the log has for each key. */
+  /** For each key with a large value, the number of parts in which that value is stored. */
   readonly #counts = new Map<string, number>();
 
   /** The keys of parts begin with `prefix`. */

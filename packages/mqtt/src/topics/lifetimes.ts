@@ -20,8 +20,8 @@ export class Lifetimes {
   }
 
   /**
-   * Returns the message with its expiry time, or undefined if it has expired. `timeMs` is when it was sent, by a clock
-   * that may be ahead.
+   * Returns the message with its expiry time, or undefined if it has expired. `timeMs` is when the message was sent. A
+   * time in the future counts as now, because it may come from a clock that is ahead of this node's.
    */
   limit(message: Message, timeMs: number): Message | undefined {
     const lifeMs = this.msOf(message.topic);

@@ -101,8 +101,8 @@ function plainText(
 }
 
 /**
- * Converts a message into an event, or throws a PacketError if it does not fit. `lifeMs` is its longest lifetime under
- * `--mqtt-expire`.
+ * Converts an MQTT message into an event. Throws a PacketError if the message exceeds the limits of an event. `lifeMs`
+ * is the longest lifetime that `--mqtt-expire` allows for the message.
  */
 export function eventOf(
   sender: string,
@@ -162,8 +162,8 @@ export interface KeyedEvent {
 }
 
 /**
- * Converts an event into a message, or returns undefined if its key is not a valid MQTT topic name. An event from a
- * program gets QoS 1.
+ * Converts an event into an MQTT message, or returns undefined if the event's key is not a valid MQTT topic name. An
+ * event that a program has appended without MQTT gets QoS 1.
  */
 export function messageOf({ key, body, headers, expiresAtMs }: KeyedEvent): Message | undefined {
   if (key === undefined || !isTopicName(key)) return undefined;
@@ -212,7 +212,7 @@ function propertiesOf({ f, p, c, t }: Marks, headers: Readonly<Record<string, st
 
 export const isRetained = (headers: Readonly<Record<string, string>>): boolean => marksIn(headers[MQTT_HEADER]).r === 1;
 
-/** The packet id of a message with QoS 2, and who has sent it. */
+/** Returns the sender of a message. For a message with QoS 2, it also returns the packet id. */
 export function senderOf(headers: Readonly<Record<string, string>> | undefined): {
   sender?: string;
   packetId?: number;
@@ -233,7 +233,8 @@ function marksIn(text: string | undefined): Marks {
 }
 
 /**
- * Parses the header `mqtt`, and drops invalid fields. Programs on nodes of earlier versions can write anything into it.
+ * Parses the header `mqtt`, and drops invalid fields. Earlier versions of meshwork let programs write anything into
+ * this header.
  */
 function parseMarks(text: string | undefined): Marks {
   if (text === undefined) return {};

@@ -29,8 +29,8 @@ test("an older value that arrives after a split does not bring back a key that w
     await mesh.sleep(2);
     await set(other, "lamp", {});
     expect(one.get("lamp")).toBeDefined();
-    // Append a final change at each site. Once the other site has that change, it also has the earlier change of the
-    // lamp.
+    // Append a final change at each node. A node's changes arrive in order, so once the other node has the final
+    // change, it also has the earlier change to the key "lamp".
     await set(one, "last of a", { body: Buffer.from("on") });
     await set(other, "last of b", { body: Buffer.from("on") });
     mesh.heal();

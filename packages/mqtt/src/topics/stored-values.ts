@@ -27,8 +27,8 @@ const MAX_BYTES = 256 * 2 ** 20;
 const ENTRY_BYTES = 200;
 const RETURN_MS = 5_000;
 /**
- * After a sweep, the next sweep waits for this many times the last sweep's duration. The wait applies only if the store
- * has more than `FEW_VALUES` values.
+ * A sweep removes deletions and expired values from memory. The minimum pause after a sweep is the sweep's duration
+ * multiplied by this factor. The pause applies only if the store has more than `FEW_VALUES` values.
  */
 const SWEEP_REST = 50;
 const FEW_VALUES = 1_000;
@@ -43,7 +43,7 @@ export interface Value {
   readonly id: string;
 }
 
-/** `order` is the value of the counter `changes` when this change was applied. */
+/** The store numbers the changes as it applies them. `order` is the number of the change that has set this value. */
 type TakenValue = Value & { readonly order: number };
 
 export interface Owners {
@@ -63,8 +63,8 @@ export interface StoredValuesOptions {
   /** The store reads only the keys that match this filter. */
   readonly filter?: string;
   /**
-   * If true, the store accepts only changes that this node has made with `set`. Other nodes can append events with any
-   * key.
+   * If true, the store accepts only changes that this node has made with `set`. Filtering by key would not be enough,
+   * because other nodes can append events with any key.
    */
   readonly isPrivate?: boolean;
   /** Counts each value against the user who has set it. */
@@ -76,7 +76,8 @@ export interface StoredValuesOptions {
   /** Called when a key gets a value, and when it has none any more. */
   readonly onKey?: (key: string, isPresent: boolean) => void;
   /**
-   * Called with each change that arrives after `start`. The change is applied only when the caller passes it to `take`.
+   * Called with each change that arrives after the store has started. If this callback is set, the store does not apply
+   * the change by itself. To apply the change, pass it to the store's method `take`.
    */
   readonly onChange?: (key: string, value: Value) => void;
   readonly onError: (error: unknown) => void;
@@ -87,7 +88,7 @@ type Change = Partial<Omit<Value, "id">>;
 export class StoredValues {
   /** Whether this disk had values at the start. */
   wasOnDisk = false;
-  /** Counts the calls of `take`. */
+  /** Counts the changes that the store has been asked to apply in memory, including changes that it has ignored. */
   changes = 0;
   readonly #options: StoredValuesOptions;
   readonly #latest: LatestValues<TakenValue>;
@@ -121,7 +122,7 @@ export class StoredValues {
     return this.#latest.values.size;
   }
 
-  /** Counts values and deletions. */
+  /** The number of keys in memory, including deleted keys that the store still remembers. */
   get size(): number {
     return this.#latest.size;
   }
@@ -135,8 +136,8 @@ export class StoredValues {
     const { topic, clock, waitMs = RETURN_MS, onChange, onError } = this.#options;
     let after = await this.#catchUp({ from: "disk" });
     this.wasOnDisk = after !== undefined;
-    // If the disk has no values, it may have been replaced, so try to read them from other keepers. Clients must not
-    // connect before the values are restored.
+    // If the disk has no values, it may be a replacement for a lost disk. In that case, try to read the values from
+    // other keepers. Clients must not connect before the values are restored.
     if (waitMs > 0) after ??= await this.#catchUp({ timeoutMs: waitMs }).catch(() => undefined);
     const options = { clock, onError, retriesRefusals: true };
     this.#following = follow(topic, { ...this.#query, after }, (events) => this.#takeAll(events, onChange), options);
@@ -194,13 +195,13 @@ export class StoredValues {
   }
 
   /**
-   * Returns a timestamp with which a new change overrides the key's current value. Other nodes' timestamps for other
-   * keys are ignored, because a clock may be years ahead.
+   * Returns a timestamp with which a new change overrides the key's current value. The result does not depend on the
+   * timestamps that other nodes gave to other keys, because another node's clock may be years ahead.
    */
   nextMs(key: string): number {
     const { clock, isPrivate } = this.#options;
-    // With `isPrivate`, timestamps must increase across all keys even if the clock is set back, because different
-    // records are compared by time.
+    // A private store holds MQTT sessions, and the hub compares the timestamps of its different keys with each other.
+    // Its timestamps must therefore increase across all keys, even if the clock is set back.
     this.#ownMs = Math.max(clock.wallMs(), this.#ownMs + 1, isPrivate ? this.#latestMs + 1 : 0);
     return this.#latest.nextTime(key, this.#ownMs) ?? MAX_TIME_MS;
   }
@@ -227,12 +228,12 @@ export class StoredValues {
   }
 
   /**
-   * Applies a change, and returns the key's newest value. That is the existing value if the change is older. Returns
-   * undefined if there is no room.
+   * Applies a change in memory, and returns the key's newest value. If the key already has a newer value, that value
+   * stays and is returned. Returns undefined if the store is full.
    */
   take(key: string, value: Value): Value | undefined {
     if (value.changedAtMs <= MAX_TIME_MS) this.#latestMs = Math.max(this.#latestMs, value.changedAtMs);
-    // List the fields, because with a spread V8 gives each entry its own hidden class.
+    // Copy the fields one by one. With `...value`, V8 would give each entry its own hidden class.
     const { body, headers, expiresAtMs, changedAtMs, id } = value;
     const taken = { body: body && unshared(body), headers, expiresAtMs, changedAtMs, id, order: ++this.changes };
     const outcome = this.#latest.apply(key, taken, () => this.#hasRoom(key, value));
@@ -283,7 +284,7 @@ export class StoredValues {
   }
 }
 
-/** Copies the body if it is a view, which would keep its whole chunk in memory. */
+/** Copies the body if it is a view of a larger buffer, because the view would keep that whole buffer in memory. */
 const unshared = (body: Uint8Array): Uint8Array =>
   body.byteLength === body.buffer.byteLength ? body : Buffer.from(new Uint8Array(body).buffer);
 
