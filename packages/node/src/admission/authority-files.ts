@@ -8,7 +8,10 @@ import { writePrivateFile } from "../identity/write-private-file.js";
 
 export const AUTHORITY_SUFFIX = ".authority";
 
-/** Returns `mesh1.links` for `mesh1.authority` and the ending `links`. */
+/**
+ * Returns the path of a file beside the authority's file. For example, the arguments `mesh1.authority` and `links`
+ * yield `mesh1.links`.
+ */
 export function pathBeside(authorityPath: string, ending: string): string {
   return `${authorityPath.replace(new RegExp(`\\${AUTHORITY_SUFFIX}$`), "")}.${ending}`;
 }

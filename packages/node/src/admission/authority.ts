@@ -140,8 +140,8 @@ export class Authority {
   }
 
   /**
-   * Revokes a node and returns the charter. If the charter is full, the revocation is stored in a separate document, so
-   * callers must publish all documents from `removalOf`.
+   * Revokes a node and returns the charter. If the charter is full, the revocation is stored in a separate document.
+   * Callers must therefore publish every document that `removalOf(id)` returns, and not only the charter.
    */
   revoke(id: string): SignedCharter {
     const { issuers, revoked } = this.#charter;
@@ -182,8 +182,8 @@ export class Authority {
   #united(one: Charter, other: Charter): Partial<Charter> {
     const union = unionOf(one, other);
     const issuers = union.issuers.filter(({ id }) => !this.revocations.has(id));
-    // The merged charter may be too small for all revocations, and nodes of earlier versions see only the revocations
-    // in the charter. Revocations that both charters contain get priority.
+    // The merged charter may be too small for all revocations. The rest go into the revocations file, which nodes of
+    // earlier versions do not read. Revocations that both charters contain are put into the merged charter first.
     const isInBoth = (id: string) => one.revoked.includes(id) && other.revoked.includes(id);
     const ids = [...union.revoked].sort((a, b) => Number(isInBoth(b)) - Number(isInBoth(a)));
     let count = Math.min(ids.length, MAX_REVOKED);
@@ -194,7 +194,7 @@ export class Authority {
 
   /**
    * Adopts a newer charter that was signed with another copy of the authority's file. If the two copies hold different
-   * charters with the same serial, this method signs a merged charter.
+   * charters with the same version number (`serial`), this method signs a merged charter.
    */
   adopt(content: Uint8Array): void {
     const charter = decodeCharter(content);

@@ -1,9 +1,10 @@
 /**
- * Applies charters and links to a running node. When a new document takes effect, this class saves and forwards it. The
- * class also removes members that are no longer admitted, and disconnects members and guests that have lost access.
+ * Applies charters and lists of links to a running node. When a new version of such a document takes effect, this class
+ * saves it and forwards it to other nodes. The class also removes members that are no longer admitted, and disconnects
+ * members and guests that have lost access.
  *
- * The node owns this object and ends it with `stop`. The object holds one timer, one `DocumentExchange`, and one
- * `CharterRepeats` per mesh.
+ * The node owns this object and ends it with `stop`. The object holds one timer, and one `DocumentExchange` for pulling
+ * documents. For each mesh, it also holds a `CharterRepeats`, which decides when to broadcast the charter again.
  */
 
 import { textOf } from "@meshwork/events/values";
@@ -117,8 +118,8 @@ export class CharterKeeper {
   }
 
   /**
-   * Handles the charter serial that a peer reported during a directory sync. If the peer has missed the newest charter,
-   * this node broadcasts the charter again.
+   * Called when a peer reports the version number (`serial`) of its charter during a directory sync. If the peer has
+   * missed the newest charter, this node broadcasts the charter again.
    */
   peerHas(mesh: string, serial: number): void {
     const topic = this.#parts.topics.find((candidate) => candidate.mesh === mesh);
@@ -127,8 +128,8 @@ export class CharterKeeper {
   }
 
   /**
-   * Handles the serials of a member's link documents (`MeshLinks.serials`), and pulls the documents if this node lacks
-   * any.
+   * Called when a member reports the version numbers (`MeshLinks.serials`) of its signed documents about linked meshes.
+   * Pulls the documents from that member if this node lacks any of these versions.
    */
   async peerHasLinks(mesh: string, serials: readonly number[], peerId: string): Promise<void> {
     const { topics, admissions } = this.#parts;
@@ -144,8 +145,9 @@ export class CharterKeeper {
   }
 
   /**
-   * Saves the changed documents, and checks all connected peers against them. `ofCharter` is the mesh whose charter has
-   * changed. It is undefined if links or documents of other meshes have changed.
+   * Saves the changed charters and link documents, and checks whether they still admit each connected peer. `ofCharter`
+   * is the mesh whose charter has changed. It is undefined if the change concerns a list of links or a document of a
+   * linked mesh.
    */
   #changed(ofCharter?: Swarm): void {
     const { transport, admissions, hello } = this.#parts;
@@ -163,7 +165,8 @@ export class CharterKeeper {
 
   #write(): void {
     const { options, identity, topics, followed, admissions } = this.#parts;
-    // Check that this node still holds the data directory, so that it does not overwrite another node's pass.
+    // Check that no other node has taken over the data directory, so that this node does not overwrite that node's
+    // pass.
     identity.holdDirectory();
     const ownSeeds = this.#parts.seeds();
     const meshes = [...followed].map(([mesh, stored]): [string, StoredMesh] => {

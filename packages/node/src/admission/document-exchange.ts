@@ -15,8 +15,8 @@ export const DOCUMENTS_OPERATION = "mesh.documents";
 const PAGE_BYTES = 512 * 1_024;
 const PAUSE_MS = 10_000;
 /**
- * The most documents that one exchange pulls, so that an endless answer cannot keep this node busy. A real member has
- * at most 1,000 charters, plus the links.
+ * The maximum number of documents that one exchange pulls, so that an endless answer cannot keep this node busy. An
+ * honest member has at most 1,000 charters of other meshes, plus its own mesh's links.
  */
 const MAX_DOCUMENTS = 2_000;
 
@@ -41,7 +41,9 @@ export function documentsHandler(admissions: MeshAdmissions, mesh: string): Hand
 
 export class DocumentExchange {
   readonly #parts: AdmissionParts;
-  /** For each mesh, the time until which pulls of documents are paused. */
+  /**
+   * For each mesh, this map holds the earliest time at which this node may pull links and charters from a member again.
+   */
   readonly #pausedUntilMs = new Map<string, number>();
 
   constructor(parts: AdmissionParts) {
@@ -49,8 +51,9 @@ export class DocumentExchange {
   }
 
   /**
-   * Pulls a member's documents, and returns how many were new. Returns undefined during a pause, or if the member does
-   * not answer.
+   * Pulls a member's signed documents (links and charters), and returns how many were new. Returns undefined if the
+   * member does not answer. It also returns undefined while another pull runs in this mesh, and for 10 s after a pull
+   * that found nothing new.
    */
   async takeFrom(peerId: string, mesh: string): Promise<number | undefined> {
     if (performance.now() < (this.#pausedUntilMs.get(mesh) ?? 0)) return undefined;

@@ -77,7 +77,10 @@ const WAYS: Record<string, Way> = {
   ping: request("mesh.ping"),
 };
 
-/** Tries the entry points that send no answer. The tests check their effects afterwards. */
+/**
+ * Sends the node a gossip message and a one-way message. The node answers neither, so the tests check their effects
+ * afterwards.
+ */
 async function sendSilently(peer: Transport, node: MeshNode): Promise<void> {
   peer.sendGossip(node.id, hexToBytes(TOPIC), JOIN, false);
   const frame = encodeOneWay({ operation: "echo", body: Buffer.from(peer.id) });

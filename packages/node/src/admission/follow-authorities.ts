@@ -3,8 +3,8 @@
  * first available source:
  *
  * 1. If the node has the authority's file, it issues its own pass and becomes an issuer. The first node of a mesh
- * becomes an issuer at once.
- * 2. A stored pass is used if it has the same authority as the ticket.
+ * becomes an issuer at once, and a later node only after it has joined.
+ * 2. A stored pass is used if it has the same authority as the node's ticket.
  * 3. Otherwise the node redeems its ticket.
  */
 import { isNoSpace } from "@meshwork/log";
@@ -20,7 +20,10 @@ import { LinksFile } from "./links-file.js";
 import { type AskIssuer, redeemTicket } from "./redeem-client.js";
 import { RulesFile } from "./rules-file.js";
 
-/** Returns the authorities by mesh, and saves them. Throws MESH_E_TICKET, MESH_E_AUTHORITY or MESH_E_UNREACHABLE. */
+/**
+ * Finds the authority and this node's pass for each mesh that has an authority. Saves them in the data directory, and
+ * returns them keyed by mesh name. Throws MESH_E_TICKET, MESH_E_AUTHORITY or MESH_E_UNREACHABLE.
+ */
 export async function followAuthorities(
   options: ResolvedOptions,
   self: string,
@@ -59,9 +62,9 @@ export async function followAuthorities(
   try {
     if (followed.size > 0) writeMembership(dataDir, { mesh: ownMesh, type, addresses: [], meshes: followed });
   } catch (error) {
-    // A full disk is tolerated, because the running node retries the write. However, startup fails if the membership
-    // file does not list one of the authorities yet. After a restart, the node might otherwise not know that the mesh
-    // has this authority.
+    // A full disk is normally tolerated, because the running node retries writing the membership file. However, startup
+    // fails if any of the node's authorities is not yet in that file. After a restart, the node might otherwise not
+    // know that the mesh has this authority.
     const isKnown = [...followed].every(([mesh, { root }]) => stored.get(mesh)?.root === root);
     if (!isKnown || !isNoSpace(error)) throw error;
   }
@@ -69,8 +72,9 @@ export async function followAuthorities(
 }
 
 /**
- * Admits a node that has the authority's file. `mayBeOld` means that another copy of the file may have signed newer
- * charters. The node then becomes an issuer only after it has joined (`LateIssuer`).
+ * Admits a node that has the authority's file, and normally makes it an issuer at once. `mayBeOld` means that somebody
+ * may have signed newer charters with another copy of the file. The node then becomes an issuer only after it has
+ * joined the mesh (`LateIssuer`).
  */
 function enrol(
   file: Authority,
@@ -92,8 +96,9 @@ function enrol(
 }
 
 /**
- * Runs `adopt`, which copies a newer signed document into the authority's files, and ignores a full disk. The document
- * then applies in memory only. The node's data directory still has a copy, so a later start can save it.
+ * Runs `adopt`, which copies a newer signed document into the authority's files. If the disk is full, the error is
+ * ignored and the document applies in memory only. The node's data directory still has a copy, so a later start can
+ * save the document.
  */
 function evenIfFull(adopt: () => void): void {
   try {

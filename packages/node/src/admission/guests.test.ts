@@ -35,7 +35,7 @@ beforeEach(async () => {
 });
 afterAll(() => mesh.close());
 
-/** Publishes the link at one member, and waits until the other one knows it. */
+/** Publishes a link to the mesh lima at the node `issuer`, and waits until the node `broker` has received the link. */
 async function link(...given: [readonly string[] | undefined, Parameters<LinkedMesh["link"]>[2]?]): Promise<void> {
   lima.link(issuer, ...given);
   await expect.poll(() => broker.admission.linksOf()).toEqual(issuer.admission.linksOf());
@@ -109,7 +109,10 @@ function withPass(role: "member" | "observer", types: readonly string[]): PeerOp
   return { id, pass: lima.authority.issuePass(id, role, types) };
 }
 
-/** Returns the options of a peer whose pass comes from an unknown authority of another mesh called lima. */
+/**
+ * Returns the options of an impostor. Its mesh is also called lima, but its pass is signed by a different authority
+ * than that of the linked mesh lima.
+ */
 function strangers(): PeerOptions {
   const authority = Authority.create(join(mesh.nodes.directory, "other.authority"), "lima", "closed");
   const id = randomId();

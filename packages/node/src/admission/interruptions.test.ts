@@ -29,7 +29,9 @@ afterEach(async () => {
   await mesh.close();
 });
 
-/** Returns the nodes that have used the issuer's invitation. The issuer must have exactly one invitation. */
+/**
+ * Returns the ids of the nodes that have redeemed the issuer's ticket. The issuer must have created exactly one ticket.
+ */
 function usedBy(): string[] {
   const directory = join(issuerDir, "invitations");
   const [file, ...others] = readdirSync(directory);

@@ -37,8 +37,8 @@ const MAX_INVITATIONS = 1_000;
 export const MAX_USES = 10_000;
 
 /**
- * Creates an invitation and returns the ticket's secret, which is not stored. Throws MESH_E_OVERLOADED if too many
- * invitations are open.
+ * Creates an invitation, which is the issuer's stored record of a ticket. Returns the ticket's secret, which is not
+ * stored. Throws MESH_E_OVERLOADED if the issuer already stores too many invitations.
  */
 export function createInvitation(dataDir: string, terms: InvitationTerms, nowMs: number): Uint8Array {
   checkLabel(terms);
@@ -150,8 +150,8 @@ function removeExpired(directory: string, nowMs: number): number {
 }
 
 /**
- * How long an expired invitation is kept. During this time, new nodes are told that it has expired, and a node whose
- * answer was lost can ask again.
+ * How long an expired invitation is kept. During this time, a new node is told that its ticket has expired. A node that
+ * has redeemed the ticket but never received the issuer's answer can still ask again.
  */
 const KEPT_MS = 86_400_000;
 
@@ -159,7 +159,7 @@ function pathOf(dataDir: string, secret: Uint8Array): string {
   return join(dataDir, DIRECTORY, `${hashOfSecret(secret)}.json`);
 }
 
-/** Returns an id for an invitation that does not reveal its secret. */
+/** Returns an invitation's id. The id is a hash, so it does not reveal the ticket's secret. */
 export function hashOfSecret(secret: Uint8Array): string {
   return createHash("sha256").update(secret).digest("hex").slice(0, 32);
 }

@@ -40,9 +40,9 @@ export class LateIssuer {
   }
 
   /**
-   * Called when a new charter takes effect. If the charter repeats the previous serial or lacks an earlier revocation,
-   * it was signed with an outdated copy of the authority's file. In that case, this node merges the two charters and
-   * signs the result.
+   * Called when a new charter takes effect. If the new charter has the same version number (`serial`) as the previous
+   * one, or lacks one of its revocations, it was signed with an outdated copy of the authority's file. In that case,
+   * this node merges the two charters and signs the result.
    */
   charterApplied(mesh: string): void {
     const before = this.#newest.get(mesh);
@@ -70,7 +70,8 @@ export class LateIssuer {
         for (const { bytes } of authority.revocations.pages.slice(-2)) this.#publish(bytes);
         this.#failed.delete(path);
       } catch (error) {
-        // Only warn. The node tries again when the next neighbour joins, and the file may be usable by then.
+        // Only warn. The node tries again to become an issuer when the next neighbour joins, and the authority's file
+        // may be usable by then.
         if (!this.#failed.has(path))
           warn(new MeshError("MESH_E_AUTHORITY", `${name} cannot invite others to ${mesh}: ${textOf(error)}`));
         this.#failed.add(path);

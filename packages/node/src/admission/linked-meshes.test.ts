@@ -91,8 +91,8 @@ test("a node of an open mesh that was called may only answer, too", async () => 
   const caller = await mesh.join(ours[0].admission.invite(), { contacts: { shop: [contact.seed] } });
   let calls = 0;
   caller.handle("who", () => ++calls);
-  // The seller has everything that it needs to call the caller: the caller is its contact, and the caller's request
-  // opens a connection. The seller's call must fail anyway.
+  // The seller has everything that it needs to call the node `caller` back: it lists that node as a contact, and that
+  // node's request opens a connection. The seller's call must fail anyway.
   const seller = await mesh.nodes.start("seller", {
     mesh: "plaza",
     seeds: [contact.seed],
@@ -119,8 +119,9 @@ test("a node that starts admits no guest before it has what another member knows
   const { links } = admissionsAtStart();
   const guest = { mesh: "lima", type: "desk" };
   expect(links.typesFor(guest)).toEqual([]);
-  // A starting node admits guests only once a member reports the same document serials as the node has. Here the
-  // reported serial of lima's charter is first too high and then too low, so guests are still refused.
+  // A starting node admits guests only once another member reports the same serial numbers for the signed documents,
+  // such as charters. Here the reported serial number of lima's charter is first too high and then too low, so guests
+  // are still refused.
   const [serial = 0, ofLima = 0] = links.of("m")!.serials();
   for (const other of [ofLima + 1, ofLima - 1]) links.memberHas([serial, other]);
   expect(links.typesFor(guest)).toEqual([]);

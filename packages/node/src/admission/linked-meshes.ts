@@ -1,10 +1,11 @@
 /**
- * Holds the links of this node's meshes, and decides which rights they grant to guests. A guest may call this node if
- * the link offers the node's type or the handler. The guest may also look up members of the offered types. Everything
- * else is refused.
+ * Holds the links of this node's meshes, and decides which rights the links grant to guests. A guest may call a handler
+ * on this node if the link offers that handler, or all handlers of this node's type. The guest may also look up members
+ * of the offered types. Everything else is refused.
  *
- * A guest may have been revoked while this node was off. The node therefore admits guests only once it has the same
- * documents as another member. If no member answers within 10 s, the node admits guests anyway (`open`).
+ * A guest may have been revoked while this node was off. After a start, the node therefore admits guests only once its
+ * signed documents about linked meshes match those of another member. If no member answers within 10 s, the node admits
+ * guests anyway (`open`).
  *
  * `MeshAdmissions` owns this object, which holds one `MeshLinks` for each mesh that has an authority.
  */
@@ -85,7 +86,7 @@ export class LinkedMeshes {
     return [...this.#byMesh.values()].reduce((sum, links) => sum + links.vouchedMeshes, 0);
   }
 
-  /** Returns undefined if the mesh has no authority. */
+  /** Returns the links of a mesh, or undefined if the mesh has no authority. */
   of(mesh: string): MeshLinks | undefined {
     return this.#byMesh.get(mesh);
   }
@@ -113,8 +114,9 @@ export class LinkedMeshes {
   }
 
   /**
-   * Starts admitting guests if a member reports the same document serials as this node, which shows that this node is
-   * up to date. A member with older documents proves nothing, because it may have just started too.
+   * Called with the version numbers (`serials`) of another member's documents about linked meshes. If this node has the
+   * same versions, it is up to date and starts admitting guests. A member with older versions proves nothing, because
+   * that member may have just started, like this node.
    */
   memberHas(serials: readonly number[]): void {
     if (this.of(this.#ownMesh)?.isLevelWith(serials) === true) this.open();
@@ -154,9 +156,9 @@ export class LinkedMeshes {
 
   #offersTo({ mesh, via }: LinkedPeer): readonly string[] {
     const link = this.#isOpen ? this.of(this.#ownMesh)?.links.find(({ name }) => name === (via ?? mesh)) : undefined;
-    // A link to a backbone grants its offers only to the meshes that the backbone vouches for. The backbone's own
-    // members (the speakers) are offered nothing. Otherwise a speaker that its own mesh has revoked could still call,
-    // because its pass for the backbone stays valid.
+    // If this mesh is linked with a backbone, the link's offers apply only to the meshes that the backbone vouches for.
+    // The backbone's own members (the speakers) are offered nothing. Otherwise a speaker could still call after the
+    // mesh that it represents has revoked it, because the speaker's pass for the backbone stays valid.
     const isSpeaker = link?.pass !== undefined && via === undefined;
     return isSpeaker ? [] : (link?.offers ?? []);
   }
@@ -190,7 +192,7 @@ export class LinkedMeshes {
     return undefined;
   }
 
-  /** Monotonic time at which a node of the linked mesh last called this one. */
+  /** Returns the monotonic time at which a node of the linked mesh `name` last called this node. */
   lastGuestMs(name: string): number | undefined {
     return this.#lastGuests.get(name);
   }

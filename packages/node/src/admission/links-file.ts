@@ -1,6 +1,7 @@
 /**
- * The operator's file with the links of a mesh: `mesh1.links`, beside `mesh1.authority` and with the same mode. It is a
- * separate file because earlier versions drop unknown fields when they rewrite the authority's file.
+ * The file in which the operator stores a mesh's links, such as `mesh1.links`. It lies beside `mesh1.authority` and has
+ * the same file permissions. It is a separate file because earlier versions drop unknown fields when they rewrite the
+ * authority's file.
  */
 import {
   decodeLinks,
@@ -32,7 +33,7 @@ export class LinksFile {
     });
   }
 
-  /** Undefined if the mesh never had a link. */
+  /** Returns the signed list of the mesh's links, or undefined if the mesh never had a link. */
   get signed(): SignedLinks | undefined {
     return this.#signed;
   }
@@ -55,7 +56,10 @@ export class LinksFile {
     return this.#signed;
   }
 
-  /** Adopts newer links that were signed with another copy of the authority's file. */
+  /**
+   * Replaces the stored list of links if `content` is a newer list from the same authority. A newer list exists if
+   * somebody has changed the links using another copy of the authority's key file.
+   */
   adopt(content: Uint8Array): void {
     if (content[0] !== LINKS_LEAD) return;
     const links = decodeLinks(content);

@@ -91,8 +91,8 @@ export class MeshAdmissions implements Gatekeeper {
   }
 
   /**
-   * Applies a document from `rules.json`, and warns if the rules are damaged. A rejected page of revocations causes no
-   * warning, because it may just belong to a mesh that is no longer linked.
+   * Applies a document from `rules.json`, and warns if the rules are damaged. The file also holds lists of revoked
+   * nodes. A rejected list causes no warning, because it may just belong to a mesh that is no longer linked.
    */
   #restore(mesh: string, document: Uint8Array): void {
     if (this.offerRules(mesh, document) === "applied" || isRevocationPage(document) || !this.of(mesh)) return;
@@ -104,8 +104,8 @@ export class MeshAdmissions implements Gatekeeper {
   }
 
   /**
-   * `onDocument` is called when a charter or a links document takes effect, if the document came from a peer's hello or
-   * from a program.
+   * `onDocument` is called when a new charter or list of links takes effect. It is called only for documents that came
+   * from a peer's handshake or from a program.
    */
   attach(isKnown: (peerId: string) => boolean, onDocument: (mesh: Swarm, content: Uint8Array) => void): void {
     this.#isKnown = isKnown;
@@ -145,7 +145,7 @@ export class MeshAdmissions implements Gatekeeper {
     return standing?.admitted === true && standing.pass?.issuer === admission?.root?.slice(0, KEY_PREFIX_DIGITS);
   }
 
-  /** Returns the credentials that this node presents in its hello. */
+  /** Returns the credentials that this node presents in its hello, the first frame of each connection. */
   credentials(): readonly HelloCredential[] {
     const shown = this.#shown().map(({ mesh, admission, pass }) => ({
       mesh: mesh.mesh,
@@ -155,10 +155,10 @@ export class MeshAdmissions implements Gatekeeper {
     }));
     const { backbone } = this.#ownLinks() ?? {};
     if (backbone === undefined) return shown;
-    // This mesh has a voucher, which is the pass with which a backbone vouches for it. The voucher is sent to peers
-    // like a charter, so it needs a credential in the hello. That credential comes first, because a peer accepts this
-    // mesh's charter only after the voucher. A peer reads only charters that seem newer than its own, so the credential
-    // has the highest possible serial.
+    // This mesh has a voucher, which is the pass with which a backbone vouches for the mesh. The voucher is sent to
+    // peers like a charter, and each charter must be announced by a credential in the handshake. The voucher's
+    // credential comes first, because a peer accepts this mesh's charter only after the voucher. A peer reads only
+    // charters that seem newer than its own, so the credential claims the highest possible `charterSerial`.
     const pass = this.passOf(backbone.mesh);
     return [{ mesh: backbone.mesh, charterSerial: Number.MAX_SAFE_INTEGER, ...(pass && { pass }) }, ...shown];
   }
@@ -178,8 +178,8 @@ export class MeshAdmissions implements Gatekeeper {
   }
 
   /**
-   * Returns the protocols that this node accepts. If all its meshes are closed, it refuses plain iroh-gossip, which has
-   * no hello and cannot present a pass.
+   * Returns the protocols that this node accepts. If all its meshes are closed, it refuses plain iroh-gossip, because
+   * that protocol has no handshake in which a peer could present a pass.
    */
   alpns(): readonly string[] {
     if (this.#options.isLeaf) return [];
@@ -196,7 +196,7 @@ export class MeshAdmissions implements Gatekeeper {
    * another mesh.
    */
   offer(mesh: string, content: Uint8Array): CharterOutcome {
-    // Rules must go through `RulesKeeper`, which also saves them.
+    // Refuse rules here. They must be applied through `RulesKeeper`, which also saves them.
     if (content[0] === RULES_LEAD) return "foreign";
     const outcome =
       content[0] === LINKS_LEAD || content[0] === VOUCHER_LEAD ? undefined : this.of(mesh)?.offer(content);
@@ -204,7 +204,10 @@ export class MeshAdmissions implements Gatekeeper {
     return this.links.of(mesh)?.offer(content) ?? "foreign";
   }
 
-  /** Tries to apply the mesh's rules, or a page of revocations of the mesh or of a linked mesh. */
+  /**
+   * Tries to apply a signed document. The document holds either the mesh's rules, or a list of nodes that this mesh or
+   * a linked mesh has revoked.
+   */
   offerRules(mesh: string, content: Uint8Array): CharterOutcome {
     if (!areRules(content) && !isRevocationPage(content)) return "foreign";
     const outcome = this.of(mesh)?.offer(content) ?? "foreign";
@@ -212,7 +215,10 @@ export class MeshAdmissions implements Gatekeeper {
     return this.links.of(mesh)?.offerRevocations(content) ?? "foreign";
   }
 
-  /** Returns the documents that `offerRules` has applied, starting with the rules. */
+  /**
+   * Returns the mesh's signed rules, followed by the signed lists of nodes that this mesh or its linked meshes have
+   * revoked.
+   */
   rulesDocuments(mesh: string): readonly SignedBytes[] {
     const admission = this.of(mesh);
     if (admission === undefined) return [];
@@ -268,8 +274,9 @@ export class MeshAdmissions implements Gatekeeper {
       const standing = standingOf(admission, peerId, hello);
       if (!standing.admitted) {
         deniedTopics.add(mesh.topic);
-        // Report this mesh's reason for the refusal only if the peer's hello asks for this mesh (`hello.topics`). A
-        // revocation is always reported, because `hello.topics` is empty for a leaf.
+        // Report why this mesh refuses the peer only if the peer asked to join this mesh in its handshake
+        // (`hello.topics`). A revocation is always reported. Otherwise a revoked leaf would not learn the reason,
+        // because a leaf's `hello.topics` is empty.
         if (hello?.topics.includes(mesh.topic) === true || standing.why === "revoked") refused = standing.why;
       } else if (mesh.role === "member" && standing.pass !== undefined && standing.pass.types.length > 0) {
         provenType = typeOf(hello);

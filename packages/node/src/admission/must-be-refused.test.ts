@@ -121,7 +121,7 @@ test("a ticket that was used by another node, has expired, or is for another typ
   // The first node can use the ticket again.
   rmSync(join(dataDir, "membership.json"));
   await (await mesh.join(ticket, { dataDir })).close();
-  // The issuer checks the type itself, even if the ticket does not name it.
+  // The issuer refuses a node of the wrong type, even if the type was removed from the ticket string.
   const gateways = formatTicket({ ...parseTicket(issuer.admission.invite({ type: "gateway" })), type: undefined });
   await expect(mesh.join(gateways)).rejects.toMatchObject(why("it is for a node of type gateway"));
   const short = issuer.admission.invite({ forMs: 1 });

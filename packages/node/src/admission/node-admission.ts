@@ -24,8 +24,8 @@ import { admissionHandlers } from "./operations.js";
 import { redeemServer } from "./redeem-server.js";
 
 /**
- * How long a starting node waits for another member to answer. After that, it admits guests anyway, and becomes an
- * issuer if it has the authority's file.
+ * A starting node normally waits for another member to answer before it admits guests or becomes an issuer. After this
+ * time without an answer, it admits guests anyway, and becomes an issuer if it has the authority's file.
  */
 const ALONE_MS = 10_000;
 
@@ -34,7 +34,10 @@ export class NodeAdmission {
   readonly control: AdmissionControl;
   readonly #parts: AdmissionParts;
   readonly #issuer: LateIssuer;
-  /** The refusals that have been reported. Each code is reported once, until the mesh admits the node again. */
+  /**
+   * The error codes with which peers have refused this node. Each code is reported to the operator only once. The set
+   * is cleared when the mesh admits the node again.
+   */
   readonly #refusals = new Set<MeshErrorCode>();
   #alone: NodeJS.Timeout | undefined;
 
@@ -75,8 +78,8 @@ export class NodeAdmission {
     if (event.kind === "refused") this.#refused(event.peerId, event.why);
     if (event.kind !== "peer-connected") return;
     void this.charters.rules.tellLinked(event.peer.id, event.peer.hello);
-    // If the peer's hello shows newer rules, pull them at once. If only the revocations differ, wait for the directory
-    // sync, because the revocations can be large.
+    // If the peer's hello message shows that it has newer rules, pull them at once. If only the lists of revoked nodes
+    // differ, wait until the nodes next synchronise their directories, because those lists can be large.
     for (const { mesh, rules } of event.peer.hello?.credentials ?? []) {
       if (rules !== undefined && rules.serial > (this.#parts.admissions.of(mesh)?.rules?.serial ?? 0))
         void this.charters.rules.peerHas(mesh, rules, event.peer.id);

@@ -28,8 +28,8 @@ async function link(node: MeshNode, { mesh, seed }: MeshNode, offers: readonly s
 test("a mesh that may only use its topics appends and reads, and calls no handler", async () => {
   const [keeper, acme] = [await start("shop", { keep: { "@acme/*": {} } }), await start("acme")];
   keeper.handle("count", () => "called");
-  // A node that has just started refuses guests until it has compared its documents with another member, or 10 s have
-  // passed. Start a second member to avoid that wait.
+  // A node that has just started refuses guests until another member confirms that the node's links are up to date, or
+  // until 10 s have passed. Start a second member to avoid that wait.
   const ticket = keeper.admission.invite({ type: "office" });
   await listEachOther([keeper, await nodes.start("office", { mesh: "shop", ticket, seeds: [] })]);
   await link(keeper, acme, ["archive:mesh.topic"]);

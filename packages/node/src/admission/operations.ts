@@ -41,8 +41,8 @@ export function admissionHandlers(parts: AdmissionParts): Readonly<Record<string
 }
 
 /**
- * Sends `links` to a member and returns the member's links, which are empty if it knows none. Returns undefined if the
- * member does not answer or runs an earlier version.
+ * Sends `links`, the signed list of the mesh's links, to a member. Returns the member's copy of that list, or zero
+ * bytes if the member has no copy. Returns undefined if the member does not answer or runs an earlier version.
  */
 export async function exchangeLinks(
   node: MeshNode,

@@ -1,4 +1,4 @@
-/** Pushes rules and pages of revocations to one node with `mesh.rules`. */
+/** Sends the topic rules and the lists of revoked nodes to one node, by calling its operation `mesh.rules`. */
 import {
   decodeRulesExchange,
   encodeRulesExchange,
@@ -7,7 +7,7 @@ import {
   type SignedBytes,
 } from "@meshwork/protocol";
 
-/** Sends a request of `mesh.rules`, and returns the body of the reply. */
+/** Calls the operation `mesh.rules` on the other node, and returns the body of the reply. */
 export type AskRules = (body: Uint8Array) => Promise<Uint8Array>;
 
 /**

@@ -35,7 +35,10 @@ export function redeemServer(parts: AdmissionParts, seedsOf: (mesh: string) => r
   };
 }
 
-/** The node type of commands that join briefly with a ticket. Such nodes are not listed as sites. */
+/**
+ * The node type that a `mesh` command uses when it briefly joins a mesh with a ticket. Such nodes are not listed as
+ * sites.
+ */
 const OPERATOR_TYPE = "operator";
 
 /** The refusal that an issuer sends to a revoked node. `mesh init` recognises this refusal by its exact text. */

@@ -1,6 +1,7 @@
 /**
- * The operator's file with the rules of a mesh: `mesh1.rules`, beside `mesh1.authority` and with the same mode. It is a
- * separate file because earlier versions drop unknown fields when they rewrite the authority's file.
+ * The operator's file with the rules of a mesh, such as `mesh1.rules`. It is stored beside `mesh1.authority`, with the
+ * same file permissions. It is a separate file because earlier versions of meshwork drop unknown fields when they
+ * rewrite the authority's file.
  */
 import {
   Admission,
@@ -46,7 +47,7 @@ export class RulesFile {
     return this.signed?.rules ?? [];
   }
 
-  /** The signed rules, and then the authority's pages of revocations. */
+  /** The signed rules, followed by the authority's list of revocations, which is split into signed pages. */
   get documents(): SignedBytes[] {
     return [this.signed ?? [], this.#authority.revocations.pages].flat();
   }

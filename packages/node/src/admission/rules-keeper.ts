@@ -1,7 +1,8 @@
 /**
- * Keeps a running node's rules and pages of revocations up to date, and saves them. New documents arrive as broadcasts.
- * If a node misses a broadcast, it later sees a different version in a peer's hello or directory sync. It then pulls
- * the missing documents with `mesh.rules`. Revocations are also pushed to linked meshes, both by `mesh revoke` and by
+ * Keeps a running node's rules and its list of revoked nodes up to date, and saves them. Both consist of signed
+ * documents, and new documents arrive as broadcasts. Peers also report their version of these documents when they
+ * connect or sync directories. A node that has missed a broadcast thus sees a different version, and pulls the missing
+ * documents with the request `mesh.rules`. Revocations are also pushed to linked meshes, both by `mesh revoke` and by
  * each member that connects to a linked mesh.
  *
  * `CharterKeeper` owns this object and ends it with `stop`. At most `MAX_PULLS` pulls run at once, and at most one push
@@ -33,10 +34,16 @@ import type { AdmissionParts } from "./admission-parts.js";
 import { bringsRevocations } from "./linked-meshes.js";
 import { pushRules } from "./push-rules.js";
 
-/** The most pulls that run at once. Several are allowed so that one slow member does not block pulls from others. */
+/**
+ * The maximum number of simultaneous requests for missing rules and revocations. Several are allowed so that one slow
+ * member does not block requests to other members.
+ */
 const MAX_PULLS = 4;
 const MAX_ASKED = 64;
-/** After a pull, the same peer is not asked again for this long, unless it reports another version. */
+/**
+ * After this node has pulled rules from a peer, it does not ask that peer again for this long, unless the peer reports
+ * another version of the rules.
+ */
 const PAUSE_MS = 10_000;
 
 export class RulesKeeper {
@@ -47,7 +54,10 @@ export class RulesKeeper {
   readonly #pulls = new Set<string>();
   /** The names of the linked meshes to which this node is currently pushing revocations. */
   readonly #pushes = new Set<string>();
-  /** When a pull or push last ended, by peer and version. */
+  /**
+   * The time at which each recent pull or successful push ended. A key names the peer or linked mesh, and the version
+   * of the rules or revocations.
+   */
   readonly #askedAtMs = new Map<string, number>();
   #isStopped = false;
 
@@ -80,8 +90,8 @@ export class RulesKeeper {
   }
 
   /**
-   * Applies documents, and returns those that were new. Stops at the first forged document, because signature checks
-   * are expensive.
+   * Applies signed documents that contain rules or revocations, and returns the documents that were new to this node.
+   * Stops at the first forged document, because signature checks are expensive.
    */
   take(swarm: Swarm, documents: readonly Uint8Array[]): Uint8Array[] {
     const { admissions, transport, hello } = this.#parts;
@@ -107,14 +117,18 @@ export class RulesKeeper {
     return news;
   }
 
-  /** Applies documents from a program or an operator's command, and broadcasts those that are new. */
+  /**
+   * Applies signed rules or revocations that come from a program or an operator's command. Broadcasts the documents
+   * that are new to this node.
+   */
   publish(swarm: Swarm, documents: readonly Uint8Array[]): void {
     for (const document of this.take(swarm, documents)) this.#parts.broadcast(swarm, document);
   }
 
   /**
-   * Answers `mesh.rules`. A guest may deliver revocations of its own mesh. The reply to a guest lists only which
-   * revocation pages of the guest's mesh this node has.
+   * Answers the request `mesh.rules` with the rules and revocations that the caller lacks. A guest gets none of them,
+   * but may deliver revocations of its own mesh. The reply then lists only which parts of that mesh's revocation list
+   * this node has.
    */
   readonly answer: Handler = ({ from, body }) => {
     const { topics, admissions, transport } = this.#parts;
@@ -132,8 +146,9 @@ export class RulesKeeper {
   };
 
   /**
-   * Pulls from a member whose hello or sync reported a different version of the rules. Peers of other meshes are
-   * ignored. Never rejects.
+   * Call this when a peer reports its version of the rules, on connecting or while syncing directories. If that version
+   * differs from this node's, the method pulls the missing rules and revocations from the peer. Peers of other meshes
+   * are ignored. Never rejects.
    */
   async peerHas(mesh: string, theirs: RulesVersion, peerId: string): Promise<void> {
     const { topics, admissions, transport } = this.#parts;
@@ -146,7 +161,8 @@ export class RulesKeeper {
     const version = `${pull} ${theirs.digest}`;
     if (this.#isPaused(version) || this.#pulls.has(pull) || this.#pulls.size >= MAX_PULLS) return;
     this.#pulls.add(pull);
-    // Ignore a failed pull, because the next directory sync triggers another pull.
+    // Ignore a failed pull. This node pulls the rules again when it next syncs its directory with a peer that has
+    // different rules.
     await this.#pull(swarm, { id: peerId, name: hello.name }).catch(() => {});
     this.#pulls.delete(pull);
     setNewest(this.#askedAtMs, version, performance.now(), MAX_ASKED);
@@ -163,8 +179,8 @@ export class RulesKeeper {
     this.#pushes.add(linked.mesh);
     const peer = { id: peerId, name: hello.name };
     const ask = async (body: Uint8Array) => (await calls.request(() => peer, RULES_OPERATION, body)).body;
-    // The push can fail if the peer runs an earlier version, or offers this mesh nothing. It is retried on the next
-    // connection.
+    // The push can fail if the peer runs an earlier version of meshwork, or if the peer's mesh offers nothing to this
+    // mesh. The push is retried on the next connection.
     const isTold = await pushRules(ask, pages).catch(() => false);
     this.#pushes.delete(linked.mesh);
     if (isTold) setNewest(this.#askedAtMs, version, performance.now(), MAX_ASKED);
@@ -177,9 +193,9 @@ export class RulesKeeper {
   async #pull(swarm: Swarm, peer: { readonly id: string; readonly name: string }): Promise<void> {
     const { admissions, calls, transport, broadcast } = this.#parts;
     const before = admissions.rulesVersionOf(swarm.mesh)?.digest;
-    // A node pulls only from peers whose version differs from its own. A peer with the same outdated version as this
-    // node therefore does not know that it lacks documents. If one of the connected peers has that version, broadcast
-    // the new documents.
+    // A node pulls only from peers whose version of the rules differs from its own. A peer with the same outdated
+    // version as this node therefore does not know that it is outdated. If one of the connected peers has that version,
+    // broadcast the rules and revocations that this pull brings.
     const isBehindToo = ({ mesh, rules }: HelloCredential) => mesh === swarm.mesh && rules?.digest === before;
     for (let hasMore = true; hasMore && !this.#isStopped; ) {
       const held = admissions.rulesDocuments(swarm.mesh);
@@ -188,8 +204,9 @@ export class RulesKeeper {
       const news = this.take(swarm, documents);
       if (transport.peers().some(({ hello }) => hello?.credentials?.some(isBehindToo)))
         for (const document of news) broadcast(swarm, document);
-      // Ask for more only if this node's documents have changed since the request. `news` cannot tell that, because it
-      // is empty if a parallel pull has applied the same documents first.
+      // Ask for more only if this node's rules or revocations have changed since the request. It is not enough to check
+      // whether this reply had new documents (`news`), because a parallel pull may have applied the same documents
+      // first.
       const hasChanged = admissions.rulesVersionOf(swarm.mesh)?.digest !== digestOfDocuments(held);
       hasMore = documents.length === MAX_EXCHANGED_DOCUMENTS && hasChanged;
     }

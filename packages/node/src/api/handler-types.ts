@@ -19,13 +19,13 @@ export interface IncomingRequest extends Content {
     readonly guest?: { readonly mesh: string; readonly type: string | undefined; readonly via?: string };
   };
   /**
-   * The signal aborts when this node closes and `drainMs` has passed. For a request, it also aborts when the caller
-   * cancels, disconnects or reaches its deadline.
+   * When this node closes, running handlers get some time to finish (the option `drainMs`), and then the signal aborts.
+   * If the caller expects a reply, the signal also aborts when the caller cancels, disconnects or reaches its deadline.
    */
   readonly signal: AbortSignal;
   /**
-   * Returns the time until the caller's deadline. A one-way message has no deadline, and the time then counts down from
-   * 5,000.
+   * Returns the time until the caller's deadline. A one-way message, which gets no reply, has no deadline. For such a
+   * message, the result starts at 5,000 ms and counts down.
    */
   remainingMs(): number;
 }
@@ -36,8 +36,9 @@ export interface OutgoingReply {
 }
 
 /**
- * Answers requests for an operation. It returns the reply's body: text, bytes or any JSON value, also as `{ body }`. If it returns nothing, the
- * reply is empty. If it throws, the caller gets MESH_E_HANDLER_FAILED with the error's message, and its `code` as `handlerCode`.
+ * Answers requests for an operation. The handler returns the reply's body: a string, bytes or any JSON value. It may
+ * also wrap the body as `{ body }`. If it returns nothing, the reply is empty. If it throws, the caller gets
+ * MESH_E_HANDLER_FAILED with the thrown error's message. The field `handlerCode` then holds the thrown error's `code`.
  * To refuse a request, throw a `MeshError` with MESH_E_REFUSED or MESH_E_OVERLOADED, and the caller gets that code.
  */
 export type Handler = (request: IncomingRequest) => unknown;

@@ -1,6 +1,9 @@
 /** Defines the public types with which a program chooses where a node sends its telemetry and its log. */
 
-/** The console that receives the node's traces and metrics, or your own OpenTelemetry SDK for its spans. */
+/**
+ * Says where the node sends its telemetry. A console can receive the node's traces and metrics, or your own
+ * OpenTelemetry SDK can receive the node's spans.
+ */
 export interface TelemetryOptions {
   /** The URL of the console that receives traces and metrics. Default: MESH_TELEMETRY_URL. */
   readonly url?: string;

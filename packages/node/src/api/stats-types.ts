@@ -51,7 +51,7 @@ export interface NodeStats {
    * if there are none.
    */
   readonly topics?: Readonly<Record<string, TopicStats>>;
-  /** The byte streams that are open now, at most 32. Absent if there are none. */
+  /** The byte streams that are open now. At most 32 of them are listed. Absent if there are none. */
   readonly streams?: Readonly<Record<string, StreamStats>>;
   /** The statistics of the node's relay. Absent if the node serves no relay. */
   readonly relay?: RelayStats;
@@ -83,8 +83,8 @@ export interface NodeStats {
    */
   readonly overflows?: Readonly<Record<string, number>>;
   /**
-   * The size and free space of the disk that holds `dataDir`. Absent until they are known, and for nodes of older
-   * versions.
+   * The size and free space of the disk that holds the data directory. Absent until the node has measured them. Nodes
+   * of older versions do not report this field.
    */
   readonly disk?: DiskFigures;
   /** The statistics of a leaf's uplink. Absent if the node is not a leaf. */

@@ -13,7 +13,10 @@ export interface IncomingStream {
   json<T = unknown>(): T;
   /** The node that opened the stream. The connection authenticates its `id`. See `IncomingRequest.from`. */
   readonly from: IncomingRequest["from"];
-  /** Aborts when the stream breaks, and as soon as this node begins to close. The handler then has `drainMs` to end the stream. */
+  /**
+   * This signal aborts when the stream breaks, or as soon as this node begins to close. The node's option `drainMs`
+   * says how long a closing node waits for the handler to end the stream.
+   */
   readonly signal: AbortSignal;
 }
 
@@ -27,9 +30,9 @@ export interface OpenStreamOptions {
 }
 
 /**
- * Serves a byte stream. If the handler returns a promise, the stream ends when the promise and any piped source have
- * finished. If the handler returns no promise, your code has to end the stream itself. If the handler or a piped source
- * fails, the peer's end fails with MESH_E_HANDLER_FAILED.
+ * Serves a byte stream. If the handler returns a promise, the stream ends once the promise has resolved and all sources
+ * that you piped into the stream have ended. If the handler returns no promise, your code has to end the stream itself.
+ * If the handler or a piped source fails, the other node's stream fails with MESH_E_HANDLER_FAILED.
  */
 export type StreamHandler = (stream: Duplex, incoming: IncomingStream) => unknown;
 
@@ -42,7 +45,10 @@ export interface StreamStats {
   readonly direction: "inbound" | "outbound";
   readonly sentBytes: number;
   readonly receivedBytes: number;
-  /** The throughput of both directions together, averaged over the last 5 to 10 s if it is read continuously. */
+  /**
+   * The throughput of both directions together. If you poll the statistics continuously, this is the average of the
+   * last 5 to 10 s.
+   */
   readonly bytesPerSecond: number;
   readonly ageMs: number;
 }

@@ -9,7 +9,9 @@ export interface TopicMessage extends Content {
    * node.
    */
   readonly from: { readonly id: string | undefined; readonly name: string | undefined };
-  /** How many messages this subscription has lost just before this one, because its listener was too slow. */
+  /**
+   * How many messages the subscription lost just before this message, because the subscription's listener was too slow.
+   */
   readonly missed: number;
 }
 
@@ -29,7 +31,7 @@ export interface Subscription {
   readonly topic: string;
   /** How many messages were lost in all, because the listener was too slow. */
   readonly missed: number;
-  /** Ends the subscription. Messages that still wait are dropped. */
+  /** Ends the subscription. Messages that the listener has not received yet are dropped. */
   close(): void;
 }
 
@@ -40,7 +42,10 @@ export interface TopicStats {
   readonly received: number;
   /** Received messages that were lost because a listener was too slow. */
   readonly missed: number;
-  /** The rate of published messages over the last minute, or since the first message if that is more recent. */
+  /**
+   * The rate of published messages over the last minute. If the first message is less than a minute old, the rate
+   * covers only the time since that message.
+   */
   readonly publishedPerMinute: number;
   readonly receivedPerMinute: number;
 }

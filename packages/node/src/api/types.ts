@@ -62,15 +62,16 @@ export type Target =
       /** Selects only nodes that have all these tags. */
       readonly tags?: Readonly<Record<string, string>>;
       /**
-       * How to choose among the matching nodes. `random` is the default. `least-loaded` picks a node with the lowest
-       * load class. `others` picks at random, but never picks the calling node.
+       * How to choose among the matching nodes. `random` is the default. `least-loaded` picks a node that reports the
+       * lowest load, on the scale `idle`, `normal`, `high`, `full`. `others` picks at random, but never picks the
+       * calling node.
        */
       readonly pick?: "random" | "least-loaded" | "others";
       /** Whether the calling node may be picked too. Default false. */
       readonly includeSelf?: boolean;
       /**
-       * If `id` is set, the message goes to exactly that node. A directory entry has an `id`, so you can pass it as a
-       * target.
+       * If `id` is set, the message goes to exactly that node. A directory entry has an `id`, so you can pass the whole
+       * entry as a target.
        */
       readonly id?: string;
     };
@@ -152,14 +153,17 @@ export interface CallableMesh {
    * values may be added.
    */
   readonly as: "member" | "observer" | "contact" | "link" | "backbone";
-  /** The seeds that this node asks for the mesh's members. */
+  /** The seeds of the nodes from which this node learns the mesh's members. */
   readonly contacts?: readonly string[];
   /**
    * The time since this node last called the mesh. It is absent before the first call, and for a mesh that the node
    * belongs to or observes.
    */
   readonly lastCallAgeMs?: number;
-  /** What a linked mesh may call here: types of this node's mesh, such as `broker`, or single handlers, such as `broker:produce`. */
+  /**
+   * What the linked mesh may call in this node's mesh. An entry is either a node type, such as `broker`, or one
+   * operation of a node type, such as `broker:produce`.
+   */
   readonly offers?: readonly string[];
   /** The time since a node of the linked mesh last called this node. It is absent before the first call. */
   readonly lastGuestAgeMs?: number;
@@ -183,7 +187,7 @@ export interface NodeDirectory {
    * A reader that falls more than 1,024 changes behind loses the oldest, and gets a change of kind `lagged` instead.
    */
   changes(): AsyncIterableIterator<DirectoryChange>;
-  /** Calls `listener` for each further change. Returns a function that removes it. */
+  /** Calls `listener` for each change of the directory from now on. Returns a function that removes the listener. */
   onChange(listener: (change: DirectoryChange) => void): () => void;
 }
 
@@ -274,8 +278,8 @@ export interface MeshNode {
   /** The roster, which lists all sites of the mesh, including offline sites. See docs/how-to/sites.md. */
   readonly sites: Sites;
   /**
-   * Waits until each writer of a topic has delivered all events that it has appended up to the time `until`. It waits
-   * for as long as a writer is off, unless the signal aborts. See docs/how-to/sites.md.
+   * Waits until the keepers have all events that the topic's writers have appended up to the time `options.until`. If a
+   * writer is offline, the call waits until the writer returns or `options.signal` aborts. See docs/how-to/sites.md.
    */
   complete(topic: string, options: CompleteOptions): Promise<Completeness>;
   /**
@@ -393,7 +397,7 @@ export interface AdmissionControl {
   passOf(id: string): PassInfo | undefined;
   /**
    * Returns the other nodes that this node has admitted with the same ticket as the node `id`. This node forgets a
-   * ticket one day after it has expired.
+   * ticket one day after the ticket has expired.
    */
   admittedWith(id: string): readonly { readonly id: string; readonly name: string; readonly mesh: string }[];
 }
@@ -409,8 +413,8 @@ export interface InviteOptions {
   /** The mesh that the new node may join. Default: this node's mesh. */
   readonly mesh?: string;
   /**
-   * The only node type that the ticket admits. Handlers can rely on a caller's type only if its ticket named the type.
-   * Default: the new node chooses.
+   * The only node type that the ticket admits. Handlers can rely on a caller's type only if the caller's ticket named
+   * the type. By default, the new node chooses its own type.
    */
   readonly type?: string;
   /** How many nodes may use the ticket. Default 1. */
@@ -447,8 +451,8 @@ export interface RemoteDirectoryEntry {
    */
   readonly relayUrl?: string;
   /**
-   * The node that serves the member's relay. Only nodes of linked meshes get this field, because they have to connect
-   * to that node first.
+   * The node that runs the member's relay. This field is sent only to nodes of linked meshes, because they must connect
+   * to the relay's node before they use the relay.
    */
   readonly relayNode?: { readonly id: string; readonly addresses: readonly string[] };
   /**
@@ -469,7 +473,10 @@ export interface RemoteDirectoryEntry {
 export interface RemoteAccuser {
   /** The id of a node that declared the member dead. */
   readonly id: string;
-  /** The name of that node. It is absent if the answering node no longer knows the id. */
+  /**
+   * The name of the node that declared the member dead. It is absent if the node whose directory you asked for no
+   * longer knows `id`.
+   */
   readonly name?: string;
 }
 

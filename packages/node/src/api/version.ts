@@ -1,2 +1,5 @@
-/** The version in records, spans and `mesh --version`. A test keeps it equal to package.json. */
+/**
+ * The version of meshwork, as reported in node records, in telemetry spans and by `mesh --version`. A test checks that
+ * it equals the version in package.json.
+ */
 export const VERSION = "0.5.0";

@@ -32,16 +32,20 @@ export class DirectoryMarker {
     this.#dataDir = dataDir;
   }
 
-  /** Returns whether the directory has its marker. Throws if the directory is gone. */
+  /**
+   * Returns whether the archive's directory has the marker file that the first upload creates. Throws if the directory
+   * does not exist, or if this node has seen the marker before and it is now missing.
+   */
   async check(): Promise<boolean> {
-    // Find out first whether the marker should exist. In the opposite order, a parallel upload could create the marker
-    // between the two steps, and the marker would seem to have disappeared.
+    // Find out whether the archive's marker file should exist, and only then look for the file. In the opposite order,
+    // a parallel upload could create the marker between the two steps, and the marker would seem to have disappeared.
     const isExpected = this.#wasSeen || (await this.#isRecorded());
     const marker = join(this.#root, MARKER_FILE);
     if (await exists(marker)) {
       this.#wasSeen = true;
-      // Ignore a failed write, because a keeper whose own disk is full needs the archive to free space. The next
-      // request retries the write.
+      // Record in the keeper's data directory that the archive has a marker file. Ignore a failure of this write: if
+      // the keeper's own disk is full, the keeper must still be able to upload events and so free space. The next call
+      // retries the write.
       this.#recording ??= this.#record().catch(() => {
         this.#recording = undefined;
       });

@@ -36,8 +36,8 @@ export const SLICE_BYTES = 64 << 10;
  */
 const SEND_BUFFER_BYTES = 4 << 20;
 /**
- * The slowest expected uplink sends this many bytes from the socket's buffer within `stallMs`. With 30 s, that is 70
- * kbit/s.
+ * The slowest expected uplink sends this many bytes from the socket's buffer within one stall timeout (`stallMs`). With
+ * a timeout of 30 s, that is 70 kbit/s.
  */
 const BYTES_PER_STALL = 256 << 10;
 

@@ -5,7 +5,7 @@
 import { MeshError } from "@meshwork/protocol";
 
 export interface S3Address {
-  /** The address as it is shown in messages. */
+  /** The bucket's address as it is shown to the user. */
   readonly url: string;
   readonly origin: string;
   /**
@@ -49,9 +49,9 @@ export function parseS3Address(text: string): S3Address {
 }
 
 /**
- * Returns the address of the same bucket in `region`, which comes from a response of the store. The host changes only
- * for Amazon. The new host is built from a fixed pattern, so that a response cannot redirect signed requests to an
- * arbitrary host or bucket.
+ * Returns the address of the same bucket in `region`, which the S3 server has named in a response. The host name
+ * changes only for buckets at Amazon. The new host name is built from a fixed pattern, so that a response cannot
+ * redirect signed requests to an arbitrary host or bucket.
  */
 export function inRegion(address: S3Address, region: string): S3Address {
   if (!REGION.test(region)) return address;

@@ -91,8 +91,8 @@ export class S3Bucket implements OpenedBucket {
   }
 
   /**
-   * Returns the name inside the folder. Throws unless it sorts after `last`, because the archive relies on sorted
-   * listings.
+   * Returns an object's name, which is its S3 `key` without the folder's `prefix`. Throws unless the name sorts after
+   * `last`, because the archive relies on sorted listings.
    */
   #nameAfter(last: string, prefix: string, key: string): string {
     // Copy the name. In V8, a substring refers to its parent string, which would keep the whole XML response in memory.
@@ -152,8 +152,8 @@ function objectIn({ headers, body }: Answer): Uint8Array | undefined {
 
 function pageIn({ headers, body }: Answer): Page & { readonly nowMs: number } {
   const page = parsePage(body.toString());
-  // Retention needs the store's current time. If the response has no Date header, use the newest object's timestamp.
-  // That timestamp is never ahead of the store's clock, so no object expires early.
+  // Retention needs the S3 server's current time. If the response has no Date header, use the newest object's
+  // timestamp. That timestamp is never ahead of the server's clock, so no object expires early.
   const nowMs = Date.parse(headers.date ?? "") || page.objects.reduce((ms, each) => Math.max(ms, each.storedAtMs), 0);
   return { ...page, nowMs };
 }

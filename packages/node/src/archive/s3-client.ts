@@ -1,6 +1,6 @@
 /**
- * Signs and retries requests to S3. After a refusal, the client corrects the region and its clock skew, and reloads the
- * key file.
+ * Signs and retries requests to S3. If S3 refuses a request, the client takes the bucket's region and the server's time
+ * from the answer, and uses them for later signatures. It also reloads the file with the access key.
  */
 import { createHash } from "node:crypto";
 import type { Agent } from "node:http";
@@ -18,7 +18,9 @@ export interface S3Settings {
   readonly keyFile: string;
   /** A request fails if no byte moves for this long. */
   readonly stallMs?: number;
-  /** The longest pause before the second attempt. Each further pause is twice as long. */
+  /**
+   * The pause before the first retry is random, and at most this long. This maximum doubles with each further retry.
+   */
   readonly backOffMs?: number;
 }
 
@@ -135,8 +137,8 @@ export class S3Client {
     try {
       this.#key = readKeyFile(this.#settings.keyFile);
     } catch {
-      // Keep the last valid key, because another process may be replacing the file right now. If the store refuses that
-      // key, the caller reports the refusal.
+      // Keep the last valid access key, because another process may be replacing the key file right now. If the S3
+      // server refuses that key, the caller reports the refusal.
     }
   }
 }

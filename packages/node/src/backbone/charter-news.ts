@@ -69,8 +69,9 @@ export class CharterNews {
   }
 
   /**
-   * Sends the charter to one mesh, and returns whether it arrived. A refused call counts as success. This node also
-   * presents the charter when it opens the connection, so the other node has read the charter before it refuses.
+   * Sends the charter to one mesh, and returns whether it arrived. A refused call counts as success, because this node
+   * also presents the charter when it opens the connection. The other node has therefore read the charter before it
+   * refuses the call.
    */
   #isTold(mesh: string, charter: Uint8Array): Promise<boolean> {
     return this.#home.request({ mesh }, CHARTER_OPERATION, charter, { timeoutMs: ANSWER_MS }).then(

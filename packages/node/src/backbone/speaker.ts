@@ -1,10 +1,10 @@
 /**
- * A speaker represents its mesh in a backbone. Beside the user's node (here called the home node), it starts a second,
- * ordinary node as a member of the backbone. The second node's type is the name of the home node's mesh, and its tags
- * contain the home node's seed.
+ * A speaker represents its mesh in a backbone. Beside the application's node (here called the home node), it starts a
+ * second, ordinary node as a member of the backbone. The second node's type is the name of the home node's mesh. The
+ * second node's tags contain the home node's seed.
  *
  * `NodeRuntime` owns the speaker, and closes it together with the home node. A speaker holds only the second node, one
- * timer and one `CharterNews`.
+ * timer and one `CharterNews`, which passes new charters on.
  */
 import { join } from "node:path";
 import { textOf } from "@meshwork/events/values";
@@ -18,7 +18,9 @@ import { CharterNews } from "./charter-news.js";
 
 const CHECK_MS = 500;
 const RETRY_MS = 10_000;
-/** The environment variables that the speaker's node in the backbone inherits from the user's node. */
+/**
+ * The environment variables that the speaker's node in the backbone inherits from the node that started the speaker.
+ */
 const SHARED_VARIABLES = ["MESH_RELAY_URLS", "MESH_RELAY_CA_FILE", "MESH_ALLOW_OPEN"] as const;
 
 export interface SpeakerOptions {
@@ -39,8 +41,8 @@ export class Speaker {
   #hasFailed = false;
   #news: CharterNews | undefined;
   /**
-   * The serial of the user's mesh's charter at startup. Only newer charters are sent to the other meshes, so that a
-   * mere restart does not cause a call to every mesh.
+   * The serial number that the charter of the speaker's own mesh had at startup. Only newer charters are sent to the
+   * other meshes, so that a mere restart does not cause a call to every mesh.
    */
   readonly #homeSerial: number;
 
@@ -58,8 +60,8 @@ export class Speaker {
   }
 
   /**
-   * Starts the node that joins the backbone, without waiting for it. The user's node can therefore start while the
-   * backbone is unreachable.
+   * Starts the speaker's node in the backbone, without waiting for it. The application's node, which owns the speaker,
+   * can therefore start while the backbone is unreachable.
    */
   #begin(): void {
     this.#starting = this.#start().then(

@@ -1,4 +1,7 @@
-/** Reads the option `archive` and its two variables. `openBucket` checks the address and the key file. */
+/**
+ * Reads the option `archive` and the environment variables MESH_ARCHIVE and MESH_ARCHIVE_KEY_FILE. The archive's URL
+ * and key file are validated later, by `openBucket`.
+ */
 import { MeshError } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
 import type { BucketOptions } from "../archive/open-bucket.js";

@@ -1,6 +1,6 @@
 /**
- * Tests that the option `contacts` and its variable accept all common notations, and that invalid values cause a clear
- * error.
+ * Tests that the option `contacts` and its environment variable accept all common notations, and that invalid values
+ * cause a clear error.
  */
 import { formatSeed } from "@meshwork/protocol";
 import { expect, test } from "vitest";

@@ -7,7 +7,10 @@ import { isLoopback } from "../addresses/advertised-addresses.js";
 
 export type DiscoverySetting =
   | { readonly kind: "mdns" }
-  /** `url` is the pkarr server's base URL, to which the node's id is appended. */
+  /**
+   * A pkarr server stores each node's addresses under the node's public key. `url` is the server's base URL, to which
+   * the node's id is appended.
+   */
   | { readonly kind: "pkarr"; readonly url: string }
   /** `server` is the DNS server (`ip:port`). If it is undefined, the system's servers are used. */
   | { readonly kind: "dns"; readonly domain: string; readonly server: string | undefined }

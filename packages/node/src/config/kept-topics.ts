@@ -74,8 +74,8 @@ export function keptTopics(keep: NonNullable<NodeOptions["keep"]> | string): Rea
 }
 
 /**
- * Throws if a topic should be archived but no bucket is configured. Its `bytes` limit would otherwise delete events
- * that the user wants archived.
+ * Throws if a topic should be archived but no bucket is configured. The topic's `bytes` limit would otherwise delete
+ * events that the user wants archived.
  */
 export function checkArchived(keep: ReadonlyMap<string, KeepLimits>, hasBucket: boolean): void {
   const [name] = [...keep].find(([, { archive }]) => archive) ?? [];

@@ -11,8 +11,8 @@ import { pathList, userPath } from "../values/user-paths.js";
 import { OPTIONS, type OptionEntry, type OptionKind } from "./option-table.js";
 
 /**
- * Returns the options with each list as an array. A single string may hold several items separated by commas, as in a
- * variable.
+ * Checks the options, and returns them with each list as an array. The caller may pass a list as one string with commas
+ * between the items, as in an environment variable.
  */
 export function checkedOptions(options: NodeOptions): NodeOptions {
   if (typeof options !== "object" || options === null)

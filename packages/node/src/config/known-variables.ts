@@ -1,6 +1,7 @@
 /**
  * This module (`@meshwork/node/known-variables`) warns of unknown `MESH_*` variables, because a misspelt variable would
- * otherwise be silently ignored. The `mesh` command uses it too, so it loads no other part of the node.
+ * otherwise be silently ignored. The `mesh` command uses this module too, and can import it without loading the rest of
+ * the node's code.
  */
 import { nearestName, warnOfUnknown } from "../values/unknown-names.js";
 import { inheritedVariables } from "./option-table.js";

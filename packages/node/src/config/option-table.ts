@@ -26,8 +26,8 @@ export interface OptionEntry {
   /** Explains the setting. The manual adds the range and the default. */
   readonly text?: string;
   /**
-   * A separate explanation for an option that has no variable, or whose format differs from its variable's. If it is
-   * absent, `text` explains both.
+   * Normally `text` explains both the option and its environment variable. This field explains the option instead if it
+   * has no variable, or if its format differs from the variable's format.
    */
   readonly about?: string;
 }
@@ -460,7 +460,7 @@ export const OPTIONS = {
 
 export const DRAIN_MS = OPTIONS.drainMs.default;
 
-/** Variables without an option of their own. */
+/** The environment variables that have no option of their own in `startNode`. */
 export const OTHER_VARIABLES = {
   MESH_LABEL: {
     unit: "text",

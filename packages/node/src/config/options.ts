@@ -89,7 +89,7 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
       oneOf("MESH_COMPRESS (or its option)", options.compress ?? readVariable(env, "MESH_COMPRESS"), COMPRESSION) ??
       "auto",
     dataDir: directory,
-    /** If undefined, the key is in the data directory. */
+    /** The file that holds the node's secret key. If undefined, the key is in the data directory. */
     secretKeyFile: options.secretKeyFile ?? readVariable(env, "MESH_SECRET_KEY_FILE"),
     bind: bind === undefined ? bindOfTicket(tickets, directory) : withLoopback(bind),
     /** If the list is empty, the node publishes the addresses on which it listens. */
@@ -104,7 +104,7 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     /** A ticket for the backbone in which this node represents its mesh. */
     backbone: checkedBackbone(options.backbone ?? readVariable(env, "MESH_BACKBONE"), mesh),
     tickets,
-    /** Public keys of 64 hex digits, and paths of authority files. */
+    /** Each entry is an authority's public key as 64 hex digits, or the path of an authority file. */
     authorities: authorities([...(options.authority ?? authorityList(readVariable(env, "MESH_AUTHORITY")))]),
     onRefused: checkedOnRefused(options),
     network: networkOptions(options, env),

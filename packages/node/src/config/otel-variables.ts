@@ -30,7 +30,7 @@ export function otelOptions(env: Environment) {
   const sampler = samplerOf(env);
   return {
     isDisabled,
-    /** The user's own collector. */
+    /** The OpenTelemetry collector that the user has configured, if any. */
     collector: isDisabled ? undefined : collectorOf(env),
     sampleRatio: isDisabled ? 0 : (sampler.ratio ?? numberOf(env, "OTEL_TRACES_SAMPLER_ARG", 0, 1) ?? 1),
     samplesByParent: sampler.byParent,
@@ -99,7 +99,10 @@ function numberOf(env: Environment, name: NodeVariable, min: number, max: number
   return undefined;
 }
 
-/** Reads `key=value,…`, where special characters may be written as %20. The warning does not show the values, because headers contain secrets. */
+/**
+ * Reads a variable of the form `key=value,…`, which may contain percent escapes such as %20. An invalid entry causes a
+ * warning. The warning does not show the values, because they may be HTTP headers that contain secrets.
+ */
 function pairsOf(
   env: Environment,
   name: NodeVariable,

@@ -14,7 +14,10 @@ afterEach(() => {
   for (const root of roots.splice(0)) rmSync(root, { recursive: true });
 });
 
-/** Writes files below a new root. Names without `proc/` are relative to /sys/fs/cgroup. */
+/**
+ * Writes the files into a new temporary directory that stands for `/`. Names that do not begin with `proc/` are
+ * relative to /sys/fs/cgroup.
+ */
 function rootWith(files: Readonly<Record<string, string>>): string {
   const root = mkdtempSync(join(tmpdir(), "meshwork-groups-"));
   roots.push(root);

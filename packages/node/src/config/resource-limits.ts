@@ -20,7 +20,10 @@ export interface GroupLimits {
   readonly memoryBytes: number | undefined;
 }
 
-/** A memory limit above this value means no limit. Cgroup v1 then reports a number close to 2 ** 63. */
+/**
+ * A memory limit above this value counts as no limit, because cgroup v1 reports "unlimited" as a number close to 2 **
+ * 63.
+ */
 const UNLIMITED_BYTES = 2 ** 62;
 
 /** Returns the cores and the memory that the process may use: its cgroup limits, capped at what the machine has. */
@@ -37,7 +40,7 @@ export function readGroupLimits(root = "/"): GroupLimits {
 
 export interface ControlGroup {
   readonly directory: string;
-  /** The directory of the topmost group that this process can see. */
+  /** The directory of the topmost cgroup that this process can see. */
   readonly mount: string;
 }
 
@@ -91,7 +94,7 @@ function memoryLimit(group: string): number | undefined {
 
 /**
  * Returns the number of CPUs on which the process may run. `availableParallelism` is only a fallback, because newer
- * versions of Node limit its result to the cgroup's CPU quota, rounded to whole cores.
+ * versions of Node.js limit its result to the cgroup's CPU quota, rounded to whole cores.
  */
 function allowedCpus(root: string): number {
   const list = /^Cpus_allowed_list:\s*([\d,-]+)$/m.exec(read(join(root, "proc/self/status")) ?? "")?.[1];
@@ -102,7 +105,10 @@ function allowedCpus(root: string): number {
     .reduce((sum, [from = 0, to = from]) => sum + to - from + 1, 0);
 }
 
-/** Returns undefined for `max` (version 2), for -1 (version 1) and for a missing file. */
+/**
+ * Returns undefined if the value from a cgroup file means "no limit". That is the case for `max` (cgroup v2), for -1
+ * (cgroup v1) and for a missing file.
+ */
 function positive(value: number): number | undefined {
   return Number.isFinite(value) && value > 0 ? value : undefined;
 }

@@ -18,7 +18,10 @@ export interface TicketOptions {
   readonly observed: readonly string[];
 }
 
-/** An explicit mesh or type takes precedence. Throws MESH_E_TICKET if it contradicts the ticket. */
+/**
+ * Derives the node's mesh, type and observed meshes from its tickets. A mesh or type in `given` takes precedence, but
+ * causes MESH_E_TICKET if it contradicts a ticket.
+ */
 export function ticketOptions(texts: readonly string[], given: GivenNames): TicketOptions {
   const tickets = texts.map(parseTicket);
   const last = given.dataDir === undefined ? undefined : readMembership(given.dataDir);

@@ -14,7 +14,10 @@ export const NODE_VARIABLES = { ...variablesOf(OPTIONS), ...OTHER_VARIABLES } as
 export type { NodeVariable };
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Returns undefined if the variable is unset or empty. Converts names to lower case, and expands `~` in paths. */
+/**
+ * Returns the variable's value, or undefined if it is unset or empty. A value that is a name, such as a mesh's name, is
+ * converted to lower case. In a path, `~` is expanded.
+ */
 export function readVariable(env: Environment, name: NodeVariable): string | undefined {
   const value = env[name]?.trim();
   if (value === undefined || value === "") return undefined;
@@ -23,7 +26,10 @@ export function readVariable(env: Environment, name: NodeVariable): string | und
   return unit === "path" ? userPath(value) : value;
 }
 
-/** Returns the environment with each node variable normalised by `readVariable`. Commands use this. */
+/**
+ * Returns a copy of the environment in which `readVariable` has normalised each variable that configures a node. The
+ * `mesh` commands use this copy.
+ */
 export function readEnvironment(env: Environment): Environment {
   const names = Object.keys(NODE_VARIABLES) as NodeVariable[];
   const read = names.map((name) => [name, readVariable(env, name)]).filter(([, value]) => value !== undefined);

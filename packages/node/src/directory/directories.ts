@@ -24,7 +24,7 @@ import { hasTags } from "./remote-directory.js";
 
 type Selection = Exclude<Target, string>;
 
-/** Queue limit for a loop over `changes()`. */
+/** The maximum number of directory changes that are queued for each `for await` loop over `changes()`. */
 const MAX_QUEUED_CHANGES = 1_024;
 const MAX_LISTENERS = 256;
 
@@ -80,7 +80,7 @@ export class Directories implements NodeDirectory {
     else if (change.kind === "left" || change.kind === "dead" || change.kind === "expired")
       this.#names.remove(change.entry.mesh, change.entry.id);
     else if (change.kind === "lagged") {
-      // Changes were dropped, so the index has to be rebuilt.
+      // Some changes of the directory were not reported, so rebuild the index of names from all entries.
       this.#names = new NameIndex<Named>();
       for (const entry of this.entries()) this.#names.add(entry);
     }
@@ -218,7 +218,8 @@ async function notify(
   try {
     await listener(change);
   } catch (error) {
-    // Use the rate-limited warnings, because any member can trigger the listener.
+    // Rate-limit this warning. Any member can cause directory changes, and each change calls the failing listener
+    // again.
     const failure = new MeshError("MESH_E_LISTENER_FAILED", `${node}: directory.onChange: ${textOf(error)}`);
     peerWarnings.warn("directory listener", failure, error);
   }

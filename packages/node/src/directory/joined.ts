@@ -8,7 +8,10 @@ import { warnOfUnknown } from "../values/unknown-names.js";
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 
-/** Resolves with the members that match, without this node. Rejects with MESH_E_NO_CANDIDATE, MESH_E_CANCELLED or MESH_E_CLOSED. */
+/**
+ * Resolves with the members that match `options`, not counting this node. Rejects with MESH_E_NO_CANDIDATE,
+ * MESH_E_CANCELLED or MESH_E_CLOSED.
+ */
 export function joined(
   directory: Pick<NodeDirectory, "entries" | "onChange">,
   own: { readonly id: string; readonly mesh: string },

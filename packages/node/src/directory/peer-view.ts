@@ -33,8 +33,8 @@ export class PeerViews {
       /** Whether this node knows the node `id` from a mesh that the peer may use. */
       hasNode: (id: string) => {
         if (id === peerId) return true;
-        // Check both the directories and the meshes that the node has named in its hello, because directories do not
-        // list observers.
+        // Directories do not list observers. So also check the meshes that the node `id` named in its hello message
+        // when it connected.
         const connectedIn = transport.peer(id)?.hello?.topics ?? [];
         return visible.some(
           ({ mesh, topic }) => directories.of(mesh)?.get(id) !== undefined || connectedIn.includes(topic),

@@ -20,21 +20,27 @@ import {
 } from "@meshwork/protocol";
 import type { RemoteAccuser, RemoteDirectoryEntry } from "../api/types.js";
 
-/** The most addresses that are accepted per entry. A record holds 8, but later versions may allow more. */
+/**
+ * The maximum number of addresses in a received directory entry. A member's record holds at most 8, but later versions
+ * of meshwork may allow more.
+ */
 const MAX_ADDRESSES = 64;
 /**
  * The most accusers (nodes that declared a member dead) that are accepted per entry. An obituary has two, but later
  * versions may allow more.
  */
 const MAX_ACCUSERS = 8;
-/** The most tags that are accepted per entry. A record holds 16, but later versions may allow more. */
+/**
+ * The maximum number of tags in a received directory entry. A member's record holds at most 16, but later versions of
+ * meshwork may allow more.
+ */
 const MAX_TAGS = 64;
 const MAX_TEXT_CHARS = 512;
 const ID = /^[0-9a-f]{64}$/;
 
 /**
- * The maximum number of nodes in the reply to a request with a filter. Earlier versions ignore the filter and send
- * their whole directory.
+ * The maximum number of nodes that a reply lists if the directory request has a filter. Nodes that run earlier versions
+ * of meshwork ignore the filter and send their whole directory.
  */
 export const MAX_FOUND = 8;
 
@@ -70,8 +76,8 @@ export function hasTags(tags: Labelled["tags"], wanted: Labelled["tags"]): boole
 }
 
 /**
- * Returns undefined if the request has no filter. Ignores fields that this version does not know. Throws
- * MESH_E_BAD_ARGUMENT.
+ * Parses the filter of a directory request, ignoring unknown fields. Returns undefined if the request has no filter.
+ * Throws MESH_E_BAD_ARGUMENT if the filter is invalid.
  */
 export function readFilter(body: unknown): MemberFilter | undefined {
   if (body === undefined || body === null) return undefined;
@@ -93,7 +99,7 @@ export function encodeRemoteDirectory(
   departed: readonly Departure[] = [],
 ): string {
   const lines = entries.map((entry) => JSON.stringify(liveLine(entry, nowMs)));
-  // The size includes two brackets, and one comma per line.
+  // The size of the JSON array includes its two brackets, and one comma per entry.
   let sizeBytes = 2 + lines.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0);
   if (departed.length > 0) {
     const nameOf = namesOf(entries, departed);
@@ -154,7 +160,10 @@ function namesOf(entries: readonly DirectoryEntry[], departed: readonly Departur
   return names;
 }
 
-/** Throws MESH_E_PROTOCOL. Ignores fields that this version does not know. */
+/**
+ * Decodes another node's reply to a directory request, ignoring unknown fields. Throws MESH_E_PROTOCOL if the reply is
+ * malformed.
+ */
 export function decodeRemoteDirectory(body: Uint8Array | string): RemoteDirectoryEntry[] {
   try {
     const lines = JSON.parse(typeof body === "string" ? body : new TextDecoder().decode(body)) as unknown;

@@ -11,7 +11,7 @@ declare module "bittorrent-dht" {
     readonly verify?: (signature: Buffer, message: Buffer, publicKey: Buffer) => boolean;
   }
 
-  /** A mutable value of BEP 44. */
+  /** A signed, mutable value in the DHT, as BitTorrent's specification BEP 44 defines it. */
   export interface DhtValue {
     readonly v: Buffer;
     readonly k?: Buffer;

@@ -46,7 +46,7 @@ runDiscoveryAcceptance("pkarr over DNS", false, async () => {
   const server = await startPkarrServer();
   return {
     open: async (identity) => {
-      // DNS discovery cannot publish, so publish through the pkarr server's HTTP API.
+      // DNS discovery can only look addresses up, so publish the node's addresses through the pkarr server's HTTP API.
       const publisher = new PkarrDiscovery({ url: server.url, certificates: [], ...keysOf(identity) });
       const publish = (reach: Reach) => publisher.publish(reach);
       return Object.assign(new DnsDiscovery(DOMAIN, server.dns), { publish });

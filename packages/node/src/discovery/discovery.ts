@@ -27,7 +27,9 @@ export interface Discovery {
   publish(reach: Reach): Promise<void>;
   /** Resolves with undefined if nothing is known about the node, or when the signal aborts. Rejects if the service fails. */
   lookUp(id: string, signal: AbortSignal): Promise<Reach | undefined>;
-  /** The size of every collection, by name. */
+  /**
+   * Returns the number of entries in each of this object's internal collections. The keys are the collections' names.
+   */
   sizes(): Readonly<Record<string, number>>;
   /** Stops all lookups and closes all sockets within a second. Idempotent. */
   close(): Promise<void>;

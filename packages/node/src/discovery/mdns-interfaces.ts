@@ -11,8 +11,8 @@ export const LOOPBACK = "127.0.0.1";
 const MAX_INTERFACES = 16;
 
 /**
- * `bind` is the node's option of that name. Returns undefined to select all interfaces, including those that appear
- * later.
+ * Returns the addresses of the interfaces to use for mDNS. `bind` is the node's option that lists the addresses to
+ * listen on. A result of undefined selects all interfaces, including those that appear later.
  */
 export function mdnsInterfaces(bind: string | undefined): readonly string[] | undefined {
   if (bind === undefined || isLocalNode(bind)) return [LOOPBACK];

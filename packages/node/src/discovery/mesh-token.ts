@@ -20,7 +20,9 @@ export function meshToken({ mesh, root = "" }: TokenKey, id: string): string {
   return PREFIX + createHmac("sha256", `${root}/${mesh}`).update(id).digest("hex").slice(0, 32);
 }
 
-/** Whether the node with this id published the token of one of the meshes. */
+/**
+ * Whether `text` is the discovery token that the node `id` would publish as a member of one of the meshes in `keys`.
+ */
 export function isMeshToken(text: string, keys: readonly TokenKey[], id: string): boolean {
   return text.startsWith(PREFIX) && keys.some((key) => text === meshToken(key, id));
 }

@@ -22,7 +22,10 @@ import { Publisher } from "./publisher.js";
 import type { NodeKey } from "./signed-packet.js";
 
 const LOOK_MS = 2_000;
-/** The timeout of a lookup. In the DHT, a lookup takes several round trips, and some nodes do not answer. */
+/**
+ * The timeout of a lookup. In the mainline distributed hash table (DHT), a lookup takes several round trips, and some
+ * DHT nodes do not answer.
+ */
 const LOOK_UP_MS = 8_000;
 const MAX_LOOK_UPS = 32;
 /** An id that was not found is not looked up again for this time. */
@@ -39,7 +42,7 @@ export interface NodeDiscoveryOptions extends NodeKey {
   readonly bind: string | undefined;
   /** The node's own mesh, followed by the meshes that it observes. */
   readonly meshes: readonly TokenKey[];
-  /** Whether the node may publish beyond this machine now. */
+  /** Whether the node is currently allowed to publish its addresses outside this machine. */
   readonly isAllowed: () => boolean;
 }
 

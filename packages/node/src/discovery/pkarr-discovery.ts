@@ -17,7 +17,10 @@ import {
 } from "./signed-packet.js";
 
 const REQUEST_MS = 10_000;
-/** How often the packet is published again, because servers drop old packets. iroh uses the same interval. */
+/**
+ * How often the node republishes the signed packet with its addresses, because pkarr servers drop old packets. iroh
+ * uses the same interval.
+ */
 const REPUBLISH_MS = 300_000;
 const TIME_BYTES = 8;
 const MAX_ANSWER_BYTES = SIGNATURE_BYTES + TIME_BYTES + MAX_MESSAGE_BYTES;

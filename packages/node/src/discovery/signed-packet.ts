@@ -1,13 +1,14 @@
 /**
- * Encodes and verifies pkarr packets. A packet is a DNS message with TXT records for `_iroh.<id>`, signed with the
- * node's key as BEP 44 specifies. The same bytes are sent over HTTP and through the mainline DHT.
+ * Encodes and verifies pkarr packets, in which a node publishes its addresses. A packet is a DNS message with TXT
+ * records for `_iroh.<id>`, signed with the node's key as BitTorrent's BEP 44 specifies. The same bytes are sent over
+ * HTTP and through BitTorrent's mainline DHT.
  */
 import type { Verify } from "@meshwork/protocol";
 import * as dns from "dns-packet";
 import { zBase32Id } from "./base32.js";
 import { attributesOf, type Reach, reachOf } from "./discovery.js";
 
-/** The size limit that BEP 44 sets for a stored value. The signature and the timestamp do not count towards it. */
+/** The size limit for a value in BitTorrent's DHT (BEP 44). The signature and the timestamp do not count towards it. */
 export const MAX_MESSAGE_BYTES = 1_000;
 export const SIGNATURE_BYTES = 64;
 const TTL_S = 30;
@@ -33,7 +34,10 @@ export function signPacket(id: string, reach: Reach, time: number, sign: NodeKey
   return { signature: sign(signable(time, message)), time, message };
 }
 
-/** Returns what the node has published, or undefined if the packet is not from that node or names no address. */
+/**
+ * Returns the addresses that the node `id` has published in the packet. Returns undefined if the packet is not from
+ * that node or names no address.
+ */
 export function readPacket(id: string, packet: SignedPacket, verify: Verify): Reach | undefined {
   const { signature, time, message } = packet;
   if (message.length > MAX_MESSAGE_BYTES || !verify(id, signable(time, message), signature)) return undefined;
@@ -70,7 +74,8 @@ function encodeMessage(name: string, texts: readonly string[]): Uint8Array {
   const message = encode(first, name);
   message.writeUInt16BE(texts.length, ANSWER_COUNT_AT);
   const pointer = Buffer.from([0xc0, HEADER_BYTES]);
-  // Later records are encoded with the one-byte root name, which is then replaced by the pointer.
+  // Each record after the first is encoded with the name ".", which takes one byte. That byte is then replaced by a
+  // pointer to the first record's name.
   return Buffer.concat([
     message,
     ...further.flatMap((text) => [pointer, encode(text, ".").subarray(HEADER_BYTES + 1)]),

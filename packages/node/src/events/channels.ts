@@ -45,8 +45,8 @@ function untilDrained(stream: Duplex): Promise<void> {
 }
 
 /**
- * Passes the stream's data to `take`. A short chunk is passed on as it arrives. Otherwise all buffered data is passed
- * as one chunk, so that one signature check covers many batches.
+ * Passes the stream's data to `take`. Normally all buffered data is passed as one chunk, so that one signature check
+ * covers many batches. If nothing is buffered, a short chunk is passed on as soon as it arrives.
  */
 function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -80,7 +80,8 @@ function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined
     };
     stream.on("readable", takeAll);
     if (stream instanceof ByteStream) stream.takeShort = takeOne;
-    // Wait for `take`, which may still be working on the last chunk when the stream ends.
+    // The callback `take` may still be processing the last chunk when the stream ends, so wait for its promise,
+    // `taken`.
     stream.once("end", () => resolve(taken));
     stream.once("close", () => reject(stream.errored ?? lost()));
     // If the stream has already ended or closed, the listeners above will not fire, so settle the promise here.

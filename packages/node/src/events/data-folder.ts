@@ -1,4 +1,4 @@
-/** Opens a folder of the node's data directory for its events. */
+/** Opens a folder inside the node's data directory, in which the node stores events or tables. */
 import { basename, join, relative } from "node:path";
 import { textOf } from "@meshwork/events/values";
 import { DeferredFolder, type Folder, NodeFolder, syncLog, type Text } from "@meshwork/log";

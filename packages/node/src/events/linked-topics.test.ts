@@ -138,8 +138,8 @@ test("a name that the linked mesh already uses for events of its own keeps its m
   const other = await nodes.start("desk", { mesh: "partner", ticket: partner.admission.invite(), seeds: [] });
   await listEachOther([partner, other]);
   for (const node of [partner, other]) expect(await textsOf(node, "toys", inChain)).toEqual(["own"]);
-  // The link does not offer `orders`. The name therefore refers to the reading mesh's own topic `orders` at chain's
-  // keepers, which is empty.
+  // The mesh `chain` does not offer its topic `orders`. The name therefore refers to the topic `orders` that the
+  // reading mesh stores at chain's keepers as a tenant. That topic is empty.
   expect(await textsOf(other, "orders", inChain)).toEqual([]);
 });
 
@@ -152,7 +152,7 @@ test("a reader notices that the keeper in the linked mesh was killed", async () 
   const watched = () => partner.stats().sizes.leavers;
   expect(watched()).toBe(1);
   nodes.network.kill(chain.id);
-  // The reader must notice within 20 s. QUIC's own idle timeout would take 30 s.
+  // The reader must notice within 20 s that the keeper was killed. QUIC's own idle timeout would take 30 s.
   await vi.waitFor(() => expect(watched()).toBe(0), 20_000);
   await partner.close();
   await next;

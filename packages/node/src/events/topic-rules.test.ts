@@ -102,7 +102,7 @@ test("no node gives its events to a keeper that the rule does not name", async (
   await expect(till.append("sales", "tea", { copies: 1, timeoutMs: 500 })).rejects.toThrow("at 0 of 1 keepers");
   await expect(textsOf(kiosk, "sales")).rejects.toMatchObject(refused());
   expect(warnings()).toContain("names only office as keepers");
-  // The waiting event arrives as soon as the rule allows the keeper.
+  // The event "tea" is still at the till. It reaches the kiosk as soon as the rule allows the kiosk as a keeper.
   await sign({ ...SALES, keepers: ["kiosk"] });
   await expect.poll(() => textsOf(kiosk, "sales"), SLOW).toEqual(["tea"]);
 });

@@ -36,7 +36,7 @@ async function join(type: string, options: NodeOptions = {}): Promise<MeshNode> 
 
 test("a node that may write but not read frees its disk when a keeper has its events", async () => {
   const office = await join("office", { keep: ["sales"] });
-  // A writer fills at most a quarter of its disk with one topic, which is 4 MiB here.
+  // A writer fills at most a quarter of its disk with one topic. With this disk of 16 MiB, the limit is 4 MiB.
   vi.spyOn(NodeFolder.prototype, "space").mockResolvedValue({ sizeBytes: 16 * MIB, freeBytes: 16 * MIB });
   const till = await join("till");
   const rule = { topic: "sales", writers: ["till"], readers: ["billing"], keepers: ["office"] };

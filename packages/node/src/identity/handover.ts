@@ -13,8 +13,8 @@ const POLL_MS = 100;
 
 export interface HandoverOptions {
   /**
-   * If true, the wait lasts until the old process has exited, and not only until it has released the directory. That
-   * process may hold other resources, such as an HTTP port.
+   * By default, the wait ends when the previous process has released the data directory. If true, the wait lasts until
+   * that process has exited, because it may hold other resources, such as an HTTP port.
    */
   readonly untilExit?: boolean;
   readonly limitMs?: number;

@@ -1,10 +1,13 @@
-/** Reads the JSON files of identities and authorities. Each format is described where it is written. */
+/**
+ * Reads the JSON files of identities and authorities. Each file's format is described in the module that writes the
+ * file.
+ */
 import { MeshError, type MeshErrorCode } from "@meshwork/protocol";
 import { readTextFile } from "../values/text-file.js";
 
 /**
- * Returns undefined if the file does not exist. Throws MESH_E_AUTHORITY by default if the file is unreadable or
- * invalid, because a node must not treat a damaged file as missing.
+ * Returns undefined if the file does not exist. Throws if the file is unreadable or invalid, because a node must not
+ * treat a damaged file as missing. The default error code is MESH_E_AUTHORITY.
  */
 export function readPrivateJson<T>(
   path: string,

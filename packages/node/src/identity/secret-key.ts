@@ -27,7 +27,10 @@ export function publicIdOf(privateKey: KeyObject): string {
   return Buffer.from(x as string, "base64url").toString("hex");
 }
 
-/** Throws MESH_E_SECRET_KEY. The message never contains the file's text. */
+/**
+ * Throws MESH_E_SECRET_KEY if the file cannot be read or holds no valid key. The error's message never contains the
+ * file's text.
+ */
 export function readSecretKey(path: string): Uint8Array {
   let text: string;
   try {

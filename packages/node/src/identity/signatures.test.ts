@@ -1,7 +1,7 @@
 /**
- * Tests that the native library and Node's crypto module accept the same signatures. Otherwise some keepers would
- * refuse events that other keepers have accepted. If the library is missing, both sides of the comparison use Node's
- * crypto module.
+ * Tests that the native library and `node:crypto` accept the same signatures. Otherwise some keepers would refuse
+ * events that other keepers have accepted. If the native library is missing, both sides of the comparison use
+ * `node:crypto`.
  */
 import { generateKeyPairSync } from "node:crypto";
 import { afterEach, expect, test, vi } from "vitest";

@@ -1,6 +1,6 @@
 /**
- * Signs and verifies with the native library. If the library is missing, Node's crypto module is used instead. Both
- * implementations accept the same signatures.
+ * Signs and verifies with the native library. If the library is missing, the crypto module of Node.js is used instead.
+ * Both implementations accept the same signatures.
  */
 import { createPublicKey, sign, verify } from "node:crypto";
 import { findNativeKeys } from "@meshwork/transport/keys";

@@ -1,5 +1,6 @@
 /**
- * Loads a node's secret key and generation, and defines the file that each start writes back.
+ * Loads a node's secret key and generation. Also defines the file in which the node stores its new generation at each
+ * start.
  *
  * | key | files in the data directory |
  * |---|---|
@@ -7,8 +8,8 @@
  * | in a mounted file (MESH_SECRET_KEY_FILE) | `generation.json`: the id and its generation. `identity.json` is neither
  * read nor written |
  *
- * A container may get an empty data directory at each start. A mounted key's first generation is therefore the Unix
- * time in seconds, so that it exceeds the generation of the previous start.
+ * A container may get an empty data directory at each start. If a node with a mounted key finds no stored generation,
+ * it therefore uses the Unix time in seconds. That number exceeds the generation of the previous start.
  */
 import { statSync } from "node:fs";
 import { join } from "node:path";

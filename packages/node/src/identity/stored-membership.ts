@@ -12,15 +12,18 @@ import { bytesField, hexField, listField, readPrivateJson } from "./private-json
 import { writePrivateFile } from "./write-private-file.js";
 
 export interface StoredMesh {
-  /** The authority's key. */
+  /** The public key of the mesh's authority. */
   readonly root: string;
   readonly pass?: Uint8Array | undefined;
-  /** The `hashOfSecret` of the invitation from which the pass came. */
+  /** The hash of the secret in the ticket that this node exchanged for its pass. */
   readonly invitation?: string | undefined;
   readonly charter?: Uint8Array | undefined;
   /** The mesh's links and the charters of linked meshes (`MeshLinks.documents`). */
   readonly links?: readonly Uint8Array[] | undefined;
-  /** The mesh's rules and pages of revocations. They are saved in a file of their own (stored-rules.ts). */
+  /**
+   * The mesh's signed rules, and the documents ("pages") that list revoked nodes. They are saved separately, in
+   * `rules.json` (stored-rules.ts).
+   */
   readonly rules?: readonly Uint8Array[] | undefined;
   /** Members through which the node can join. */
   readonly seeds: readonly string[];

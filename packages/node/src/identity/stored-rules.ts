@@ -1,6 +1,6 @@
 /**
- * `rules.json` in a node's data directory holds the signed rules and the pages of revocations of each mesh. They are not
- * in `membership.json`, because earlier versions write that file without the fields that they do not know.
+ * `rules.json` in a node's data directory holds each mesh's signed rules and lists of revoked nodes. They are not in
+ * `membership.json`, because an earlier version of meshwork drops unknown fields when it rewrites that file.
  */
 import { join } from "node:path";
 import { listField, readPrivateJson } from "./private-json.js";
@@ -8,7 +8,7 @@ import { writePrivateFile } from "./write-private-file.js";
 
 const RULES_FILE = "rules.json";
 
-/** The documents by mesh. */
+/** Maps each mesh's name to its signed rules and lists of revoked nodes. */
 type StoredRules = ReadonlyMap<string, readonly Uint8Array[]>;
 
 /** Throws MESH_E_AUTHORITY if the file is damaged, and MESH_E_DATA_DIR if it cannot be read. */

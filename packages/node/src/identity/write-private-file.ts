@@ -79,8 +79,8 @@ function write(path: string, flags: number, bytes: Uint8Array, prepare: (handle:
 }
 
 /**
- * These error codes mean that fsync is unavailable. Node's permission model always forbids fsync, and some network file
- * systems lack it.
+ * These error codes mean that fsync is unavailable. The permission model of Node.js always forbids fsync, and some
+ * network file systems lack it.
  */
 const IMPOSSIBLE: readonly (string | undefined)[] = ["ERR_ACCESS_DENIED", "EINVAL", "ENOSYS", "ENOTSUP"];
 
@@ -98,8 +98,8 @@ export function syncFile(handle: number): void {
 
 /**
  * Calls `chown` with the given owner if this process runs as root. A command under `sudo` needs this, because it writes
- * files for a node that runs as another user. If a container or Node's permission model forbids `chown`, root remains
- * the owner.
+ * files for a node that runs as another user. If a container or the permission model of Node.js forbids `chown`, root
+ * remains the owner.
  */
 export function giveTo(
   { uid, gid }: { readonly uid: number; readonly gid: number },

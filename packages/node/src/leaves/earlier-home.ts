@@ -41,7 +41,7 @@ export async function welcomeOfEarlier(
   };
   await add({ id: asked }, []);
   // Always ask for the keepers of the roster (`SITES_TOPIC`). A leaf that has used no topic yet would otherwise learn
-  // of no keeper, and stay with the node that it has asked.
+  // of no keeper, and could use only the queried node as its home.
   for (const topic of [...topics, SITES_TOPIC]) await add({ keeps: topic }, [topic]);
   const listed = [...keepers.values()].slice(0, LEAF_LIMITS.keepers);
   return {

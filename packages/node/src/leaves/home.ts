@@ -30,8 +30,8 @@ import { provenLeaf } from "./proofs.js";
 /** How often a home checks whether its leaves must be notified of a change. */
 const CHECK_MS = 1_000;
 /**
- * Each second, a home checks at most this many leaves for an outdated list of keepers or outdated documents. Each
- * outdated leaf is told to request an update, so the limit spreads these requests over time.
+ * Each second, a home checks at most this many leaves. It checks whether a leaf has the current list of keepers,
+ * charter and rules. Each outdated leaf is told to request an update, so the limit spreads these requests over time.
  */
 const LEAVES_PER_CHECK = 200;
 /** The approximate memory that a home needs for one leaf, including its connection but not its streams. */
@@ -39,7 +39,10 @@ const VISIT_BYTES = 32 * 1024;
 
 interface Visit extends LeafVisit {
   readonly share: Share;
-  /** The version of the keeper list and documents that the leaf has received, or has been told to fetch. */
+  /**
+   * One version string for the list of keepers, the charter and the rules. The leaf has received this version, or has
+   * been told to fetch it.
+   */
   version: string;
   readonly release: () => void;
   readonly depart: (departure: Departure) => void;
@@ -55,7 +58,10 @@ export class Home {
   readonly #parts: LeafParts;
   readonly #known: KnownLeaves;
   readonly #visits = new Map<string, Visit>();
-  /** Caches the keepers of the mesh with their hashes, until a keeper changes. */
+  /**
+   * Caches the record of each keeper of the mesh, and a hash for that record. The cache is cleared when a keeper joins,
+   * changes its record or departs.
+   */
   #keepers: ReadonlyMap<NodeRecord, Buffer> | undefined;
   #unchecked: string[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -168,8 +174,8 @@ export class Home {
       const { version } = this.#welcomeFor(id, visit);
       if (version === visit.version) continue;
       visit.version = version;
-      // The notification can fail if the leaf is busy or its uplink is down. Clearing the version makes the next check
-      // repeat it.
+      // The notification can fail if the leaf is busy or its uplink is down. Clearing `visit.version` makes the next
+      // check notify the leaf again.
       ask(this.#parts, id, LEAF_OPERATIONS.news).catch(() => {
         visit.version = "";
       });

@@ -29,7 +29,7 @@ export class HomesFile {
     );
   }
 
-  /** Writes the file only if it has changed. */
+  /** Saves the leaf's home and keepers. The write is skipped if the file already has this content. */
   save(choice: HomeChoice): void {
     const records = choice.ids.toSorted().flatMap((id) => choice.recordOf(id) ?? []);
     const keepers = records.map((record) => Buffer.from(encodeRecord(record)).toString("base64"));

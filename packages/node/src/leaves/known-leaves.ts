@@ -34,8 +34,8 @@ export class KnownLeaves {
   }
 
   /**
-   * Records that the leaf is at this home, replacing the home's earlier entry. Returns a function that removes the
-   * entry, unless it has been replaced.
+   * Records that the leaf is connected to `home`. The new entry replaces any earlier entry for the same leaf and home.
+   * Returns a function that removes the new entry; the function does nothing once that entry has been replaced.
    */
   add(entry: DirectoryEntry, home: string): (departure: Departure) => void {
     const stay = { entry, home };

@@ -33,8 +33,8 @@ import { statusMessage } from "./proofs.js";
 
 const MAX_CALLED = 4_096;
 /**
- * The most homes that are queried to locate a leaf. Keepers of the roster are queried first, because they know the
- * leaves of all homes.
+ * The maximum number of keepers that are asked where a leaf is. Keepers of the roster are asked first, because they
+ * know the home of every leaf.
  */
 const MAX_ASKED = 16;
 const MAX_NAME_BYTES = 256;

@@ -1,8 +1,9 @@
 /**
- * Connects a leaf to a member. The member's relay is used only if UDP fails, because a relay adds 100 MB of traffic a
- * month. Once iroh knows a relay for a connection, it stays connected to that relay as long as the connection lasts.
+ * Connects a leaf to a member. The member's relay is used only if a direct UDP connection fails, because a relay adds
+ * 100 MB of traffic a month. Once iroh knows a relay for a connection, it stays connected to that relay as long as the
+ * connection lasts.
  *
- * `Leaf` owns this object, which holds one `SeedAddresses` and one entry for each running dial.
+ * `Leaf` owns this object, which stores the addresses of the leaf's seeds, and one entry for each running dial.
  */
 import { isRelayUrl, MeshError, type Seed, setNewest } from "@meshwork/protocol";
 import { CloseCode } from "@meshwork/transport";
@@ -46,7 +47,7 @@ export class LeafDialer {
     if (relay !== undefined) setNewest(this.#relaysOfSeeds, id, relay, MAX_SEEDS);
   }
 
-  /** Resolves when the node is connected, and has proved that it belongs to the mesh. */
+  /** Resolves when the leaf is connected to `node`, and `node` has proved that it belongs to the mesh. */
   async connect(node: Reachable): Promise<void> {
     const { transport, topics, options } = this.#parts;
     const { id } = node;

@@ -59,8 +59,8 @@ export class LeafMembers implements Members {
   }
 
   /**
-   * Returns the directory that `joined` uses on a leaf. It lists only keepers, because a leaf is not told about other
-   * members.
+   * Returns the directory in which `node.joined()` looks for members on a leaf. It lists only keepers, because a leaf
+   * is not told about other members.
    */
   asDirectory(): Pick<NodeDirectory, "entries" | "onChange"> {
     return {

@@ -28,9 +28,12 @@ import type { Departure, KnownLeaves } from "./known-leaves.js";
 import { ANSWER_MS, type LeafParts } from "./leaf-parts.js";
 import { provenLeaf } from "./proofs.js";
 
-/** A stream is restarted if this many bytes wait for its reader. The reports of 4,096 leaves take about 1.5 MB. */
+/**
+ * A stream of reports is restarted if it has more than this many unsent bytes. The reports about 4,096 leaves take
+ * about 1.5 MB.
+ */
 const MAX_UNSENT_BYTES = 8 * 2 ** 20;
-/** A home reports to at most this many keepers of the roster. */
+/** A home reports its leaves to at most this many keepers of the roster. */
 const MAX_WITNESSES = 16;
 const RETRY_MS = 5_000;
 /** The memory that is charged for a reported leaf is this amount plus three times the size of its report. */
@@ -103,7 +106,8 @@ function send(stream: Duplex, reports: readonly LeafReport[]): void {
 }
 
 /**
- * Receives the reports of one home. The memory for its leaves is charged to that home's share of the pool `overhead`.
+ * Receives a home's reports about its leaves. The memory for tracking these leaves is charged to that home's share of
+ * the pool `overhead`.
  */
 export const reportHandler =
   (parts: LeafParts, known: KnownLeaves): StreamHandler =>
@@ -139,9 +143,9 @@ export const reportHandler =
   };
 
 /**
- * Verifies a leaf that a home has reported, and returns undefined if the leaf is not admitted. That can happen with an
- * honest home, which may learn of a revocation later than this node. Throwing would end the home's stream of reports,
- * and all its leaves would count as gone.
+ * Verifies a leaf that a home has reported, and returns undefined if the leaf is not admitted. Even an honest home can
+ * report such a leaf, because it may learn of a revocation later than this node. Throwing would end the home's stream
+ * of reports, and all its leaves would count as gone.
  */
 function leafOrNothing(prove: () => DirectoryEntry): DirectoryEntry | undefined {
   try {

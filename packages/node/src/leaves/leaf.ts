@@ -35,8 +35,8 @@ import { Uplink } from "./uplink.js";
 
 const HOUR_MS = 3_600_000;
 /**
- * The leaf warns after its connection has been replaced this many times. A single replacement can be harmless, e.g.
- * after a pass has changed.
+ * If the home replaces the leaf's connection with a newer one this many times in a row, the leaf warns that another
+ * machine may be using its identity. A single replacement can be harmless, e.g. after a pass has changed.
  */
 const SUSPICIOUS_REPLACEMENTS = 3;
 
@@ -107,7 +107,10 @@ export class Leaf {
     if (isKeepName(topic) && this.#choice.uses(topic)) this.#changed();
   }
 
-  /** Whether the home has to be asked for the keepers of a new topic. */
+  /**
+   * Whether the leaf has to ask its home for the list of keepers again. That is so if its list is partial, and the
+   * leaf's topics have changed since it asked.
+   */
   get #lacksKeepers(): boolean {
     return this.#list.isPartial && this.#list.topics !== this.#choice.wishes.topics;
   }
@@ -257,8 +260,9 @@ export class Leaf {
   }
 
   /**
-   * Turns errors of `homes.json` into a warning, because a leaf must keep running on a full or damaged disk. The write
-   * is retried after the next answer from a home.
+   * Runs `work`, which accesses the leaf's stored list of keepers (`homes.json`). An error only causes a warning,
+   * because a leaf must keep running on a full or damaged disk. A failed write is retried after the next answer from a
+   * home.
    */
   #withFile(work: () => void): void {
     try {

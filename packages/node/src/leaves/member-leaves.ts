@@ -48,8 +48,9 @@ export class MemberLeaves {
   }
 
   /**
-   * Returns a view of `members` that also contains the known leaves. A node that has just become a leaf, or has stopped
-   * being one, can be in both lists.
+   * Returns a view of `members` that also contains the leaves that this node knows of. A node that has just become a
+   * leaf, or has stopped being one, can be listed both as a full member and as a leaf. The view then uses its entry in
+   * `members`.
    */
   among(members: Members): Members {
     const known = this.#known;

@@ -1,6 +1,7 @@
 /**
- * A leaf signs the presence and status messages that its home forwards. A home can therefore neither report a leaf that
- * never connected to it, nor forge a leaf's answer.
+ * A leaf signs two kinds of messages that its home forwards: its statement that it is connected to that home, and its
+ * answers to status queries. A home can therefore neither report a leaf that never connected to it, nor forge a leaf's
+ * answer.
  */
 import {
   type DirectoryEntry,
@@ -32,8 +33,8 @@ export function presenceAt({ identity, directories, labels }: LeafParts, home: s
 }
 
 /**
- * Returns a directory entry for the leaf. Throws unless the leaf has a valid pass, and has signed that it is connected
- * to this home.
+ * Returns a directory entry for the leaf. Throws unless the leaf has a valid pass and has signed a statement that it is
+ * connected to `home`.
  */
 export function provenLeaf(
   { options, admissions, verifier }: LeafParts,

@@ -2,8 +2,8 @@
  * An async iterator over pushed values, with a limit on the queue. A reader that falls behind loses the oldest values.
  * If `lagged` is given, the reader then receives a value that says how many values it missed.
  *
- * Each call of `changes()` and each stats subscription owns one channel. The channel ends when `end()` is called or the
- * reader leaves its loop.
+ * Each subscription to a node's directory changes or stats owns one channel. The channel ends when `end()` is called or
+ * the reader leaves its loop.
  */
 export class BoundedChannel<T> implements AsyncIterableIterator<T> {
   readonly #max: number;

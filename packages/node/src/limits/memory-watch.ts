@@ -10,12 +10,12 @@
 const MIB = 2 ** 20;
 const CHECK_MS = 20;
 /**
- * The fastest rate at which the process's memory is assumed to grow. Each check reads a file, so the next check is
- * postponed until memory could become scarce at this rate.
+ * The fastest rate at which the process's memory is assumed to grow. Memory checks should be rare, because each one
+ * reads a file. The next check is therefore postponed until memory could become scarce at this rate.
  */
 const GROWTH_BYTES_PER_MS = 8 * MIB;
 const MAX_CHECK_MS = 500;
-/** The minimum time between two trims, because returning memory to the system takes a few milliseconds. */
+/** Unused memory is returned to the system at most this often, because that takes a few milliseconds. */
 const TRIM_MS = 250;
 /**
  * The safety margin as a fraction of the memory limit, capped at `MAX_MARGIN_BYTES`. When the free memory has fallen to
@@ -24,8 +24,8 @@ const TRIM_MS = 250;
 const MARGIN = 1 / 4;
 const MAX_MARGIN_BYTES = 512 * MIB;
 /**
- * The pools shrink in this many discrete steps, so that the connections' flow-control windows do not change with each
- * check.
+ * The pools shrink in this many discrete steps. Resizing the pools also changes the connections' flow-control windows,
+ * which should not happen at each memory check.
  */
 const STEPS = 8;
 /**
@@ -34,8 +34,8 @@ const STEPS = 8;
  */
 const COLLECT_AFTER = 1 / 8;
 /**
- * The pause after a garbage collection lasts up to this multiple of the collection's duration. It gets shorter as free
- * memory shrinks.
+ * After a forced garbage collection, the next one has to wait up to this many times as long as that collection took.
+ * The wait gets shorter as free memory shrinks.
  */
 const REST = 4;
 
@@ -72,7 +72,7 @@ export class MemoryWatch {
   #checkAtMs = Number.NEGATIVE_INFINITY;
   #trimmedAtMs = Number.NEGATIVE_INFINITY;
   #collected = { atMs: Number.NEGATIVE_INFINITY, tookMs: 0 };
-  /** The smallest size of the process since the last collection. */
+  /** The lowest memory use of the process since the last forced garbage collection. */
   #leastBytes = 0;
 
   constructor(options: MemoryWatchOptions) {

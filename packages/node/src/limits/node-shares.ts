@@ -1,6 +1,6 @@
 /**
- * Creates the node's `Shares` object, which divides the node's resources among peers and clients. This file supplies
- * that object with the event loop's scheduling and with the process's memory use.
+ * Creates the node's `Shares` object, which divides the node's resources among peers and clients. This file gives that
+ * object functions to schedule work on the event loop. It also shrinks the pools when the process runs short of memory.
  */
 import { performance } from "node:perf_hooks";
 import { memoryUsage, nextTick } from "node:process";
@@ -17,7 +17,7 @@ export function createShares(budgetBytes: number, limitBytes: number): Shares {
     limitBytes,
     usedBytes: residentBytes,
     trim: trimNativeMemory,
-    // Call `gc` without options. With options, Node 20 collects only the young generation.
+    // Call the garbage collector without options. With options, Node.js 20 collects only the young generation.
     collect: () => void findCollector()(),
     nowMs: () => performance.now(),
     onScale: (scale) => {

@@ -16,8 +16,8 @@ const COLLECT_AFTER_BYTES = 2 * MIB;
 /** The size of an allocation outside the heap that makes V8 start a full collection. */
 const PRESSURE_BYTES = 64 * MIB;
 /**
- * No collection is triggered above this heap size, because it would take long and free only a small part of the
- * process.
+ * No garbage collection is triggered if the heap is larger than this. The collection would take long, and would free
+ * only a small part of the process's memory.
  */
 const MAX_HEAP_BYTES = 64 * MIB;
 
@@ -31,8 +31,8 @@ export class ReadGarbage {
     this.#bytes = 0;
     if (getHeapStatistics().used_heap_size > MAX_HEAP_BYTES) return;
     try {
-      // Node has no API that requests a collection, so provoke one with a large allocation. The buffer is never
-      // touched, and takes only address space.
+      // Node.js has no API that requests a garbage collection, so provoke one with a large allocation. The buffer is
+      // never touched, and takes only address space.
       Buffer.allocUnsafeSlow(PRESSURE_BYTES);
     } catch {
       // The allocation fails if the process's address space is limited. That is harmless, because V8 still collects the

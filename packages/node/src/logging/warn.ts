@@ -4,7 +4,7 @@ import type { MeshError } from "@meshwork/protocol";
  * The maximum number of distinct warnings per kind, because a faulty program could cause a new warning with every call.
  */
 const MAX_MISTAKES = 100;
-/** Holds the reported keys of each kind. */
+/** For each kind of warning, holds the keys of the warnings that were already emitted. */
 const reported = new Map<string, Set<string>>();
 
 /**
@@ -16,7 +16,10 @@ export function warn(error: MeshError, thrown?: unknown, message = error.message
   process.emitWarning(message, { code: error.code, ...stackOf(thrown) });
 }
 
-/** Returns a `warnOnce` with a limit of its own, so that its warnings cannot crowd out other kinds. `kind` is a constant. */
+/**
+ * Returns a function that warns only once for each key. The number of warnings is limited separately for each `kind`,
+ * so that one kind cannot crowd out the others. `kind` must be a constant.
+ */
 export function warnOnceFor(kind: string): (key: string, error: MeshError, thrown?: unknown) => void {
   return (key, error, thrown) => {
     const keys = reported.get(kind) ?? new Set();

@@ -1,7 +1,7 @@
 /**
- * Connects the gossip router (a pure state machine in `protocol`) to the network. It passes
- * frames, lost peers and due timers to the router, and carries out the router's outputs.
- * It owns the timers and makes no decision about the overlay.
+ * Connects the gossip router (a pure state machine in `protocol`) to the network. This driver tells the router about
+ * received frames, lost peers and due timers, and carries out the actions that the router returns. The driver owns the
+ * timers, but only the router decides which peers are neighbours.
  */
 import {
   DecodeError,
@@ -77,8 +77,8 @@ export class GossipDriver {
       random: Math.random,
       rttMs: (peer) => transport.peer(peer)?.rttMs,
       connectMs: (peer) => transport.connectMs(peer),
-      // The role is unknown if the connection has just ended. Any default will do, because the router learns of the
-      // loss next.
+      // The peer's role is unknown if its connection has just ended. Any default will do, because the gossip router is
+      // about to be told that the peer is lost.
       roleOf: (peer, topic) => neighborRole(transport.peer(peer), this.#swarms.get(topic)?.mesh) ?? "member",
     });
   }
@@ -89,7 +89,10 @@ export class GossipDriver {
     this.#apply(this.#router.setOwnData(encodeAddrInfo({ relayUrl, directAddresses }), performance.now()));
   }
 
-  /** Joins the gossip swarms of all meshes, at first without peers. A peer is added once its hello has arrived. */
+  /**
+   * Joins the gossip swarms of all meshes, at first without peers. A peer is added once its hello (its handshake
+   * message) has arrived.
+   */
   start(): void {
     this.publishAddresses();
     for (const swarm of this.#swarms.values()) {
@@ -175,8 +178,8 @@ export class GossipDriver {
   }
 
   /**
-   * Detects a peer's restart from its new boot nonce. The restarted peer has forgotten that it was a neighbour, so the
-   * router must forget that too.
+   * Detects a peer's restart from a change of its boot nonce, which is a random id of one process run. The restarted
+   * peer has forgotten that it was a neighbour, so this node's gossip router must forget that too.
    */
   #detectRestart(peer: PeerInfo): void {
     const nonce = peer.hello?.bootNonce;
@@ -260,8 +263,8 @@ export class GossipDriver {
 }
 
 /**
- * Returns a peer's role in a mesh according to its hello. Other implementations of iroh-gossip send no hello, and count
- * as foreign. Returns undefined without a connection.
+ * Returns a peer's role in a mesh according to the peer's hello (its handshake message). Other implementations of
+ * iroh-gossip send no hello, and count as foreign. Returns undefined if the peer is not connected.
  */
 export function neighborRole(peer: PeerInfo | undefined, mesh: string | undefined): NeighborRole | undefined {
   if (peer === undefined) return undefined;

@@ -27,7 +27,10 @@ import { PingLimit } from "./ping-limit.js";
 import type { SeedAddresses } from "./seed-addresses.js";
 import { TransportPort } from "./transport-port.js";
 
-/** How many records of a directory sync are applied in one turn of the event loop. Verifying one record takes 40 µs. */
+/**
+ * When two nodes compare their directories, they exchange the records that differ. A node applies this many of those
+ * records in one turn of the event loop. Verifying one record takes 40 µs.
+ */
 const RECORDS_AT_ONCE = 64;
 
 export interface MembershipDriverOptions {
@@ -180,8 +183,8 @@ export class MembershipDriver {
   }
 
   /**
-   * Updates the load class from the fractions of its CPU and memory budgets that this node uses. Do not call this if
-   * several nodes share the process.
+   * Updates this node's load class (`idle`, `normal`, `high` or `full`). The arguments say which fraction of its CPU
+   * budget and of its memory budget the node uses. Do not call this if several nodes share the process.
    */
   loadSampled(cpuShare: number, ramShare: number): void {
     const next = nextLoadClass(cpuShare, ramShare, this.#loadClass);
@@ -190,7 +193,10 @@ export class MembershipDriver {
     this.tellAll({ kind: "load-class", loadClass: next });
   }
 
-  /** Returns true if the peer is known to have died, left or expired, and no mesh lists it. */
+  /**
+   * Returns true if this node knows that the peer has died, left or expired, and none of this node's directories lists
+   * the peer as live.
+   */
   isDeparted(peerId: string): boolean {
     const directories = [...this.#running.values()].map(({ peer }) => peer.directory);
     return (

@@ -13,7 +13,7 @@ export class OwnLabels {
     return this.#labels;
   }
 
-  /** Throws MESH_E_BAD_OPTION for a tag that is not valid, and MESH_E_RECORD_TOO_LARGE. */
+  /** Throws MESH_E_RECORD_TOO_LARGE if the tags and topics do not fit into the node's record. */
   set(changed: Labels): void {
     const labels = { ...this.#labels, ...changed };
     const excess = excessOf(labels);

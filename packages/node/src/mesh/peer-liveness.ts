@@ -124,8 +124,9 @@ export class PeerLiveness {
   }
 
   /**
-   * Watches a peer until its connection ends or a mesh lists it again. A leaf does not need this, because it watches
-   * its own connections without extra traffic.
+   * Watches a peer that no directory lists, and disconnects the peer if it stays silent. The watch ends when the
+   * connection ends or a directory lists the peer again. If this node is a leaf, it does not need this method, because
+   * a leaf watches its own connections without extra traffic.
    */
   watchStranger(id: string): void {
     if (!this.#strangers.has(id)) this.#strangers.set(id, 0);

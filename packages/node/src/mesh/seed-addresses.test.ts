@@ -110,7 +110,8 @@ test("a seed with a name and an address is reached by either, also after the tra
 
 test("a seed that moved is dialled only where its name leads now", async () => {
   const { addresses, dialled } = setUp({ "broker-0.mesh": ["10.0.0.7"] }, () => "10.0.0.7:4711");
-  // The name comes from MESH_SEED_NODES, the address from membership.json. Another pod has that address now.
+  // Simulate a seed that has a host name from MESH_SEED_NODES, and an outdated IP address that was saved in
+  // membership.json. Another pod has that IP address now.
   addresses.add({ id: ID, address: "broker-0.mesh:4711" });
   addresses.add({ id: ID, address: "10.0.0.5:4711" });
   await addresses.connect(ID);

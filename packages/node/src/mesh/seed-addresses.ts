@@ -85,8 +85,9 @@ export class SeedAddresses {
   }
 
   /**
-   * Looks up a seed's host names, and replaces its known addresses with the current address. Returns an error if none
-   * is found. Seeds without a host name keep their addresses.
+   * Looks up a seed's host names to find its current address. That address replaces the addresses that the transport
+   * has stored for the seed. Returns an error if no current address is found. Seeds without a host name keep their
+   * addresses.
    */
   async #refresh(id: string): Promise<MeshError | undefined> {
     const transport = this.#transport;
@@ -120,7 +121,8 @@ export class SeedAddresses {
     const rest = sample(addresses, MAX_CHECKED, Math.random).values();
     return new Promise((resolve, reject) => {
       let isFound = false;
-      // If the seed has a relay, stop waiting early and use the relay.
+      // If the seed has a relay, wait only `RELAY_AFTER_MS` for an address to answer. The caller then dials the seed
+      // through the relay.
       if (hasRelay) setTimeout(resolve, RELAY_AFTER_MS, undefined).unref();
       const lane = async () => {
         for (const address of rest) {

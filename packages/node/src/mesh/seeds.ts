@@ -1,7 +1,7 @@
 /**
- * Dials the seeds at boot, with up to ten attempts each. A dial succeeds if the seed's hello lists one of this node's
- * meshes. After the last attempt, the seed is handed to the membership protocol, which dials it occasionally to heal a
- * split mesh.
+ * Dials the seeds at boot, with up to ten attempts each. A dial succeeds if the seed's first message (its hello) lists
+ * one of this node's meshes. If the last attempt fails, the seed is handed to the membership protocol, which dials it
+ * occasionally to heal a split mesh.
  *
  * The node owns the dialer. The dialer stops dialling a seed after a success, after the last attempt, or when `stop` is
  * called.
@@ -33,7 +33,8 @@ export interface SeedDialerOptions {
   readonly addresses: SeedAddresses;
   readonly topics: readonly Swarm[];
   /**
-   * Whether a seed was revoked. Such a seed is skipped without a warning, because it may stay in the settings for ever.
+   * Whether the node with this id was revoked. A revoked seed is skipped without a warning, because users may leave it
+   * in their settings for ever.
    */
   readonly isRevoked: (id: string) => boolean;
   readonly reports: NodeReports;
@@ -108,7 +109,7 @@ export class SeedDialer {
     }
   }
 
-  /** Joins the gossip of each mesh that this node shares with a seed that has answered. */
+  /** Called when a seed has answered. Joins the gossip of each mesh in which both this node and the seed take part. */
   #found(seed: Seed, peer: PeerInfo, shared: readonly Swarm[]): void {
     const { reports, membership, gossip } = this.#options;
     reports.seedFound(peer);
@@ -122,8 +123,8 @@ export class SeedDialer {
 }
 
 /**
- * Returns the meshes that this node shares with a peer. A peer on `/iroh-gossip/1` sends no hello, and is assumed to be
- * a member of this node's own mesh.
+ * Returns the meshes that this node shares with a peer. A peer normally lists its meshes in its hello message. A peer
+ * that uses the protocol `/iroh-gossip/1` sends no hello, and is assumed to be a member of this node's own mesh.
  */
 function sharedTopics(topics: readonly Swarm[], peer: PeerInfo): Swarm[] {
   const hello = peer.hello;

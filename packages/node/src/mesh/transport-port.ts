@@ -106,8 +106,8 @@ export class TransportPort implements PeerPort {
   }
 
   /**
-   * Whether a packet from the peer has arrived since `ms`. This queries the transport, because QUIC acknowledgements
-   * are signs of life but cause no event.
+   * Whether a packet from the peer has arrived since `ms`. This queries the transport, because a QUIC acknowledgement
+   * is a sign of life for which the transport emits no event.
    */
   wasHeardSince(peerId: string, ms: number): boolean {
     return (this.#options.transport.lastHeardMs(peerId) ?? Number.NEGATIVE_INFINITY) > ms;
@@ -152,7 +152,7 @@ export class TransportPort implements PeerPort {
   }
 }
 
-/** Node's timers and its clock differ by up to a millisecond. A timer that fires this much early counts as due. */
+/** In Node.js, timers and the clock differ by up to a millisecond. A timer that fires this much early counts as due. */
 const EARLY_MS = 1;
 /** The interval between two liveness checks while all neighbours are healthy. */
 const LOOK_MS = 1_000;
@@ -160,10 +160,10 @@ const MEET_STEP_MS = 100;
 const TOGETHER_MS = 5;
 
 /**
- * The single timer of one mesh's membership protocol. Each mesh checks its neighbours once a second, and every wake-up
- * costs CPU time. If a node is in several meshes, their checks should therefore share one wake-up. Each additional mesh
- * delays its checks by up to 100 ms each, until they coincide with the first mesh's checks. `TransportPort` owns the
- * timer and ends it with `stop`.
+ * The single timer of one mesh's membership protocol. A node checks its neighbours in each mesh once a second, and
+ * every wake-up costs CPU time. If the node is in several meshes, these checks should therefore share one wake-up. The
+ * timer of an additional mesh delays each check by up to 100 ms, until its checks coincide with those of the first
+ * mesh. `TransportPort` owns the timer and ends it with `stop`.
  */
 export class WakeTimer {
   readonly #wake: () => void;

@@ -106,7 +106,8 @@ export class Calls {
     const busy = BusyTime.during(span);
     let outcome = "ok";
     try {
-      // The fields are listed one by one, because spread syntax would take a third of the time of a request.
+      // The fields are listed one by one, because spread syntax is slow. It would account for a third of a request's
+      // time.
       return await work({ timeoutMs, signal, retry, operation, body, span, startMs });
     } catch (error) {
       const meshError = asMeshError(error);
@@ -174,8 +175,9 @@ function nameTarget(span: Span, { id, name }: Callee): void {
 }
 
 /**
- * The reply with which a request resolves. `path` is looked up only when the program reads it, because the call into
- * the QUIC library takes 12 µs. All replies share one getter, for the reason given at `IncomingCall`.
+ * The reply with which a request resolves. The field `path`, the network path to the peer, is looked up only when the
+ * program reads it, because the call into the QUIC library takes 12 µs. All replies share one getter for `path`,
+ * because creating a getter for each reply would be slow.
  */
 class ReceivedReply implements Reply {
   readonly body: Uint8Array;

@@ -213,7 +213,10 @@ function guestCaller(id: string, guest: LinkedPeer, hello: Hello | undefined): I
   return { id, name: type === undefined ? undefined : nodeName(mesh, type, id), mesh, guest };
 }
 
-/** Hides the text of this node's errors from a guest, except for refusals that guests may see. */
+/**
+ * Hides the text of this node's errors from a guest. The guest sees the text only if the handler never started, or if a
+ * program's own handler refused the call or reported an overload.
+ */
 function toldToGuest(operation: string, outcome: ReplyOutcome): ReplyOutcome {
   const { outcome: kind, notStarted = false } = outcome;
   const isTold =

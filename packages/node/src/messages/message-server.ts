@@ -37,9 +37,9 @@ export class MessageServer {
     // Close the sending side, because messages have no replies. If it stayed open, the stream's resources would never
     // be released.
     send?.reset(0);
-    // Limit a peer's message streams, because each can buffer one message that waits for a handler. A normal peer needs
-    // only one stream. The slot is charged to the peer as a whole (`share.account`) instead of the stream, because the
-    // message can outlive its stream.
+    // Limit the number of message streams per peer, because each stream can buffer one message that waits for a
+    // handler. A normal peer needs only one stream. Take the slot from the peer's overall share (`share.account`), not
+    // from the stream's share, because a buffered message can outlive its stream.
     const slot = share.account.tryHold("messageStreams");
     if (slot === undefined) return recv.stop(0);
     try {

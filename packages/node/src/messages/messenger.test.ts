@@ -24,7 +24,7 @@ const throwing = (field: string, target: object = new Error()) =>
 describe.each(["another node", "itself"])("a node calls %s", (whom) => {
   const target = () => (whom === "itself" ? caller : other);
 
-  /** Registers the handler for one call. */
+  /** Registers the handler, calls it once, and removes it again. Resolves with the reply as a string. */
   async function answer(handler: () => unknown, body?: unknown, options?: RequestOptions): Promise<string> {
     const remove = target().handle("work", handler as Handler);
     try {

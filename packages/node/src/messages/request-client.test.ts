@@ -4,7 +4,10 @@ import { expect, test, vi } from "vitest";
 import { SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
 import { type Exchange, RequestClient } from "./request-client.js";
 
-/** Sends a request that is too large for the shared stream. `opening` decides when its own stream opens. */
+/**
+ * Sends a request that is too large for the stream that small requests share, and therefore needs its own stream. That
+ * stream opens when `opening` resolves.
+ */
 function sendLarge(opening: Promise<BiChannel>, options: Pick<Exchange, "timeoutMs" | "signal">) {
   const client = new RequestClient({ openBi: () => opening } as unknown as Transport);
   return client.exchange({

@@ -32,8 +32,8 @@ const MAX_PENDING_PER_PEER = 4_096;
  */
 const MAX_UPLOAD_BYTES = shareOf(POOLS.memory) / 2;
 /**
- * A request with at least this timeout holds its connection open. The transport would otherwise close it after 5 idle
- * minutes, although a reply is pending.
+ * A request with at least this timeout holds its connection open. The transport would otherwise close the connection
+ * after 5 idle minutes, although a reply is pending.
  */
 export const HELD_FROM_MS = 60_000;
 
@@ -187,7 +187,8 @@ export class RequestClient {
       // When the connection is being replaced, running requests finish on the old stream. The next request opens a new one.
       stream.channel.onRetired(() => {
         forget();
-        // Retire the stream in the next turn, because the request for which it was opened may not have been sent yet.
+        // Retire the stream only in the next turn of the event loop, because the request for which it was opened may
+        // not have been sent yet.
         setImmediate(() => stream.retire());
       });
     }, forget);
@@ -208,7 +209,7 @@ export class RequestClient {
     const requestId = stream.nextId();
     const deadlineMs = Math.max(1, Math.ceil(deadline.atMs - performance.now()));
     const { operation, body, traceparent, tracestate } = exchange;
-    // The fields are set one by one, because spread syntax would take a tenth of the time of a request.
+    // The fields are set one by one, because spread syntax is slow. It would account for a tenth of a request's time.
     const request: Writable<RequestFrame> = { requestId, operation, deadlineMs, body };
     if (traceparent !== undefined) request.traceparent = traceparent;
     if (tracestate !== undefined) request.tracestate = tracestate;

@@ -86,7 +86,8 @@ export class RequestServer {
       finishIfDone(served);
     } catch {
       // The stream was lost or carried a malformed frame. Abort its running handlers, because their replies can no
-      // longer be delivered. The transport counts protocol violations.
+      // longer be delivered. A malformed frame need not be reported here, because the transport already counts protocol
+      // violations.
       recv.stop(0);
       const lost = new MeshError("MESH_E_UNREACHABLE", "the stream was lost");
       for (const run of served.runs.all()) run.abort(lost);
@@ -121,8 +122,8 @@ export class RequestServer {
     };
     this.#runner.run({ peerId, message, run, deadlineAtMs, expectsReply: true }, (outcome) => {
       const frame = run.abortReason === undefined ? encodeReply({ requestId, ...outcome }) : undefined;
-      // The request's body is about to be freed, so the reply needs additional memory only for its bytes beyond the
-      // body's size.
+      // Subtract the size of the request's body when deciding whether the reply is long. That body is about to be
+      // freed, so the node's memory use grows only by the difference.
       const isLong = frame !== undefined && frame.length - bodyBytes > SHARED_STREAM_MAX_BODY_BYTES;
       if (frame === undefined || (!isLong && send.tryWrite(frame))) done();
       else void this.#replyLater(served, frame, bodyBytes, reply).then(done);

@@ -17,8 +17,8 @@ import { type Linked, LinkedList } from "../limits/linked-list.js";
 import { type Limit, SharedTimer } from "../timers/shared-timer.js";
 
 /**
- * The most handlers that are tracked, including those that have lost their slot but still run. Beyond this, the oldest
- * is abandoned.
+ * The maximum number of running handlers that are tracked. This includes overdue handlers that no longer count towards
+ * their peer's limit. Above this number, the node stops waiting for the oldest handler.
  */
 const MAX_RUNS = 2 * POOLS.requests.total;
 /**
@@ -73,8 +73,8 @@ export class RunningHandlers {
     while (!this.#closing && !this.hasPlace(peer, bodyBytes)) {
       await new Promise<void>((resolve) => {
         this.#waiting.add(resolve);
-        // Poll in addition to waiting for a handler to end, because other parts of the node free memory without waking
-        // this queue.
+        // Waiting callers are woken whenever a handler ends. Also wake them with a timer, because a caller may be
+        // waiting for memory, which other parts of the node free without waking it.
         this.#retry ??= setTimeout(() => this.#wake(), RETRY_MS).unref();
       });
     }
@@ -88,8 +88,8 @@ export class RunningHandlers {
    * for the reply, or undefined if it does not wait.
    */
   start(peer: Share, deadlineMs: number | undefined, bodyBytes = 0): HandlerRun {
-    // Charge the slot to the peer as a whole (`account`) instead of the stream, because a handler can outlive its
-    // stream.
+    // Take the handler's slot from the peer's overall share (`account`), not from the stream's share, because a handler
+    // can outlive its stream.
     const { account } = peer;
     const body = bodyBytes > SHORT_BODY_BYTES ? account.count("memory", bodyBytes) : undefined;
     const slot = account.count(this.#pool, 1);
@@ -149,15 +149,18 @@ interface RunOwner {
   readonly end: () => void;
 }
 
-/** One run of a handler, from its start until it settles or is abandoned. */
+/**
+ * One run of a handler. It lasts until the handler's promise settles, or until the node stops waiting for the handler
+ * (abandons it).
+ */
 export class HandlerRun implements Linked<HandlerRun> {
   /** The neighbouring entries in the linked list of all running handlers. */
   older: HandlerRun | undefined;
   newer: HandlerRun | undefined;
   readonly #owner: RunOwner;
   /**
-   * The controller is created only if the handler reads its signal, because creating it takes a twentieth of the time
-   * of a request.
+   * The controller is created only if the handler reads `signal`, because creating an `AbortController` takes about 5 %
+   * of a request's time.
    */
   #controller: AbortController | undefined;
   #abortReason: MeshError | undefined;

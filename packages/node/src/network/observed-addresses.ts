@@ -26,7 +26,7 @@ export interface ObservedAddressesOptions {
    * seeds.
    */
   readonly peers: () => readonly { readonly id: string; readonly isSeed: boolean }[];
-  /** Returns the addresses that the node knows without asking a peer. */
+  /** Returns those of this node's own addresses that it knows without asking a peer. */
   readonly own: () => readonly string[];
   readonly onChanged: () => void;
 }
@@ -53,12 +53,14 @@ export class ObservedAddresses {
     return this.#reports.size;
   }
 
-  /** Returns the confirmed addresses, newest first. */
+  /** Returns this node's addresses that a seed or two other peers have reported, newest first. */
   list(): readonly string[] {
     return this.#confirmed;
   }
 
-  /** Asks peers for this node's address, unless they have reported it within `ASK_AGAIN_MS`. */
+  /**
+   * Asks peers at which address they see this node. Skips each peer that has answered within the last `ASK_AGAIN_MS`.
+   */
   look(): void {
     const connected = this.#options.peers();
     const ids = new Set(connected.map(({ id }) => id));

@@ -26,7 +26,10 @@ for (const [network, prefix] of [
 
 const isPublic = (ip: string) => isIPv4(ip) && !PRIVATE.check(ip);
 
-/** Whether to accept a connection that a stranger has opened from this socket address. */
+/**
+ * Whether to accept a connection that a stranger has opened from this socket address. A stranger is a peer that none of
+ * this node's directories lists.
+ */
 export function mayStrangerCall(
   from: string,
   binding: LinkEndpoint["binding"],

@@ -37,7 +37,10 @@ async function nodeWithRelay() {
   return { mesh, node, toRelay };
 }
 
-/** A peer that is connected to the node, with or without a pass for `m`. */
+/**
+ * Connects a new peer to the node, and returns the peer's key. If `hasPass` is true, the peer has a pass for the node's
+ * closed mesh.
+ */
 async function peerOf(mesh: ClosedMesh, node: MeshNode, hasPass: boolean): Promise<RelayKey> {
   const key = newRelayKey();
   const id = key.id.toString("hex");

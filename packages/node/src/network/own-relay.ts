@@ -51,8 +51,8 @@ export async function startOwnRelay(
 }
 
 /**
- * Throws if an open mesh would use relays, or publish itself beyond this machine. A relay makes a node reachable for
- * everybody who knows its id, and discovery tells strangers that the node exists.
+ * Throws if a node of an open mesh would use relays, or would announce itself to other machines through discovery. A
+ * relay makes a node reachable for everybody who knows its id, and discovery tells strangers that the node exists.
  */
 export function checkClosed({ network, mesh, bind }: ResolvedOptions, admissions: MeshAdmissions): void {
   const usesRelays = network.relay !== undefined || (network.relays?.length ?? 0) > 0;

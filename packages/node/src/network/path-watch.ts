@@ -36,8 +36,8 @@ export class PathWatch {
   }
 
   /**
-   * Checks one neighbour's path. The first check only records it. Call this for each new neighbour, because a relayed
-   * connection may soon become direct.
+   * Checks the path to one neighbour, and reports any change. The first call for a neighbour only records the path.
+   * Make that call as soon as a neighbour is added, or a quick switch from a relay to a direct path would go unnoticed.
    */
   lookAt(id: string): void {
     const path = this.#transport.peer(id)?.path;

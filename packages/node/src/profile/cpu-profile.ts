@@ -42,13 +42,16 @@ export interface ProfileSummary {
    */
   readonly jsMs: number;
   readonly gcMs: number;
-  /** The time spent starting and stopping this profile, and reading the counters. */
+  /**
+   * The time that the profiler itself spent on starting, on stopping, and on reading the statistics of the node and its
+   * threads.
+   */
   readonly profilerMs: number;
   readonly programMs: number;
   readonly idleMs: number;
   /**
-   * The functions by self time, highest first. V8's pseudo functions are left out, because they have their own fields
-   * above.
+   * The functions, sorted by self time, highest first. V8's pseudo functions, such as `(idle)`, are left out, because
+   * they have their own fields above.
    */
   readonly functions: readonly FunctionShare[];
 }

@@ -9,7 +9,7 @@ import { takeProfile } from "./profiler.js";
 import { readThreads } from "./thread-shares.js";
 
 let reads = 0;
-/** From one reading to the next, the node opens one more connection and sends one more frame of 10 bytes. */
+/** Returns fake statistics. Each call reports one more opened connection, and one more sent frame of 10 bytes. */
 const stats = () =>
   ({
     name: "mesh1.broker.aaaaaa",

@@ -30,7 +30,8 @@ let running = false;
 let nextAtMs = Number.NEGATIVE_INFINITY;
 
 /**
- * Throws MESH_E_OVERLOADED while another profile of this process is running, and in the pause after it. Throws the signal's reason if it is aborted.
+ * Throws MESH_E_OVERLOADED while another profile of this process is running, and during the pause that must follow each
+ * profile. If `signal` is aborted, throws the signal's reason.
  */
 export async function takeProfile({ durationMs, signal, stats }: ProfileRequest): Promise<NodeProfile> {
   if (running) throw new MeshError("MESH_E_OVERLOADED", "another profile of this process is being taken");
@@ -61,7 +62,10 @@ export async function takeProfile({ durationMs, signal, stats }: ProfileRequest)
   }
 }
 
-/** Reads the counters, waits, and reads them again. The CPU time does not include the reading itself. */
+/**
+ * Measures CPU time, opened connections and frames for `waitMs`, by reading their counters before and after the wait.
+ * The reported CPU time excludes the work of reading the counters.
+ */
 async function measureWindow(stats: () => NodeStats, waitMs: number, signal: AbortSignal): Promise<ProfileWindow> {
   const before = readProfileCounters(stats);
   const cpu = process.cpuUsage();
@@ -101,8 +105,8 @@ function framesBetween(before: NodeStats["frames"], after: NodeStats["frames"]):
 }
 
 /**
- * Runs `work` while the sampling profiler is on. `work` reads the threads' counters at its start and its end, so both
- * readings include the profiler's own thread.
+ * Runs `work` while the sampling profiler is on. `work` reads the CPU use of each thread when it starts and when it
+ * ends. The profiler is running at both times, so its own thread is measured too.
  */
 async function whileSampling(
   work: () => Promise<ProfileWindow>,

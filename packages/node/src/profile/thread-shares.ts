@@ -13,7 +13,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import type { ThreadShare } from "../api/profile-types.js";
 
 const MAX_THREADS = 256;
-/** USER_HZ, the tick rate that Linux reports to programs. It does not depend on the kernel's own rate. */
+/**
+ * The length of the tick in which Linux reports CPU times to programs (1 / USER_HZ). It does not depend on the kernel's
+ * own tick rate.
+ */
 const TICK_MS = 10;
 const PROFILER_THREAD = "v8:ProfEvntProc";
 

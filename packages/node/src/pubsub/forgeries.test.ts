@@ -1,6 +1,7 @@
 /**
- * Tests that subscribers reject published messages that another node has altered or forged. A member sends them
- * directly to a subscriber, as a publisher without a subscription does.
+ * Tests that subscribers reject published messages that another node has altered or forged. In these tests, a member
+ * sends the messages directly to a subscriber. A real publisher does the same if it does not subscribe to the topic
+ * itself.
  */
 import { sign } from "node:crypto";
 import { readFileSync } from "node:fs";

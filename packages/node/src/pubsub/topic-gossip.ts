@@ -32,7 +32,7 @@ export interface TopicGossipOptions {
 export class TopicGossip {
   readonly #options: TopicGossipOptions;
   readonly #gossip: GossipDriver;
-  /** The joined swarms, by topic key. */
+  /** The swarms that this node has joined. The keys have the form `<mesh>/<topic>`. */
   readonly #joined = new Map<string, Swarm>();
   /** For each topic, the subscriber that this node last asked to become its neighbour. */
   readonly #nextOf = new Map<string, { readonly id: string; readonly joinedAtMs: number }>();
@@ -133,7 +133,10 @@ export class TopicGossip {
     this.#gossip.handle(swarm, { kind: "join", peers: [next] });
   }
 
-  /** Passes an event to gossip. Drops the frames of a peer that has no valid pass for the topic's mesh. */
+  /**
+   * Passes a transport event to the gossip protocol. Drops the gossip frames of a peer that has no valid pass for the
+   * topic's mesh.
+   */
   onTransportEvent(event: TransportEvent): void {
     if (event.kind === "gossip" && !this.#mayTakePart(event.peerId, event.topic)) return;
     this.#gossip.onTransportEvent(event);

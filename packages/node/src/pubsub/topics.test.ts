@@ -15,7 +15,7 @@ afterAll(() => nodes.close());
 let count = 0;
 const newTopic = () => `topic-${count++}`;
 
-/** Resolves once every node sees these subscribers. */
+/** Resolves once every node's directory lists this number of subscribers of the topic. */
 const listed = (topic: string, subscribers: number) =>
   expect
     .poll(() =>

@@ -161,8 +161,8 @@ export class Topics {
   }
 
   /**
-   * Lists the subscribed topics of the node's own mesh in its record. Throws if the record has no room for them. Topics
-   * of observed meshes are left out, because an observer has no record there.
+   * Updates the list of subscribed topics in this node's record. Throws if the record has no room for them. Only topics
+   * of the node's own mesh are listed, because the node has no record in a mesh that it only observes.
    */
   #declare(keys: readonly string[]): void {
     const { topics, labels } = this.#options;
@@ -285,7 +285,8 @@ export class Topics {
     };
     const span = telemetry.startSpan(SPAN.messageReceived, { kind: SpanKind.CONSUMER, attributes }, parent);
     const traced = trace.setSpan(parent, span);
-    // Run listeners outside the publisher's async context, because the publisher may be a program on this node.
+    // The publisher may be a program on this node. Run the listeners in this object's own async context, so that they
+    // do not inherit the publisher's `AsyncLocalStorage` values.
     this.#inOwnContext(() => {
       for (const subscription of this.#subscriptions.get(key) ?? []) subscription.push(arrived, traced);
     });

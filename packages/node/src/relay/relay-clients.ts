@@ -53,7 +53,7 @@ export class RelayClients {
   readonly #now: () => number;
   readonly #byId = new Map<string, RelayClient>();
   readonly #all = new Set<RelayClient>();
-  /** Clients for which datagrams were sent in this turn of the event loop. */
+  /** The clients to which the relay has sent datagrams in this turn of the event loop. */
   readonly #corked = new Set<RelayClient>();
 
   constructor(limits: RelayLimits, standingOf: (id: string) => RelayStanding, now: () => number) {

@@ -18,7 +18,10 @@ async function relayFor(standings, limits) {
   return relay;
 }
 
-/** Connects and proves the id. `messages` collects what arrives after that. */
+/**
+ * Connects a client to the relay, and proves the client's id with a signature. The returned array `messages` collects
+ * what the relay sends after that.
+ */
 async function connect(relay, key, { signer = key } = {}) {
   const { socket, answer } = await connectToRelay(relay.port, key, signer.privateKey);
   closing.push(() => socket.terminate());

@@ -245,7 +245,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           discovery,
           bucket,
           hash,
-          // Skip the address check on an in-process network, where no host name resolves to several nodes.
+          // If a host name resolves to several nodes, `answersAt` checks whether the wanted node is at a given address.
+          // That case cannot occur on an in-process network, so skip the check there.
           answersAt: async (id, address) =>
             hooks.bindEndpoint !== undefined || (await answersAt(id, address, resolved.bind)),
         });

@@ -63,7 +63,8 @@ export function createEvents(parts: NodeParts, links: EventsLinks): Events {
 }
 
 /**
- * Adds the roster to an issuer's kept topics, unless a rule forbids it or the node's record has no room for the name.
+ * Returns the topics that this node keeps. For an issuer, the roster's topic is added, unless a rule forbids that or
+ * the node's record has no room for another topic name.
  */
 function withRoster({ options, admissions }: NodeParts, labels: OwnLabels): EventsOptions["keep"] {
   const { keep, mesh, type } = options;
@@ -159,8 +160,8 @@ function accessOf({ identity, admissions, transport, topics }: NodeParts, links:
     isFromAuthority: (mesh, id) => admissions.isFromAuthority(mesh, id, transport.peer(id)?.hello),
     credentialOf: (mesh, id) => {
       if (id === identity.id) return admissions.passOf(mesh);
-      // Look for the pass in the peer's hello first, because some writers, such as guests, have no record in the
-      // directory.
+      // Look for the pass first in the hello message that the peer sent when it connected. Some writers, such as
+      // guests, have no record in the directory.
       const shown = transport.peer(id)?.hello?.credentials?.find((credential) => credential.mesh === mesh);
       return shown?.pass ?? links.member.directories.of(mesh)?.get(id)?.record.credential;
     },

@@ -32,7 +32,8 @@ export function membershipOptions(
     nextGeneration: (atLeast: number) => identity.nextGeneration(atLeast),
     describe: ownDescription(parts, labels, member),
     sign: (message: Uint8Array) => identity.sign(message),
-    // Called if the record is too large to publish. The mesh keeps the previous record, so warn the operator.
+    // Called if this node's membership record is too large to publish. The other members then keep its outdated record,
+    // so warn the operator.
     unpublishable: (error: unknown) => {
       if (!(error instanceof MeshError)) throw error;
       warn(new MeshError(error.code, `${name}: ${error.detail}`, { cause: error }));
@@ -59,7 +60,10 @@ export function membershipOptions(
   };
 }
 
-/** The part of a node's record that changes or depends on its options. */
+/**
+ * Returns a function that builds the descriptive fields of this node's membership record, such as its type, addresses,
+ * neighbours and load.
+ */
 function ownDescription(
   { options, transport, admissions }: NodeParts,
   labels: OwnLabels,

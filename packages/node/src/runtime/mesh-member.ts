@@ -30,14 +30,14 @@ import type { NodeParts } from "./node-parts.js";
  * the messages themselves.
  */
 const TOPIC_CONFIG = { ihaveDispatchDelayMs: 50 } as const;
-/** The most discovered members that are dialled at the same time. */
+/** When discovery finds members, the node dials at most this many of them at the same time. */
 const MAX_DISCOVERED = 4;
 /** The time that a starting node gives discovery to find the existing members. */
 const DISCOVERED_MS = 5_000;
 
 /**
- * Earlier versions reported the sizes of these collections, which no longer exist. They are still reported as 0,
- * because programs may read them.
+ * Earlier versions reported the sizes of these internal collections in a node's stats. The collections no longer exist.
+ * Their sizes are still reported as 0, because programs may read these fields.
  */
 const RETIRED_SIZES = {
   localHealth: 0,
@@ -58,7 +58,10 @@ export class MeshMember {
   readonly joinSeeds: readonly Seed[];
   /** The node's CPU and memory use. Undefined before the first sample, and if several nodes share the process. */
   load: ProcessLoad | undefined;
-  /** Called when another member broadcasts the address of a linked mesh's node (`Greetings`). */
+  /**
+   * Called when another member broadcasts the address from which a node of a linked mesh has called it (see
+   * greetings.ts).
+   */
   onCaller: (content: Uint8Array) => void = () => {};
   /** Called when the machine has joined another network. */
   onMoved: () => void = () => {};
@@ -140,7 +143,7 @@ export class MeshMember {
     return new GossipDriver({ transport, hash, topics, reach: this.network, events, config, isDeparted });
   }
 
-  /** Creates a separate gossip driver for the program's topics. */
+  /** Creates a separate gossip driver for the topics that the program uses with `publish` and `subscribe`. */
   topicGossip(received: GossipEvents["received"]): GossipDriver {
     return this.#createGossip([], { received }, TOPIC_CONFIG);
   }
@@ -268,8 +271,8 @@ export class MeshMember {
   }
 
   /**
-   * Passes a change of the directory to the node's components. If a node has departed, its addresses and cached key are
-   * dropped, because they would otherwise pile up as nodes come and go.
+   * Passes a change of the directory to this node's components. If a member has departed, its addresses and its cached
+   * public key are dropped, because they would otherwise pile up as members come and go.
    */
   #changed(change: DirectoryChange): void {
     if (change.kind === "left" || change.kind === "expired" || change.kind === "dead") {

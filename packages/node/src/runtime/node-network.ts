@@ -26,13 +26,16 @@ import type { NodeParts } from "./node-parts.js";
  */
 const PING_OPERATION = "mesh.ping";
 /**
- * How often the node polls for new addresses, paths and relays, for which there are no events. One timer polls all
- * three, to save wake-ups. Reading the machine's addresses takes 0.14 ms.
+ * How often the node polls for new addresses, paths and relays. It has to poll, because nothing notifies it of these
+ * changes. One timer polls all three, to save wake-ups. Reading the machine's addresses takes 0.14 ms.
  */
 const LOOK_MS = 2_000;
-/** The shorter polling interval that applies until the node has a home relay and knows its public address. */
+/**
+ * The node polls for network changes at this shorter interval until it has a relay through which peers can reach it,
+ * and knows its public address.
+ */
 const FIRST_LOOK_MS = 200;
-/** The timeout for pinging a relay. A slower relay counts as silent. */
+/** The timeout for pinging a relay. A relay that takes longer counts as not answering. */
 const RELAY_ANSWERS_MS = 2_000;
 
 export interface NetworkEvents {
@@ -82,7 +85,8 @@ export class NodeNetwork {
       peers: () =>
         transport
           .peers()
-          // Skip peers that only make calls from another mesh, because they do not answer this query.
+          // Skip peers that only make calls from another mesh, because they do not answer when this node asks them for
+          // its public address.
           .filter(({ hello, path }) => (hello?.topics.length ?? 0) > 0 && path?.kind === "direct")
           .map(({ id }) => ({ id, isSeed: seedIds.has(id) })),
       onChanged: () => {
@@ -110,14 +114,17 @@ export class NodeNetwork {
     return formatSeed({ id: this.#parts.identity.id, address, relay: this.relayUrl });
   }
 
-  /** Returns a seed for each address of this node, starting with the address in `seed`. */
+  /** Returns a seed for each address of this node. The first seed has the same address as `this.seed`. */
   seeds(): Seed[] {
     const { id } = this.#parts.identity;
     const addresses = [this.#own.forSeed() ?? [], this.addresses].flat();
     return [...new Set(addresses)].map((address) => ({ id, address, relay: this.relayUrl }));
   }
 
-  /** Records a new neighbour's path. This is skipped if the node uses no relays, because all its paths are direct. */
+  /**
+   * Records whether the connection to a new neighbour is direct or relayed. This is skipped if this node uses no
+   * relays, because all its connections are then direct.
+   */
   neighborUp(peerId: string): void {
     if (this.#parts.transport.network !== undefined) this.#paths.lookAt(peerId);
   }
@@ -135,7 +142,10 @@ export class NodeNetwork {
     };
   }
 
-  /** Starts resolving this node's advertised host names, and answering pings with the caller's address. */
+  /**
+   * Starts resolving this node's advertised host names. Also registers the ping handler, which tells each caller the
+   * address at which this node sees it.
+   */
   open(handlers: Handlers<Handler>): void {
     handlers.register(PING_OPERATION, ({ from }) => {
       const path = this.#parts.transport.peer(from.id)?.path;
@@ -156,10 +166,10 @@ export class NodeNetwork {
     this.#ownRelay = await startOwnRelay(options, admissions, isKnown, () => this.#own.list());
     discovery.start(() => ({ addresses: this.addresses, relayUrl: this.relayUrl }), onMember);
     const { network } = transport;
-    // A leaf has no home relay, because the connection to it would cost 100 MB a month.
+    // A leaf keeps no permanent connection to a relay, because that connection would cost 100 MB of traffic a month.
     if (network === undefined || options.isLeaf) return;
-    // Use a relay from a member's record only if the member's mesh is closed. Otherwise anybody could join an open mesh
-    // that this node observes, and thereby choose this node's relays.
+    // Use a relay from a member's record only if the member's mesh is closed, unless `allowOpen` is set. Otherwise
+    // anybody could join an open mesh that this node observes, and thereby choose this node's relays.
     const mayUseRelaysOf = (name: string) => settings.allowOpen || admissions.modeOf(name) === "closed";
     this.#relays = new RelayChoice({
       node: name,

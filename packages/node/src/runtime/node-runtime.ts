@@ -170,7 +170,7 @@ export class NodeRuntime implements MeshNode {
     this.directory = directories;
     this.admission = admission.control;
 
-    // Create the parts that resolve a program's targets, including targets in other meshes.
+    // Create the parts that find the destination node of a program's call, in this mesh or in another mesh.
     this.#remote = new RemoteMeshes({ ...parts, calls: this.#calls });
     const broadcast = (content: Uint8Array) => this.#member.broadcast(content);
     this.#greetings = new Greetings(this.type, admissions.links, transport, this.#remote, broadcast, [
@@ -433,8 +433,8 @@ export class NodeRuntime implements MeshNode {
   }
 
   /**
-   * Returns a copy, because gossip changes its list in place, and stats subscriptions compare each reading with the
-   * previous one.
+   * Returns a copy, because gossip changes its list of neighbours in place. A stats subscription compares each list
+   * with the previous list, and would see no change if both were the same array.
    */
   neighbors(mesh = this.mesh): readonly string[] {
     return [...this.#member.neighbors(mesh)];
@@ -457,7 +457,8 @@ export class NodeRuntime implements MeshNode {
 
   async directoryOf(target: Target, options?: RequestOptions): Promise<readonly RemoteDirectoryEntry[]> {
     const call = { operation: DIRECTORY_OPERATION, ...checkedLimits(options) };
-    // Read this node's own directory without a request, because it may be too long for a reply.
+    // If the target is this node, read the directory directly. A request could fail, because the directory may be too
+    // large for a reply.
     const isSelf = typeof target === "string" && (await this.#finder.find(target, call)).id === this.id;
     if (isSelf) return decodeRemoteDirectory(this.#directoryAnswers.tell(this.id));
     return decodeRemoteDirectory((await this.#requests.request(target, DIRECTORY_OPERATION, undefined, options)).body);
@@ -517,7 +518,8 @@ export class NodeRuntime implements MeshNode {
       this.#topics.stop();
       await this.events.close();
       this.#parts.bucket?.close();
-      // Stop the leaf only now, because closing its logs may need a connection to a keeper of the roster.
+      // Disconnect a leaf only after the logs are closed, because closing them may need a connection to a keeper of the
+      // roster.
       this.#leaf?.stop();
       this.#statsServer.stop();
       this.#member.stop();
@@ -560,8 +562,8 @@ export class NodeRuntime implements MeshNode {
   }
 
   /**
-   * Updates the node's load class. If several nodes share the process, the load of one node is unknown, so the load
-   * class keeps its default value.
+   * Updates the node's load class, which tells other nodes roughly how busy this node is. If several nodes share the
+   * process, the load of one node is unknown, so the load class keeps its default value.
    */
   #sampleLoad(): void {
     if (!this.#parts.options.sharedProcess) this.#member.loadSampled(this.#stats.load());

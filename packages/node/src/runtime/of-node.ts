@@ -8,10 +8,16 @@ import type { AttachedPart, NodeRuntime } from "./node-runtime.js";
 
 export const eventsOf = (node: MeshNode): Events => (node as NodeRuntime).events;
 
-/** Attaches a part to a node. The part begins to close when the node does, and `node.close()` waits for it. */
+/**
+ * Attaches a component, such as an MQTT hub or a sink, to a node. The component begins to close when the node does, and
+ * `node.close()` waits for it.
+ */
 export const attachTo = (node: MeshNode, part: AttachedPart): void => (node as NodeRuntime).attach(part);
 
-/** Adds a package's startup time to `bootMs`, because the node is not ready until that package has started. */
+/**
+ * Adds the startup time of a component, such as the MQTT hub, to the node's `bootMs`, because the node is not ready
+ * until that component has started.
+ */
 export const addBootTime = (node: MeshNode, ms: number): void => {
   (node as NodeRuntime).bootMs += ms;
 };

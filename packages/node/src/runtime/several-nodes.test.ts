@@ -12,8 +12,8 @@ const directory = mkdtempSync(join(tmpdir(), "meshwork-several-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /**
- * A program that prints each warning, and how each of its two nodes has closed. The first node closes at once, and the
- * second after its handler has ended.
+ * A program that runs twenty nodes, and reports each warning and each closed node to the test. On a signal, the first
+ * node closes at once. The second node closes only after its running handler has ended.
  */
 const PROGRAM = `
 import { startNode, stopOnSignals } from ${JSON.stringify(LIBRARY)};

@@ -1,7 +1,7 @@
 /**
- * Supports nodes in worker threads. When a thread exits by itself, this module releases the directory locks of the
- * thread's nodes. The locks would otherwise stay valid as long as the process lives. No cleanup can run if the thread
- * is terminated from outside. In that case, the npm package `@number0/iroh` even aborts the process.
+ * Supports nodes in worker threads. When a thread exits by itself, this module releases the locks on the data
+ * directories of the thread's nodes. The locks would otherwise stay valid as long as the process lives. No cleanup can
+ * run if the thread is terminated from outside. In that case, the npm package `@number0/iroh` even aborts the process.
  */
 import { isMainThread } from "node:worker_threads";
 import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
@@ -13,8 +13,8 @@ const identities = new Set<Identity>();
 let isWatching = false;
 
 /**
- * Warns if a worker thread uses the npm binding. Only the native library lets the process survive the thread's
- * termination.
+ * Warns if a worker thread uses iroh's npm package instead of the native library. Only the native library lets the
+ * process survive the thread's termination.
  */
 export function warnInWorkerThread(binding: LinkEndpoint["binding"]): void {
   if (isMainThread || binding !== "npm") return;
@@ -22,8 +22,8 @@ export function warnInWorkerThread(binding: LinkEndpoint["binding"]): void {
 }
 
 /**
- * In a worker thread, arranges that the node's lock is released when the thread exits. Call the returned function when
- * the node has closed.
+ * In a worker thread, arranges that the lock on the node's data directory is released when the thread exits. Call the
+ * returned function when the node has closed.
  */
 export function enterWorkerThread(identity: Identity): () => void {
   if (isMainThread) return () => {};

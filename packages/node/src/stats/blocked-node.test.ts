@@ -10,7 +10,9 @@ afterAll(() => nodes.close());
 
 test("a subscriber that comes back learns for how long the node was blocked meanwhile", async () => {
   const [watcher, blocked] = await nodes.pair();
-  /** Returns the longest delay within the given number of readings. */
+  /**
+   * Reads the blocked node's statistics `readings` times, and returns the longest event loop delay that they report.
+   */
   const longest = async (readings: number) => {
     let longestMs = 0;
     for await (const { eventLoopDelayP99Ms = 0 } of watcher.watchStats(blocked.name, { intervalMs: 100 })) {

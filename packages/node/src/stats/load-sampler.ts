@@ -1,7 +1,8 @@
 /**
  * Samples this process's CPU and memory use from Node.js's own counters. One sample takes 11 µs. The node samples every
- * 10 s to compute its load class, and also for each update to a stats subscriber. If several nodes share a process, the
- * figures cover the whole process and say nothing about a single node.
+ * 10 s to compute its load class, which says how busy it is. It also samples whenever it sends its statistics to a
+ * subscriber. If several nodes share a process, the figures cover the whole process and say nothing about a single
+ * node.
  */
 import { orLastKnown } from "../values/last-known.js";
 

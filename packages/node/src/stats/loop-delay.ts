@@ -38,7 +38,10 @@ export class LoopDelay {
     this.#histogram.enable();
   }
 
-  /** Returns the delay since the last call, or undefined if nothing was measured. */
+  /**
+   * Returns the event loop's delay since the last call, or undefined if nothing was measured. After a delay of a second
+   * or more, the calls of the next four seconds return that delay again, unless they measure another such delay.
+   */
   take(): LoopFigures | undefined {
     const figures = this.#measure();
     const nowMs = performance.now();
@@ -55,10 +58,12 @@ export class LoopDelay {
     const msOf = (ns: number) => (count === 0 ? 0 : ns / 1e6);
     if (count === 0 && passedMs < 3 * RESOLUTION_MS) return undefined;
     // The histogram records the intervals between the ticks of a timer. It misses the first interval after a reset, and
-    // the interval that is still running. Estimate that time, because a stall may be hidden in it.
+    // the interval that is still running. Estimate the total length of these two intervals, because a stall may be
+    // hidden in them.
     const openMs = passedMs - count * msOf(histogram.mean) - RESOLUTION_MS;
-    // A long stall yields only one sample, so the histogram's 99th percentile can miss it. Had every missed tick been
-    // recorded, that percentile would be the stall's length minus 1 % of the measured time.
+    // A long stall yields only one sample, so the histogram's 99th percentile can miss it. Compute what the percentile
+    // would be with one sample for each timer tick that the stall prevented. That value is the stall's length minus 1 %
+    // of the measuring period.
     const longestMs = Math.max(msOf(histogram.max), openMs) - passedMs / 100;
     // The histogram records the whole time between two ticks. Only the part above the resolution is delay.
     const p99Ms = Math.max(0, Math.max(msOf(histogram.percentile(99)), longestMs) - RESOLUTION_MS);
@@ -85,8 +90,8 @@ function threadTimes(): ThreadTimes | undefined {
     const [ran, waited] = readFileSync("/proc/thread-self/schedstat", "utf8").split(" ").map(Number);
     return { ranMs: ran! / 1e6, waitedMs: waited! / 1e6 };
   } catch {
-    // The kernel keeps no scheduler statistics, or the process may not read them. The delay is then reported without a
-    // cause.
+    // The kernel keeps no scheduler statistics, or the process is not allowed to read them. The event loop's delay is
+    // then reported without a cause.
     return undefined;
   }
 }

@@ -6,7 +6,7 @@
  */
 export type JsonObject = { readonly [key: string]: unknown };
 
-/** Returns the keys that differ, or `{}` if nothing does. */
+/** Returns a patch that turns `before` into `after`. The patch is `{}` if they are equal. */
 export function createMergePatch(before: JsonObject, after: JsonObject): JsonObject {
   const changed: [string, unknown][] = [];
   for (const [key, value] of Object.entries(after)) {

@@ -20,7 +20,7 @@ export interface PartFigures {
   readonly activeViews: NodeStats["activeViews"];
   readonly relayedLinks: NonNullable<NodeStats["relayedLinks"]>;
   readonly relay: NodeStats["relay"];
-  /** The program's topics and byte streams. */
+  /** Statistics of the topics that the node subscribes or publishes to, and of its open byte streams. */
   readonly topics: NonNullable<NodeStats["topics"]>;
   readonly streams: NonNullable<NodeStats["streams"]>;
   readonly directorySize: number;

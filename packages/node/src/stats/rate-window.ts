@@ -12,7 +12,7 @@ export class RateWindow {
     this.#samples = [{ atMs: startMs, total: 0 }];
   }
 
-  /** Adds the current total and returns the rate per minute. */
+  /** Samples the running total, and returns how much it grows per minute. */
   sample(nowMs: number, total: number): number {
     const last = this.#samples.at(-1);
     if (last === undefined || nowMs - last.atMs >= 5_000) this.#samples.push({ atMs: nowMs, total });

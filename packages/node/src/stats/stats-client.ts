@@ -1,6 +1,6 @@
 /**
- * Subscribes to another node's statistics. The stream ends when the reader leaves its loop, the signal aborts or the
- * peer disconnects.
+ * Subscribes to another node's statistics. The subscription ends when the caller stops iterating, the signal aborts or
+ * the peer disconnects.
  */
 import { StreamTag, type Transport } from "@meshwork/transport";
 import type { NodeStats } from "../api/types.js";
@@ -8,7 +8,10 @@ import { BoundedChannel } from "../limits/bounded-channel.js";
 import { encodeSubscription, StatsDecoder } from "./stats-frames.js";
 
 const DEFAULT_INTERVAL_MS = 1_000;
-/** At most this many readings are queued for a slow reader. Beyond that, the oldest reading is dropped. */
+/**
+ * At most this many snapshots of a node's statistics are queued for a slow consumer. Beyond that, the oldest snapshot
+ * is dropped.
+ */
 const MAX_WAITING = 4;
 
 export interface WatchStatsOptions {
@@ -44,8 +47,8 @@ export function watchStats(
       stream.send.finish().catch(() => {});
       stream.recv.stop(0);
     };
-    // While the stream was being opened, the reader may have left its loop, or the connection may have been replaced.
-    // Close the stream in both cases. After a replacement, the caller subscribes again.
+    // While the stream was being opened, the program may have stopped iterating over the statistics, or the connection
+    // may have been replaced. Close the stream in both cases. After a replacement, the caller subscribes again.
     if (ended || stream.retired) {
       stop();
       return !ended && transport.isConnected(id);

@@ -8,7 +8,7 @@ import type { FramedWriter, InboundStream } from "@meshwork/transport";
 import type { NodeStats } from "../api/types.js";
 import { decodeSubscription, StatsEncoder } from "./stats-frames.js";
 
-/** How long a new stream may take to send its subscription. */
+/** After a subscriber has opened a stream, it must send its subscription request within this time. */
 const OPENING_MS = 10_000;
 /** If more than this many bytes are queued for a subscriber, updates are skipped until it has caught up. */
 const MAX_BEHIND_BYTES = 64 * 1024;

@@ -1,4 +1,7 @@
-/** Tests that a stats subscriber sees changes of the node's neighbours, although it receives only patches. */
+/**
+ * Tests that a subscriber to a node's statistics sees changes of that node's neighbours, although each update contains
+ * only the values that have changed.
+ */
 import { afterAll, expect, test } from "vitest";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 

@@ -28,8 +28,8 @@ const FRAME_BYTES = 64 * 1024 - 4;
 /** How many bytes may be buffered in each direction before back-pressure applies. */
 export const BUFFER_BYTES = 512 * 1024;
 /**
- * Chunks up to this size may bypass the Duplex, whose overhead would dominate their cost. Longer chunks benefit from
- * being joined in its buffer.
+ * Chunks up to this size may bypass the buffers of the Node.js Duplex, because the Duplex's overhead would be most of
+ * their cost. Longer chunks go through those buffers, where they benefit from being joined.
  */
 const SHORT_BYTES = 4 * 1024;
 /**
@@ -44,7 +44,8 @@ const TINY_BYTES = 256;
  */
 const REASON_MS = 1_000;
 /**
- * Once the opener of a stream has read the whole answer, its side closes automatically after this time without a write.
+ * After the program that opened a stream has read the whole answer, it may still write. If it then writes nothing for
+ * this long, its side of the stream closes automatically.
  */
 const QUIET_MS = 1_000;
 
@@ -62,8 +63,8 @@ export interface ByteStreamOptions extends StreamEnd {
 export class ByteStream extends Duplex {
   readonly #options: ByteStreamOptions;
   /**
-   * Resolves when the read loop ends. If the peer has given up, this stream has been destroyed with the peer's reason
-   * by then.
+   * Resolves when the loop that reads the peer's frames ends. If the peer has aborted the stream, this end is destroyed
+   * with the peer's error before the promise resolves.
    */
   readonly #reading: Promise<void>;
   readonly #sources: Sources;
@@ -86,7 +87,10 @@ export class ByteStream extends Duplex {
   #isEnding = false;
   #hasEnded = false;
   #isLost = false;
-  /** Set when the program has ended its side, and called when the peer confirms that it has everything. */
+  /**
+   * This callback is set when the program ends its side of the stream. It is called when the peer confirms that it has
+   * received all data.
+   */
   #onFinished: (() => void) | undefined;
 
   constructor(options: ByteStreamOptions) {
@@ -101,8 +105,8 @@ export class ByteStream extends Duplex {
   }
 
   /**
-   * Closes the caller's side after it has read the whole answer, which callers often forget. An upload that is still in
-   * progress continues.
+   * Callers often forget to close their side of a stream. This method closes it for them once they have read the whole
+   * answer. An upload that is still in progress continues.
    */
   #endWithPeer(): void {
     let quiet: NodeJS.Timeout | undefined;
@@ -166,7 +170,7 @@ export class ByteStream extends Duplex {
     if (isControl) this.#control(frame);
     if (isControl || frame.length === 0) return undefined;
     this.receivedBytes += frame.length;
-    // Wrap the frame in a Buffer without copying it, because Node's streams expect Buffers.
+    // Wrap the frame in a Buffer, because Node.js streams expect Buffers. This does not copy the bytes.
     const chunk = Buffer.from(frame.buffer, frame.byteOffset, frame.length);
     const waitingBytes = this.readableLength + this.#tinyBytes;
     const isNext = chunk.length <= SHORT_BYTES && waitingBytes === 0 && !this.#hasEnded && !this.destroyed;
@@ -199,7 +203,10 @@ export class ByteStream extends Duplex {
     }
   };
 
-  /** See `LinkRecvStream.wakeOnlyFor`. */
+  /**
+   * Lets the transport briefly delay small amounts of incoming data, unless the data contains the four bytes of `mark`.
+   * Undefined turns the delay off. See `LinkRecvStream.wakeOnlyFor`.
+   */
   wakeOnlyFor(mark: number | undefined): void {
     this.#options.recv.wakeOnlyFor(mark);
   }
@@ -255,8 +262,9 @@ export class ByteStream extends Duplex {
   }
 
   /**
-   * Unlike Node's default, a `for await` loop leaves the stream open, so that a handler can still answer after the last
-   * byte. But if the side that opened the stream leaves its loop early, the stream is destroyed.
+   * Node.js normally destroys a stream when a `for await` loop over it ends. This stream stays open, so that a handler
+   * can still answer after reading the last byte. But if the side that opened the stream leaves its loop early, the
+   * stream is destroyed.
    */
   override [Symbol.asyncIterator](): NodeJS.AsyncIterator<unknown> {
     const iterator = this.iterator({ destroyOnReturn: false });
@@ -287,7 +295,10 @@ export class ByteStream extends Duplex {
     this.#onWritten();
   }
 
-  /** Frames that are written in the same turn go out together. */
+  /**
+   * Splits the chunks into frames and writes them. Frames that are written in the same turn of the event loop are sent
+   * together.
+   */
   async #writeAll(chunks: readonly Buffer[]): Promise<void> {
     const { send } = this.#options;
     let writing: Promise<void>[] = [];
@@ -344,7 +355,7 @@ export class ByteStream extends Duplex {
     callback(error);
   }
 
-  /** Sends the peer the reason for giving up. If the queue is full, resets the QUIC stream instead. */
+  /** Tells the peer why this end aborts the stream. If the send queue is full, resets the QUIC stream instead. */
   #giveUp(error: Error | null): void {
     if (this.#isLost) return;
     const { send } = this.#options;
@@ -370,9 +381,9 @@ interface StreamEnd {
 }
 
 /**
- * Encodes why a stream broke, as a code, a space and a message. `error` is the error with which the program destroyed
- * its end. The code describes the sender: `MESH_E_CLOSED`, for example, means that the sender's node closes, not the
- * receiver's.
+ * Encodes why a stream broke. The result consists of an error code, a space and a message. `error` is the error with
+ * which the program destroyed its end. The code is given from the sender's point of view. For example, `MESH_E_CLOSED`
+ * means that the sender's node is closing.
  */
 export function encodeReason(error: Error | null, { operation, isCaller, isLinked = false }: StreamEnd): string {
   if (error === null)
@@ -382,7 +393,10 @@ export function encodeReason(error: Error | null, { operation, isCaller, isLinke
   return `${typeof code === "string" && CODE.test(code) ? code : NO_CODE} ${text}`.slice(0, MAX_ERROR_CHARS);
 }
 
-/** Turns a received reason into an error for this end. `where` names the stream in the message. */
+/**
+ * Turns `text`, in which the peer says why the stream broke, into an error for this end. `where` identifies the stream
+ * in the error's message.
+ */
 export function decodeReason(text: string, where: string, isCaller: boolean): MeshError {
   const at = text.indexOf(" ");
   const code = text.slice(0, at);

@@ -45,8 +45,8 @@ const SMALL_BUFFER_BYTES = 32 * 1024;
 const SHORT_BODY_BYTES = 1024;
 const OPENING_MS = 10_000;
 /**
- * How long a stream opened with `isEndless` may keep using a replaced connection. It is then broken, so that its caller
- * reopens it on the new connection.
+ * How long a stream opened with `isEndless` may keep using a connection after a new connection has replaced it. This
+ * node then aborts the stream, so that the caller reopens it on the new connection.
  */
 const MOVE_MS = 10_000;
 
@@ -57,8 +57,8 @@ export class ByteStreams {
   readonly handlers = new Handlers<StreamHandler>("stream handlers");
   readonly #open = new OpenStreams();
   /**
-   * Signals are aborted in this context, so that their listeners do not inherit the async context of the call to
-   * `close`.
+   * The streams' signals are aborted in this async context, so that their listeners do not inherit the context of the
+   * code that closes the node.
    */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #closing = false;

@@ -33,8 +33,8 @@ export class OpenStreams {
   }
 
   /**
-   * Tracks a stream, and calls `onClosed` when it closes. The callback shares this class's `close` listener, because
-   * Node warns if a stream has more than ten listeners, and programs add their own.
+   * Tracks a stream, and calls `onClosed` when it closes. One `close` listener does both jobs, because Node.js warns if
+   * a stream has more than ten listeners, and programs add their own listeners.
    */
   add(stream: ByteStream, about: About, onClosed: () => void): void {
     const sinceMs = performance.now();
@@ -73,7 +73,7 @@ export class OpenStreams {
     for (const { peer, stream } of this.#open.values()) if (peer === peerId) stream.lose("the connection ended", cause);
   }
 
-  /** Tells the handlers that the node closes. */
+  /** Tells the handlers of all open streams that the node is closing. */
   interrupt(): void {
     for (const { stream } of this.#open.values())
       stream.interruption.abort(new MeshError("MESH_E_CLOSED", "the node is closing"));
@@ -95,7 +95,8 @@ export class OpenStreams {
       this.#onClosed();
     });
     for (const { stream } of this.#open.values()) {
-      // The program is closing its node on purpose, so keep this error from ending the process.
+      // The program is closing its node on purpose. Add a listener, so that the error from `destroy` below does not end
+      // the process as an unhandled error.
       stream.on("error", () => {});
       stream.destroy(new MeshError("MESH_E_CLOSED", "the node is closing"));
     }

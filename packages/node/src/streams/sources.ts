@@ -1,14 +1,14 @@
 /**
  * Tracks the readable streams (sources) that a program pipes into a byte stream. A source often outlives the handler
- * that piped it, so the byte stream must stay open until the source ends. This class also detects a failed source,
- * after which Node's `pipe` would leave the byte stream open for ever.
+ * that piped it, so the byte stream must stay open until the source ends. This class also detects when a source fails,
+ * because the `pipe` method of Node.js would then leave the byte stream open for ever.
  *
  * `ByteStream` owns this object. A source is removed when it ends, fails or is unpiped.
  */
 import type { Duplex, Readable } from "node:stream";
 
 export interface SourceEvents {
-  /** Called when a source has ended too early, and the program has not replaced it. */
+  /** Called when a piped source has closed before the end of its data, and no other source feeds the byte stream. */
   readonly onFailed: (error: Error) => void;
   /** Whether to catch the sources' errors. If false, an error without a listener ends the process. */
   readonly catchesErrors: boolean;
@@ -30,9 +30,9 @@ export class Sources {
   }
 
   get isFeeding(): boolean {
-    // If the source is a generator, `pipeline` emits no `pipe` event. It can be recognised by its `drain` listener
-    // named `resume`, which stays until the generator ends. Other `drain` listeners do not count, because programs
-    // often never remove them.
+    // If the source is a generator, `pipeline` emits no `pipe` event. However, `pipeline` adds a `drain` listener named
+    // `resume`, which stays until the generator ends. So look for that listener. Other `drain` listeners do not count,
+    // because programs often never remove them.
     return this.#open.size > 0 || this.#stream.listeners("drain").some(({ name }) => name === "resume");
   }
 
@@ -43,8 +43,8 @@ export class Sources {
   }
 
   /**
-   * Makes `done` check again in the next turn of the event loop, because the program may pipe another source in this
-   * turn.
+   * Makes a waiting call of `done` check again whether any source still feeds the stream. The check runs in the next
+   * turn of the event loop, because the program may pipe another source in this turn.
    */
   changed(): void {
     setImmediate(() => this.#onChange());

@@ -7,7 +7,10 @@ import { directoryOf, idOf, signedRecord } from "../testing/directory.js";
 import { sample } from "../values/sample.js";
 import { DirectoryAnswers } from "./directory-answers.js";
 
-/** Answers like a node of "mesh1" with twenty brokers, a registry with a relay, and an observed mesh. */
+/**
+ * Returns a simulated node's answer to a directory request. The node's mesh, "mesh1", has twenty brokers and one
+ * registry that uses a relay. The node also observes a second mesh.
+ */
 function ask(body: unknown, mayRead = true) {
   const own = directoryOf(
     "mesh1",

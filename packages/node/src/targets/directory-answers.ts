@@ -101,7 +101,8 @@ export class DirectoryAnswers {
     const relayNodeOf = ({ record: { relayUrl } }: DirectoryEntry) =>
       offers && members.find(({ record }) => record.servesRelay === true && record.relayUrl === relayUrl);
     const found = sample(matching, MAX_FOUND, Math.random);
-    // Hide the keepers' tags, because the guest only needs to know how to reach them.
+    // "all types" means that a guest is looking for a topic's keepers. Hide their tags, because the guest only needs to
+    // know how to reach them.
     const shown = offers === "all types" ? found.map(withoutTags) : found;
     return encodeFound(shown, performance.now(), relayNodeOf);
   }

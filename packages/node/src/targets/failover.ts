@@ -102,7 +102,8 @@ export function withFailover<T, N extends { readonly id: string }>(options: Fail
       let lookedMs = startMs;
       const timer = setInterval(() => {
         const nowMs = performance.now();
-        // If this process has stalled, restart the silence timer, because the peer's packets may be waiting unread.
+        // If this process has stalled, measure the peer's silence from now on, because the peer's packets may be
+        // waiting unread.
         if (nowMs - lookedMs > 2 * LOOK_MS) startMs = nowMs;
         lookedMs = nowMs;
         if (!liveness.isSilent(peerId, startMs) || next(tried) === undefined) return;

@@ -28,7 +28,7 @@ test("all members reach a mesh whose line had no address, once one of its nodes 
     archive.handle("who", ({ from }) => `${from.name} called`);
     await Promise.all([listEachOther([issuer, writer]), listEachOther([gateway, archive])]);
 
-    // The mesh offers lima nothing, and therefore refuses all of lima's nodes.
+    // The issuer's mesh links to the mesh `lima` with an empty offer, and therefore refuses all of lima's nodes.
     lima.link(issuer, []);
     await expect.poll(() => writer.admission.linksOf()).toEqual(issuer.admission.linksOf());
     const unreachable = { code: "MESH_E_UNREACHABLE", detail: expect.stringContaining("none of its nodes has called") };
@@ -124,7 +124,8 @@ test("a node greets the contacts of meshes that may call it, one after the other
   await end();
   await end();
   expect(greeted).toEqual([1, 2].map(idOf));
-  // New documents of other meshes do not trigger another greeting.
+  // A change that leaves this mesh's links as they are, such as another mesh's new charter, does not make the node dial
+  // (greet) the linked meshes again.
   changed();
   await vi.advanceTimersByTimeAsync(MINUTE_MS - 1);
   expect(greeted.length).toBe(2);
@@ -187,7 +188,8 @@ test("the others hear at once that a linked site has got another address", async
   callFrom(1, "10.0.0.1:1");
   callFrom(1, "10.0.0.9:1");
   expect(addresses()).toEqual(["10.0.0.1:1", "10.0.0.9:1"]);
-  // A call from another node of the same mesh is not broadcast within 10 s of the last broadcast.
+  // A second node of the linked mesh calls. Its address is not broadcast, because the last broadcast was less than 10 s
+  // ago.
   callFrom(2, "10.0.0.8:1");
   expect(addresses()).toEqual([]);
   await vi.advanceTimersByTimeAsync(10_000);

@@ -33,8 +33,8 @@ const EVERY_MS = 60_000;
  */
 const GONE_MS = 4 * EVERY_MS;
 /**
- * When a linked mesh calls from a new host, this node broadcasts the new address. If the calls come from several nodes,
- * these broadcasts are at least this far apart.
+ * When a linked mesh calls from a new host, this node broadcasts the new address. If the calling node has changed too,
+ * this much time must have passed since the previous broadcast.
  */
 const NEXT_HOST_MS = 10_000;
 
@@ -51,7 +51,10 @@ export class Greetings {
   #timer: NodeJS.Timeout | undefined;
   #isBusy = false;
   #isStopped = false;
-  /** The serial of the links document when this node last connected to the linked meshes to announce its address. */
+  /**
+   * The serial number of the signed document that lists the mesh's links. It is recorded each time this node announces
+   * its address to the linked meshes.
+   */
   #serial: number | undefined;
 
   /** `broadcast` sends to the other members of this node's own mesh. `keeps` lists the topics that this node keeps. */
@@ -136,7 +139,8 @@ export class Greetings {
 
   #tell(mesh: string): void {
     const caller = this.#callers.get(mesh);
-    // Forget the caller if it is gone, its link has ended, or the link now lists its address.
+    // Forget the calling node if it is gone, or if the link to its mesh has ended. Also forget the node if the link's
+    // seeds now include its address.
     if (caller === undefined || !this.#isThere(mesh) || !this.#remote.called(mesh, caller.seed))
       this.#callers.delete(mesh);
     else {

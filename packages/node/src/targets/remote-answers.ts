@@ -13,11 +13,11 @@ export interface RemoteNode {
   readonly mesh: string;
   readonly type: string;
   /**
-   * The id of the member that runs the remote node's relay. It is set if the relay serves only clients that are
-   * connected to that member.
+   * The id of the member that runs the remote node's relay. It is set if a node must be connected to that member in
+   * order to use the relay.
    */
   readonly relayNode?: string | undefined;
-  /** Set if the node is a speaker in a backbone. It is the seed of a node in the mesh that the speaker represents. */
+  /** If the remote node is a speaker in a backbone, this field holds a seed of the mesh that the speaker represents. */
   readonly home?: Seed | undefined;
 }
 
@@ -30,7 +30,7 @@ interface Answer {
 }
 
 export class RemoteAnswers {
-  /** The answers by query, oldest first. */
+  /** Maps each search query to its cached answer. The oldest entry comes first. */
   readonly #answers = new Map<string, Answer>();
 
   get size(): number {
@@ -58,7 +58,10 @@ export class RemoteAnswers {
     return undefined;
   }
 
-  /** Removes a node from all cached answers. Call this when the node has failed or refused a call. */
+  /**
+   * Removes a node from all cached results of searches in other meshes. Call this when a call to the node has failed or
+   * was refused.
+   */
   forget(id: string): void {
     for (const [question, { nodes, untilMs }] of this.#answers) {
       const left = nodes.filter((node) => node.id !== id);

@@ -31,7 +31,7 @@ const seedOf = (number: number): Seed => ({ id: idOf(number), address: `10.0.0.$
 function shop(members: readonly RemoteDirectoryEntry[], contacts: readonly number[] = [1], backbone?: string) {
   /** The ids of the members that were queried. */
   const asked: string[] = [];
-  /** The meshes that became reachable because one of their nodes called. */
+  /** The meshes that became reachable because one of their nodes called the node under test. */
   const reachable: string[] = [];
   /** All nodes that were dialled, whether for a search or for a call. */
   const dialled: string[] = [];

@@ -73,7 +73,7 @@ export interface RemoteMeshesOptions {
   readonly answersAt: (id: string, address: string) => Promise<boolean>;
 }
 
-/** A node of a linked mesh that has called this one. */
+/** A node of a linked mesh. The node has called this mesh. */
 interface Caller {
   readonly id: string;
   /** The address from which the caller connected. Undefined without a direct path. */
@@ -98,7 +98,7 @@ export class RemoteMeshes {
   readonly #addresses: SeedAddresses;
   readonly #answers = new RemoteAnswers();
   readonly #known = new Map<string, Known>();
-  /** The running searches by query. Callers with the same query share one search. */
+  /** Maps each query to its running search. Callers with the same query share one search. */
   readonly #searches = new Map<string, Promise<readonly RemoteNode[]>>();
   /** Called when a linked mesh without any known address becomes reachable, because one of its nodes has called. */
   onReachable: (mesh: string) => void = () => {};
@@ -123,14 +123,14 @@ export class RemoteMeshes {
   }
 
   /**
-   * Lists the meshes that this node can call, starting with its own. A mesh in which the node takes part is called
-   * through its directory, even if it also has a contact.
+   * Lists the meshes that this node can call, starting with its own. If this node is a member or an observer of a mesh,
+   * it finds that mesh's nodes in its directory, even if a contact is configured for the mesh.
    */
   callable(): readonly CallableMesh[] {
     const { topics, admissions } = this.#options;
     const contacts = this.#contacts();
-    // List the meshes that were found through the backbone. Only their entries in `#known` have `homes`, which
-    // distinguishes them from the leftover entries of ended links.
+    // List the meshes that were found through the backbone. `#known` also holds leftover entries of ended links. Those
+    // entries have no `homes`, which are the seeds from the backbone.
     const called = [...this.#known].filter(
       ([mesh, { calledAtMs, homes }]) => calledAtMs !== undefined && homes.length > 0 && !contacts.has(mesh),
     );
@@ -185,7 +185,7 @@ export class RemoteMeshes {
 
   /**
    * Remembers a node of a linked mesh that has called this mesh. Returns false if the link has ended or already lists
-   * this address. The node's membership is verified later, when it is asked.
+   * the caller's address. Whether the caller belongs to `mesh` is verified later, when this node queries the caller.
    */
   called(mesh: string, caller: Caller): boolean {
     const contacts = this.#contacts().get(mesh);
@@ -255,8 +255,9 @@ export class RemoteMeshes {
     if (!isAlive) {
       if (hasOthers && transport.isConnected(id)) throw new MeshError("MESH_E_UNREACHABLE", `${id} is silent`);
       transport.disconnect(id, CloseCode.probeTimeout);
-      // The target's relay serves only clients that are connected to the member that runs it, so dial that member too.
-      // Do not wait for that dial, because a direct path may work without the relay.
+      // A relay runs on a member, `relayNode`, and serves only nodes that are connected to that member. So also dial
+      // the member that runs the target's relay. Do not wait for that dial, because a direct path may work without the
+      // relay.
       if (relayNode !== undefined && relayNode !== id && !transport.isConnected(relayNode))
         this.#addresses.connect(relayNode, { forCalls: true }).catch(() => {});
       await this.#addresses.connect(id, { forCalls: true, ...(hasOthers && { timeoutMs: SILENT_MS }) });
@@ -265,7 +266,10 @@ export class RemoteMeshes {
     this.#knownOf(mesh).calledAtMs = performance.now();
   }
 
-  /** Connects to a node that no search has returned, and reads its type from its hello. */
+  /**
+   * Connects to a node of another mesh by its id alone. The node's type is taken from the hello message with which the
+   * node introduces itself.
+   */
   async #reachMember(mesh: string, id: string): Promise<RemoteNode> {
     await this.reach({ mesh, id });
     const hello = this.#options.transport.peer(id)?.hello;
@@ -281,7 +285,7 @@ export class RemoteMeshes {
     return needsNoProof || admissions.links.peerOf(id, transport.peer(id)?.hello)?.mesh === mesh;
   }
 
-  /** Returns at least one node, or throws. */
+  /** Searches another mesh for nodes that match the filter. Returns at least one node, or throws. */
   async #search(mesh: string, filter: MemberFilter): Promise<readonly RemoteNode[]> {
     const { transport } = this.#options;
     const seeds = this.#contacts().get(mesh) ?? (await this.#seedsFromBackbone(mesh));
@@ -289,8 +293,8 @@ export class RemoteMeshes {
     const known = this.#knownOf(mesh);
     known.homes = this.#contacts().has(mesh) ? [] : seeds;
     const callers = known.callers.slice(0, seeds.length > 0 ? MAX_BEFORE_CONTACTS : MAX_HELPERS);
-    // Pass the callers' addresses to the transport only now that a search needs them. If this happened on every
-    // incoming call, the other mesh could fill the transport's address table.
+    // Give the transport the callers' addresses here, where a search needs them. If every incoming call added an
+    // address, the other mesh could fill the transport's address table.
     for (const { id, address } of callers) transport.learnAddresses(id, address === undefined ? [] : [address]);
     // Ask recent callers first, because they are probably alive.
     const helpers = [...callers.map(({ id }) => id), ...known.helpers];
@@ -329,9 +333,9 @@ export class RemoteMeshes {
   }
 
   /**
-   * Asks members until one answers. If a member is silent for 1.5 s, the next member is asked too. Fails with a
-   * member's refusal, or with MESH_E_UNREACHABLE and a list of the members that were asked. `members` maps each id to
-   * its name in that list.
+   * Asks members of `mesh` for the nodes that match `filter`, until one member answers. If a member is silent for 1.5
+   * s, the next member is asked too. Fails with a member's refusal, or with MESH_E_UNREACHABLE. That error lists the
+   * members that were asked, and `members` maps each member's id to the text to show there.
    */
   async #ask(mesh: string, members: ReadonlyMap<string, string>, filter: MemberFilter) {
     const { calls, liveness } = this.#options;

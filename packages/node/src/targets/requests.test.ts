@@ -1,4 +1,7 @@
-/** Tests failover in another mesh, where the first node is gone and the next candidate has no pass for that mesh. */
+/**
+ * Tests the failover of a request to another mesh. The first node that is tried is unreachable, and the second node has
+ * no pass for that mesh.
+ */
 import { MeshError } from "@meshwork/protocol";
 import { expect, test, vi } from "vitest";
 import type { PeerLiveness } from "../mesh/peer-liveness.js";

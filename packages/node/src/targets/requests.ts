@@ -18,7 +18,10 @@ import { withFailover } from "./failover.js";
 import type { RemoteNode } from "./remote-answers.js";
 import type { RemoteMeshes } from "./remote-meshes.js";
 
-/** Turns the target of a call into a node. A member has a `Finder`, and a leaf has a `LeafFinder`. */
+/**
+ * Resolves the target of a call to a node. `Finder` implements this interface for full members, and `LeafFinder`
+ * implements it for leaves.
+ */
 export interface TargetFinder {
   find(target: Target, call: TimeLimit): Callee | Promise<Callee>;
   listed(target: Target): DirectoryEntry;
@@ -155,7 +158,10 @@ export class Finder implements TargetFinder {
     return introduce(this.#transport, this.#directories.select(target));
   }
 
-  /** Returns another node for a selection, if there is one. Pass it to `reach` before calling it. */
+  /**
+   * Returns a node that matches `target` and is not in `except`, if there is one. Before calling that node, pass it to
+   * `reach`.
+   */
   another(target: Exclude<Target, string>, except: ReadonlySet<string>): Found | undefined {
     const elsewhere = this.#elsewhere(target);
     if (elsewhere !== undefined) return this.#remote.another(elsewhere.mesh, elsewhere, except);
@@ -168,8 +174,8 @@ export class Finder implements TargetFinder {
   }
 
   /**
-   * Converts a target in another mesh into a search filter. Returns undefined if the target is in one of this node's
-   * own meshes.
+   * Converts a target in another mesh into a search filter. Returns undefined if this node has a directory of the
+   * target's mesh, as a member or an observer.
    */
   #elsewhere(target: Target): (MemberFilter & { readonly mesh: string }) | undefined {
     if (typeof target !== "string") {

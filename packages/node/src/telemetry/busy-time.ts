@@ -1,7 +1,7 @@
 /**
- * Measures how long the event loop was busy during a slow call, and adds that time to the call's span. The console can
- * then show whether the call was waiting or computing. Reading the two clocks takes 0.15 µs. Calls shorter than
- * `SLOW_MS` get no attribute.
+ * Measures how long the event loop was busy during a slow call, and adds that time to the call's span as an attribute.
+ * The console can then show whether the call was waiting or computing. Reading the current time and the loop's idle
+ * time takes 0.15 µs. Calls shorter than `SLOW_MS` get no attribute.
  */
 import { performance } from "node:perf_hooks";
 import { ATTR } from "@meshwork/telemetry";

@@ -48,8 +48,8 @@ export function callMetrics({ meter }: Telemetry) {
   const rtt = histogram(METRIC.peerRtt);
   const operations = new Set<string>();
   /**
-   * The requests that ended in this turn of the event loop. They are recorded later, because recording would delay each
-   * caller by a tenth of a request's time.
+   * The requests that ended in this turn of the event loop. Their durations are added to the histogram later, because
+   * doing so at once would make each request a tenth slower.
    */
   let ended: { readonly operation: string; readonly outcome: string; readonly durationMs: number }[] = [];
   const recordEnded = () => {
@@ -119,7 +119,8 @@ export function observeNode(
       observe(instruments.closed, closed, { [ATTR.reason]: reason });
     }
     observe(instruments.probeFailures, transport.counters.pingsUnanswered);
-    // Reading every peer's path is affordable, because each takes 12 µs and reports are sent once a minute.
+    // Looking up whether a connection is direct or relayed takes 12 µs. That is cheap enough to do for every peer,
+    // because metrics are exported only once a minute.
     const paths = transport.peers().map(({ path }) => path?.kind);
     for (const kind of ["direct", "relay"])
       observe(instruments.connections, paths.filter((path) => path === kind).length, { [ATTR.path]: kind });

@@ -31,7 +31,9 @@ import type { PeerViews } from "../directory/peer-view.js";
 
 const INTAKE_TYPE = "console";
 const EXCHANGE_TIMEOUT_MS = 5_000;
-/** Number of connected peers to ask per attempt, after the known consoles. */
+/**
+ * Each attempt to deliver a telemetry batch tries the consoles first, and then up to this many random connected peers.
+ */
 const MAX_ASKED = 3;
 
 /** Stores a batch and returns true, or returns false if there is no room now. Throws if the batch is invalid. */
@@ -83,7 +85,10 @@ export class TelemetryForwarder {
     };
   }
 
-  /** Offers a batch to one peer after another. Returns `later` if no peer accepted or refused it. */
+  /**
+   * Offers a telemetry batch to one peer after another, until a peer answers `taken` or `refused`. Returns `later` if
+   * no peer gives either answer.
+   */
   async deliver(kind: TelemetryKind, body: Uint8Array): Promise<TelemetryAnswer> {
     const batch = { kind, hops: 0, body };
     for (const peer of this.#candidates()) {
@@ -131,8 +136,8 @@ export class TelemetryForwarder {
         recv.stop(0);
         send.reset(0);
       };
-      // Check that the peer may read this node's telemetry. If the peer was not connected before, its rights are known
-      // only now that its hello has arrived.
+      // Check that the peer may read this node's telemetry. This node learns a peer's rights in the connection's
+      // handshake, which may have happened only just now.
       if (!this.#mayRead(peer)) {
         end();
         return "no-intake";

@@ -9,7 +9,7 @@ import { MAX_TELEMETRY_BATCH_BYTES, type TelemetryAnswer, type TelemetryKind } f
 import type { BatchRoute, RouteAnswer, TelemetrySink } from "@meshwork/telemetry";
 import type { ResolvedOptions } from "../config/options.js";
 
-/** The name of the console's sink in options.ts. */
+/** The name that options.ts gives the console in the list of telemetry destinations. */
 const CONSOLE_SINK = "console";
 
 export type Deliver = (kind: TelemetryKind, body: Uint8Array) => Promise<TelemetryAnswer>;
@@ -45,13 +45,16 @@ export class TelemetrySpool implements BatchRoute {
     return "lost";
   }
 
-  /** Starts delivering, once the node is ready. */
+  /** Starts sending telemetry batches through `deliver`. Call this when the node is ready. */
   attach(deliver: Deliver): void {
     this.#deliver = deliver;
     this.#retry();
   }
 
-  /** Retries at once, because a newly connected peer may know a console. */
+  /**
+   * Retries the undelivered telemetry batches at once. Call this when a peer connects, because that peer may know how
+   * to reach a console.
+   */
   retryNow(): void {
     this.#retry();
   }
@@ -65,7 +68,7 @@ export class TelemetrySpool implements BatchRoute {
     };
   }
 
-  /** Refuses all further batches, which are then lost. */
+  /** Refuses all further telemetry batches, which are then lost. */
   close(): void {
     this.#closed = true;
   }

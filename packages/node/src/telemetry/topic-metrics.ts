@@ -5,7 +5,10 @@
 import { reportOfFigures, type TopicFigures } from "@meshwork/protocol";
 import { ATTR, METRIC, type Telemetry } from "@meshwork/telemetry";
 
-/** Only this many of the largest topics are reported, because each topic's name becomes a label. */
+/**
+ * Only this many of the largest topics are reported, because each topic's name becomes a metric label and so adds more
+ * time series.
+ */
 const MAX_TOPICS = 32;
 const MAX_GROUPS = 32;
 

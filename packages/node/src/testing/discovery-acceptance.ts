@@ -9,12 +9,15 @@ export interface TestIdentity {
 }
 
 export interface DiscoveryHarness {
-  /** Opens the discovery of one node. All discoveries of one harness can find each other. */
+  /** Creates the `Discovery` of one node. All nodes that use the same harness can find each other. */
   open(identity: TestIdentity, options: MemberOptions): Promise<Discovery>;
   close?(): Promise<void>;
 }
 
-/** Options for implementations that find the members of a mesh. Other implementations ignore them. */
+/**
+ * Options for implementations of `Discovery` that find the members of a mesh. Other implementations ignore these
+ * options.
+ */
 export interface MemberOptions {
   readonly userData: string | undefined;
   readonly isMember: (id: string, userData: string) => boolean;

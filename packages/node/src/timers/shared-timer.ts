@@ -9,14 +9,14 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { MeshError } from "@meshwork/protocol";
 import { type Linked, LinkedList } from "../limits/linked-list.js";
 
-/** A timeout counts as expired this much before its time, because Node's timers may fire early. */
+/** A timeout counts as expired this long before it is due, because Node.js timers may fire early. */
 const EARLY_MS = 1;
 /**
  * The longest time that one turn of the event loop spends on expired timeouts. Timeouts that are not handled by then
  * wait for the next turn. The limit is needed because a peer can make thousands of timeouts expire together.
  */
 const TURN_MS = 10;
-/** The longest delay that Node's timers support. A timer with a longer delay fires at once. */
+/** The longest delay that Node.js timers support. A timer with a longer delay fires at once. */
 export const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 /** A pending timeout of a `SharedTimer`. */
@@ -110,7 +110,7 @@ export class SharedTimer {
 /** The timeout message for a request that was already sent, and whose handler may therefore have run. */
 export const NO_REPLY = "no reply";
 
-/** The time limits of all nodes in this thread. */
+/** All nodes in this thread share this timer for their timeouts. */
 const limits = new SharedTimer();
 
 export interface TimeLimit {

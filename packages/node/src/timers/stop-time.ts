@@ -13,8 +13,8 @@ export const MESH_FLUSH_MS = 500;
  */
 export const HAND_OVER_MS = 1_000;
 /**
- * A closing leaf waits for this fraction of `drainMs` for keepers to confirm its events. It needs longer than
- * `HAND_OVER_MS`, because it may dial a dead home before it reaches a live one.
+ * How long a closing leaf waits for keepers to confirm its events, as a fraction of the option `drainMs`. Other nodes
+ * wait only for `HAND_OVER_MS`. A leaf needs longer, because it may dial a dead home before it reaches a live one.
  */
 export const LEAF_HAND_OVER_PART = 0.9;
 export const DISCOVERY_CLOSE_MS = 1_000;

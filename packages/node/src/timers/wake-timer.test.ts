@@ -5,7 +5,8 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 /**
- * Wakes every `everyMs` and records the times. It also calls `set` in between, as a real peer does after every event.
+ * Creates a timer that fires every `everyMs`, and records when it fires. `setAgain` sets the timer to its current
+ * deadline again, as a real peer does after every event.
  */
 function looking(everyMs: number, first?: WakeTimer) {
   const looksAtMs: number[] = [];

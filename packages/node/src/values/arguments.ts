@@ -64,7 +64,10 @@ export function checkedLimits(options: RequestOptions | undefined): CallLimits {
   return { timeoutMs, signal: checkedSignal(signal), ...(retry && { retry }) };
 }
 
-/** Checks only that the interval is a number, because the other node clamps it to its limits. */
+/**
+ * Checks only that the interval of `watchStats` is a number. The node that sends the stats clamps the interval to the
+ * allowed range.
+ */
 export function checkInterval(intervalMs: number | undefined): void {
   if (intervalMs === undefined || Number.isFinite(intervalMs)) return;
   throw new MeshError("MESH_E_BAD_OPTION", `intervalMs is ${describe(intervalMs)}; it must be a number`);

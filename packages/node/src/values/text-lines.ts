@@ -36,7 +36,7 @@ export class TextLines {
     this.#charset = charset;
   }
 
-  /** Returns the lines that this part completes. Blank lines are left out. */
+  /** Takes the next bytes of the input, and returns the lines that are now complete. Blank lines are left out. */
   push(part: Uint8Array): string[] {
     const bytes = this.#head.length === 0 ? part : Buffer.concat([this.#head, part]);
     const isTooShort = this.#decoder === undefined && bytes.length < MARK_BYTES;

@@ -13,7 +13,8 @@ import { isReservedOperation } from "@meshwork/protocol";
 export const NOT_TOLD = "only nodes of its own mesh learn why";
 
 export function tellsGuests(operation: string, code: unknown): boolean {
-  // A keeper's refusal may be shown, because it tells the guest which offer is missing.
+  // A guest may see why a keeper refused it, because the message says what the link between the two meshes does not
+  // offer.
   if (isReservedOperation(operation) && code === "MESH_E_NOT_ADMITTED") return true;
   return !isReservedOperation(operation) && (code === "MESH_E_REFUSED" || code === "MESH_E_OVERLOADED");
 }

@@ -12,8 +12,8 @@ export function nearestName(name: string, known: readonly string[]): string | un
 }
 
 /**
- * Lists the unknown names for a message, each with the most similar known name as a suggestion. Returns undefined if
- * all names are known.
+ * Formats the names that are not in `known`, for use in a warning or an error. Each name comes with the most similar
+ * known name as a suggestion. Returns undefined if all names are known.
  */
 export function unknownNames(names: Iterable<string>, known: readonly string[]): string | undefined {
   const unknown = [...names].filter((name) => !known.includes(name));
@@ -25,7 +25,10 @@ export function unknownNames(names: Iterable<string>, known: readonly string[]):
   return listed.join(", ");
 }
 
-/** `where` names the function or the source of the names in the warning. */
+/**
+ * Warns about names that are not in `known`. The warning begins with `where`, which says where the names were given,
+ * for example in which function.
+ */
 export function warnOfUnknown(where: string, names: Iterable<string>, known: readonly string[]): void {
   const unknown = unknownNames(names, known);
   if (unknown === undefined) return;

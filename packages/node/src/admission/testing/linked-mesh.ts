@@ -20,7 +20,8 @@ export class LinkedMesh {
   }
 
   /**
-   * The authority of `m` signs new links, and `through` publishes them. If `offers` is undefined, the link is removed.
+   * Links the test's mesh `m` to this mesh. The authority of `m` signs the new list of links, and the node `through`
+   * publishes the list. If `offers` is undefined, the link is removed.
    */
   link(through: MeshNode, offers: readonly string[] | undefined, changes: Partial<Link> = {}): void {
     const { mesh, root } = this.authority;
