@@ -11,11 +11,13 @@
 export const LOOK_MS = 1_000;
 /** The interval between application-level pings, which the peer's JavaScript code must answer. */
 export const PING_EVERY_MS = 4_000;
-/** For this long, QUIC acknowledgements alone count as proof that a peer is alive. */
+/**
+ * QUIC acknowledgements count as proof that a peer is alive for only this long after the peer's last application data.
+ */
 export const QUIC_ALONE_MS = 6_000;
 /**
- * If a neighbour sends no ping for this long, this node assumes that the neighbour has dropped it from the neighbour's
- * active view. The time covers two ping intervals plus the network delay.
+ * If a neighbour sends no ping for this long, this node assumes that it is no longer in that neighbour's active view.
+ * The time covers two ping intervals plus the network delay.
  */
 export const ONE_SIDED_AFTER_MS = 9_000;
 

@@ -268,7 +268,10 @@ export interface MeshErrorOptions {
    * cases in which the description would hide the cause.
    */
   readonly summary?: string;
-  /** Replaces the hint of the code, if the cause calls for other advice. */
+  /**
+   * Each error code has a default hint. Set this option to replace that hint if this particular error needs different
+   * advice.
+   */
   readonly hint?: string | undefined;
   readonly cause?: unknown;
   readonly mayHaveRun?: boolean | undefined;
@@ -276,7 +279,7 @@ export interface MeshErrorOptions {
   readonly stored?: number | undefined;
 }
 
-/** An error with a code from the table. `detail` says what exactly was wrong, and where. */
+/** An error with a code from `MESH_ERRORS`. `detail` says what exactly was wrong, and where. */
 export class MeshError extends Error {
   readonly code: MeshErrorCode;
   readonly hint: string;
@@ -286,7 +289,7 @@ export class MeshError extends Error {
   /** The `code` of the error that the other node's handler threw, such as `ENOENT`. */
   declare readonly handlerCode?: string;
   /**
-   * How many events were stored before a call that appends a list of events failed. The stored events are the first
+   * If appending a list of events fails, this field says how many of them were stored. The stored events are the first
    * ones in the list.
    */
   declare readonly stored?: number;

@@ -46,7 +46,10 @@ export function hexToBytes(hex: string): Uint8Array {
   return bytes;
 }
 
-/** Writes the bytes of an even number of hex digits to the start of `target`. Throws `DecodeError` at any other character. */
+/**
+ * Decodes `hex`, and writes the bytes to the start of `target`. `hex` must have an even length. Throws `DecodeError` if
+ * a character is not a hex digit.
+ */
 export function hexInto(hex: string, target: Uint8Array): void {
   for (let i = 0; i < hex.length; i += 2) {
     const high = digitOf(hex.charCodeAt(i));

@@ -104,7 +104,7 @@ export const patternOf = (topic: string): string => topic.slice(0, topic.lastInd
  * that a node uses.
  */
 export interface TopicKey {
-  /** The local name of the mesh that stores the topic, such as `shop`. */
+  /** The mesh that stores the topic, such as `shop`. This is the name that this node uses for that mesh. */
   readonly mesh: string;
   /** The topic's name in the mesh that stores it, such as `sales` or `@acme/orders`. */
   readonly name: string;

@@ -1,6 +1,6 @@
 /**
  * Every JavaScript runtime has these web-standard codecs. They are declared here because this package is compiled
- * without DOM and Node types.
+ * without the types of the DOM and of Node.js.
  */
 declare const TextDecoder: new (
   label: string,

@@ -27,7 +27,10 @@ const MAX_NEIGHBORS = 10;
 /** The maximum number of signature checks that a hostile neighbour may cause by sending 100,000 invented records. */
 const MAX_VERIFIED = 5_000;
 
-/** The upper limit of each size that `sizes()` reports. Gossip limits the number of neighbours itself. */
+/**
+ * Returns the size limit of each collection that `Membership.sizes()` reports. The number of neighbours is limited by
+ * the gossip layer, not by `Membership`.
+ */
 function capsOf(topic: Topic, maxMembers: number): Record<string, number> {
   const live = topic.machine.directory.size;
   return {
@@ -57,7 +60,10 @@ export function expectWithinCaps(topic: Topic, maxMembers = MAX_MEMBERS): void {
   }
 }
 
-/** An `ask` or a `try` output whose result the test has not reported yet. */
+/**
+ * A probe that the membership state machine has requested, and whose result the test has not reported yet. `ask` asks
+ * another member to ping a suspect, and `try` pings a peer directly.
+ */
 type Open = Extract<MembershipOutput, { kind: "ask" | "try" }>;
 type Step =
   | { readonly kind: "event"; readonly event: MembershipEvent }
@@ -208,8 +214,8 @@ function play(script: readonly Step[], role: "member" | "observer", seed: number
       if (oldest !== undefined) topic.hand(endOf(oldest, step.how));
     }
     expectWithinCaps(topic);
-    // One tick handles everything that is due. The machine must therefore ask for at most four ticks before time
-    // advances.
+    // One tick should handle everything that is due. Fail if the state machine asks for more than four ticks while the
+    // clock stands still.
     for (let tick = 0; topic.nextAtMs <= topic.nowMs; tick++) {
       expect(tick).toBeLessThan(4);
       topic.hand({ kind: "tick" });
@@ -220,8 +226,8 @@ function play(script: readonly Step[], role: "member" | "observer", seed: number
 }
 
 /**
- * Runs random events and checks that the machine never throws, never spins and stays within its caps. Returns how often
- * each kind of output occurred.
+ * Feeds random inputs to the membership state machine. Checks that the machine never throws, never asks for ticks
+ * endlessly, and keeps its collections within their size limits. Returns how often each kind of output occurred.
  */
 export function playAnything(numRuns: number): ReadonlyMap<string, number> {
   const seen = new Map<string, number>();
@@ -235,7 +241,8 @@ export function playAnything(numRuns: number): ReadonlyMap<string, number> {
         for (const { output } of topic.outputs) seen.set(output.kind, (seen.get(output.kind) ?? 0) + 1);
         const ours = topic.records().filter(({ id, bootNonce }) => id === SELF && bootNonce === "0011223344556677");
         if (role === "observer") expect(ours).toEqual([]);
-        // The node never publishes a version twice, and publishes nothing after its leave.
+        // The node never publishes the same version of its record twice. It publishes no further record after it has
+        // announced that it is leaving.
         for (const [index, record] of ours.slice(1).entries()) {
           expect(compareVersions(record, ours[index]!)).toBeGreaterThan(0);
           expect(ours[index]?.status).toBe("alive");
@@ -256,7 +263,10 @@ export function playAnything(numRuns: number): ReadonlyMap<string, number> {
   return seen;
 }
 
-/** Sends floods of every kind of event, one after another, and checks the caps. */
+/**
+ * Floods the membership state machine with each kind of input in turn, and checks that its collections stay within
+ * their size limits.
+ */
 export function floodWithEverything(maxMembers: number): void {
   const ids = Array.from({ length: 1_500 }, (_, index) => testId(1_000 + index));
   const floods: ((id: string, index: number) => MembershipEvent)[] = [
@@ -354,7 +364,7 @@ export function floodWithInventions({ maxMembers, holds, status }: Invention): v
   for (const content of inventions(INVENTED, status)) {
     topic.runTo(startMs + (FLOOD_MS * sent++) / INVENTED, () => topic.heardAtMs.set(hostile, topic.nowMs));
     topic.receive(content, hostile);
-    // The hostile neighbour reconnects regularly, which must not refill its token bucket.
+    // The hostile neighbour reconnects regularly. That must not reset the rate limit on the records that it sends.
     if (sent % 10_000 === 0) {
       topic.hand({ kind: "neighbor-down", peer: hostile });
       topic.hand({ kind: "neighbor-up", peer: hostile });

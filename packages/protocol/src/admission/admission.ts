@@ -125,7 +125,7 @@ export class Admission {
     return this.revocations.size + [...this.#revoked].filter((id) => !this.revocations.has(id)).length;
   }
 
-  /** The serial of the current charter, or 0 if there is no charter. */
+  /** The serial number of the current charter, or 0 if there is no charter. A newer charter has a higher number. */
   get serial(): number {
     return this.#charter?.serial ?? 0;
   }
@@ -258,11 +258,11 @@ export const CHARTER_REPEAT_MS = 10_000;
 /**
  * Decides when a node broadcasts its charter again for a peer that has missed the charter.
  *
- * A node owns one instance for each mesh that has an authority. An instance remembers only the last repeat.
+ * A node owns one instance for each mesh that has an authority. An instance remembers only the last such broadcast.
  */
 export class CharterRepeats {
   readonly #admission: Admission;
-  /** The last charter that was repeated, and when. */
+  /** The serial number of the charter that was last rebroadcast, and the time of that broadcast. */
   #last = { serial: 0, atMs: 0 };
 
   constructor(admission: Admission) {
@@ -279,7 +279,10 @@ export class CharterRepeats {
   }
 }
 
-/** The identity and the passes that a node presents in its hello. */
+/**
+ * The identity and the passes that a node presents in its hello, the message with which it introduces itself on a new
+ * connection.
+ */
 export interface Shown {
   readonly id: string;
   /** The mesh and the type that the node claims. */

@@ -25,7 +25,7 @@ export const REVOKED_DIGITS = 32;
  * | value | who may join |
  * |---|---|
  * | `open` | every node |
- * | `ask` | every node; those without a pass are marked |
+ * | `ask` | every node, but the console reports nodes that have no pass |
  * | `closed` | only nodes with a pass |
  */
 export type AdmissionMode = "open" | "ask" | "closed";
@@ -91,7 +91,10 @@ export function signCharter(charter: Charter, sign: Sign): SignedCharter {
   return { ...charter, ...signDocument(KIND, CHARTER.encode(charter), sign) };
 }
 
-/** Decodes a charter with its leading byte, without verifying it. Throws only `DecodeError`. The result is a copy. */
+/**
+ * Decodes a charter without verifying its signature. `content` must include the first byte, which marks the document as
+ * a charter. Throws only `DecodeError`. The result shares no memory with `content`.
+ */
 export function decodeCharter(content: Uint8Array): SignedCharter {
   const signed = openSigned(KIND, content);
   return { ...CHARTER.decode(signed.payload, MAX_CHARTER_BYTES, "charter"), ...signed };

@@ -1,4 +1,7 @@
-/** Tests the encoding and the limits of passes, charters and the frames of `redeem`. */
+/**
+ * Tests the encoding and the limits of passes and charters, and of the frames with which a node exchanges a ticket for
+ * a pass.
+ */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DecodeError } from "../errors.js";
@@ -118,7 +121,8 @@ test("what a later version writes reads as the stricter value", () => {
     "observer",
   );
   const charter = testCharter({ admission: "open" });
-  // The admission mode follows the mesh (7 bytes), the serial (2 bytes) and its own tag (1 byte).
+  // In the charter's payload, the admission mode comes after the mesh's name (7 bytes), the serial number (2 bytes) and
+  // the mode's protobuf tag (1 byte).
   const at = charter.bytes.length - charter.signature.length - 2 - charter.payload.length + 10;
   expect(decodeCharter(charter.bytes.with(at, strange.admission)).admission).toBe("closed");
 });

@@ -1,7 +1,7 @@
 /**
- * The links of a mesh list the closed meshes that its nodes can call, and what the nodes of those meshes may call in
- * return. The mesh's authority signs the list, and every member keeps the newest list. The list is distributed like the
- * charter (docs/protocol/admission.proto), but is a separate document.
+ * A mesh has a list of links. The list says which other closed meshes this mesh may call, and what those meshes may
+ * call in return. The mesh's authority signs the list, and every member keeps the newest list. The list is distributed
+ * like the charter (docs/protocol/admission.proto), but is a separate document.
  */
 import { DecodeError, MeshError } from "../errors.js";
 import type { Seed } from "../seeds.js";
@@ -48,7 +48,10 @@ export interface LinkLine {
 }
 
 export interface Link extends LinkLine {
-  /** The local name of the linked mesh. It differs from the names of all other links, and from this mesh's name. */
+  /**
+   * The name under which this mesh knows the linked mesh. It differs from the names of all other links, and from this
+   * mesh's name.
+   */
   readonly name: string;
   /** What nodes of the other mesh may call here: types of nodes, such as `broker`, or single handlers, such as `broker:produce` (offers.ts). */
   readonly offers: readonly string[];
@@ -76,13 +79,13 @@ const isHandler = (offer: string) => parseOffer(offer)?.operation !== undefined;
 const LINK = new Message({
   root: nodeId(7, "root"),
   mesh: optional(meshName(8)),
-  /** The local name of the link. It is omitted if it equals the name of the linked mesh. */
+  /** The name under which this mesh knows the linked mesh. It is omitted if it equals the linked mesh's own name. */
   name: optional(meshName(9)),
   seeds: list(MAX_LINK_SEEDS, "seeds of a link", seedField(10)),
   types: list(MAX_DOCUMENT_BYTES, "offers", nodeType(11)),
   /**
-   * The offers of single handlers, such as `broker:produce`. Nodes of earlier versions ignore this field, and therefore
-   * refuse the calls that only these offers allow.
+   * The offers that allow calls to one handler only, such as `broker:produce`. Nodes of earlier versions ignore this
+   * field, so they refuse such a call unless the whole node type is offered too.
    */
   handlers: list(
     MAX_DOCUMENT_BYTES,
@@ -124,12 +127,15 @@ export function signLinks(given: Links, sign: Sign): SignedLinks {
   return { ...links, ...signDocument(KIND, LINKS.encode(links), sign) };
 }
 
-/** Decodes links with their leading byte, without verifying them. Throws only `DecodeError`. The result is a copy. */
+/**
+ * Decodes a signed list of links without verifying the signature. `content` must begin with the byte that identifies
+ * this kind of document. Throws only `DecodeError`. The result shares no memory with `content`.
+ */
 export function decodeLinks(content: Uint8Array): SignedLinks {
   const signed = openSigned(KIND, content);
   const links = LINKS.decode(signed.payload, MAX_DOCUMENT_BYTES, KIND.what);
   const doubled = doubledName(links);
-  // With a duplicate name, a node of one mesh could be mistaken for a node of the other mesh.
+  // Refuse two meshes with the same name, because a node of one mesh could be mistaken for a node of the other mesh.
   if (doubled !== undefined) throw new DecodeError(`two meshes are called ${doubled}`);
   return { ...links, ...signed };
 }
@@ -180,7 +186,7 @@ export const CALLER_LEAD = 0x06;
 const MAX_CALLER_BYTES = 1_024;
 
 export interface Caller {
-  /** The local name of the caller's mesh. */
+  /** The name under which this mesh knows the caller's mesh. */
   readonly mesh: string;
   readonly seed: Seed;
   /** A random number that makes each message unique, because gossip drops a message that it has recently forwarded. */

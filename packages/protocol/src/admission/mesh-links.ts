@@ -31,15 +31,21 @@ export interface MeshLinksOptions {
   /** The public key of the mesh's own authority. */
   readonly root: string;
   readonly verify: Verify;
-  /** This mesh's own `Admission`. If it is set, this mesh can be a backbone for other meshes. */
+  /**
+   * The object that holds this mesh's own charter and checks its passes (`Admission`). If it is set, this mesh can be a
+   * backbone for other meshes.
+   */
   readonly own?: VouchedMeshesOptions["backbone"] | undefined;
 }
 
 /** A node of a linked mesh, or of a mesh for which a backbone vouches. */
 export interface LinkedNode {
-  /** The local name of the node's mesh. */
+  /** The name that this mesh uses for the node's mesh. */
   readonly name: string;
-  /** The local name of the backbone that vouches for the node's mesh. Undefined if that mesh is linked directly. */
+  /**
+   * The backbone that vouches for the node's mesh, under the name that this mesh uses for it. Undefined if the node's
+   * mesh is linked directly.
+   */
   readonly via?: string;
   /** The node's type. Undefined if the node's pass names no type. */
   readonly type: string | undefined;
@@ -78,7 +84,10 @@ export class MeshLinks {
     return this.links.find(({ pass }) => pass !== undefined);
   }
 
-  /** The voucher that proves this mesh's key to the other meshes of the backbone. */
+  /**
+   * This mesh's voucher, which holds the public key of its authority and the pass that the backbone has issued to it.
+   * The voucher proves to the backbone's other meshes that the key belongs to this mesh.
+   */
   get voucher(): Uint8Array | undefined {
     const pass = this.backbone?.pass;
     return pass && encodeVoucher({ root: this.#options.root, pass });
@@ -93,12 +102,18 @@ export class MeshLinks {
     return [...own, ...this.#linked.flatMap(({ link: { name }, vouched }) => (vouched ? { name, vouched } : []))];
   }
 
-  /** Returns the `Admission` of the linked mesh with the local name `name`. */
+  /**
+   * Returns a linked mesh's `Admission`, which holds that mesh's charter. `name` is the name that this mesh uses for
+   * the linked mesh.
+   */
   admissionOf(name: string): Admission | undefined {
     return this.#linked.find(({ link }) => link.name === name)?.admission;
   }
 
-  /** The revocations of linked meshes that do not fit into their charters. */
+  /**
+   * A charter has room for only a limited number of revoked nodes, and further ones are listed in separate signed
+   * pages. Returns these pages for all linked meshes.
+   */
   revocationPages(): readonly SignedRevocationPage[] {
     return this.#linked.flatMap(({ admission }) => admission.revocations.pages);
   }
@@ -125,8 +140,9 @@ export class MeshLinks {
   }
 
   /**
-   * Returns the serial of the links, followed by the serial of each linked mesh's charter. A missing document has the
-   * serial 0. If a backbone vouches for further meshes, a digest of their charters comes last.
+   * Returns the version number (serial) of this mesh's list of links, followed by the serial of each linked mesh's
+   * charter. A missing document has the serial 0. If a backbone vouches for further meshes, a digest of their charters
+   * comes last.
    */
   serials(): readonly number[] {
     const digest = this.#digest();
@@ -141,7 +157,10 @@ export class MeshLinks {
     return this.#backbones().reduce((sum, { vouched }) => (sum + vouched.digest) % Number.MAX_SAFE_INTEGER, 0);
   }
 
-  /** Whether a peer with these serials has a document that this node lacks. */
+  /**
+   * Whether a peer has a document that this node lacks. The argument holds the peer's version numbers: first that of
+   * its list of links, then that of each linked mesh's charter.
+   */
   lacks([serial = 0, ...charters]: readonly number[]): boolean {
     const [own = 0, ...ownCharters] = this.#ownSerials();
     if (serial !== own) return serial > own;
@@ -150,17 +169,26 @@ export class MeshLinks {
     return ownCharters.some((mine, index) => (charters[index] ?? 0) > mine);
   }
 
-  /** Whether a node with these serials has the same links, and the same charters of linked meshes. */
+  /**
+   * Whether a peer has the same list of links and the same charters of linked meshes as this node. `serials` are the
+   * version numbers of the peer's documents.
+   */
   isLevelWith(serials: readonly number[]): boolean {
     return this.#ownSerials().every((mine, index) => mine === (serials[index] ?? 0));
   }
 
-  /** Whether a charter with this mesh name and serial could replace the known charter of a linked mesh. */
+  /**
+   * Whether a charter with this mesh name and version number (`serial`) could replace the charter that this node holds
+   * for a linked mesh.
+   */
   mayReplace(mesh: string, serial: number): boolean {
     return this.#linked.some(({ link, admission }) => link.mesh === mesh && admission.mayReplace(serial));
   }
 
-  /** Applies this mesh's list of links, a voucher, or another mesh's charter, if the document is valid and new. */
+  /**
+   * Applies a signed document if it is valid and new. The document is this mesh's list of links, another mesh's
+   * charter, or a voucher, which proves that a backbone vouches for a mesh.
+   */
   offer(content: Uint8Array): CharterOutcome {
     if (content[0] === LINKS_LEAD) return this.#offerLinks(content);
     const isVoucher = content[0] === VOUCHER_LEAD;

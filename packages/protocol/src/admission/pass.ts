@@ -1,7 +1,7 @@
 /**
- * A pass admits one node to one mesh. An issuer signs it together with the mesh's name and the holder's id, so a copied
- * pass is worthless to any other node. Nodes show their pass in their hello and in their record
- * (docs/protocol/admission.proto).
+ * A pass admits one node to one mesh. The issuer's signature also covers the mesh's name and the holder's id, so a
+ * copied pass is worthless to any other node. Nodes show their pass in their record, and in the hello message that
+ * begins a connection (docs/protocol/admission.proto).
  */
 import { nodeIdToBytes } from "../ids.js";
 import { isNodeType } from "../names.js";
@@ -44,7 +44,10 @@ export interface Pass {
   readonly issuedAtS: number;
 }
 
-/** A pass with its signature. `bytes` is the encoded pass, as it appears in hellos and records. */
+/**
+ * A pass with its signature. `bytes` is the encoded pass, as it appears in a node's record and in the hello message
+ * that begins a connection.
+ */
 export interface SignedPass extends Pass, SignedBytes {}
 
 /** The holder of a pass, which is a node or another mesh. */
@@ -84,7 +87,7 @@ export function signPass(pass: Pass, holder: PassHolder, sign: Sign): SignedPass
   return { ...pass, ...signPayload(holder.isMesh ? MESH_PASS : NODE_PASS, PASS.encode(pass), sign, contextOf(holder)) };
 }
 
-/** Decodes a pass without verifying it. Throws only `DecodeError`. The result is a copy. */
+/** Decodes a pass without verifying it. Throws only `DecodeError`. The result shares no memory with `content`. */
 export function decodePass(content: Uint8Array): SignedPass {
   const signed = openSigned(NODE_PASS, content);
   return { ...PASS.decode(signed.payload, MAX_PASS_BYTES, "pass"), ...signed };

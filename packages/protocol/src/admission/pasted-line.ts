@@ -26,8 +26,8 @@ export function formatLine(mesh: string, content: Uint8Array): string {
 }
 
 /**
- * Parses a ticket or a link code. If the text is invalid, throws the kind's `error` with the reason. The error never
- * quotes the encoded content, because it may contain a secret.
+ * Parses a ticket or a link code. If the text is invalid, passes the reason to the function `error` and throws the
+ * result. The error never quotes the encoded content, because the content may include a secret.
  */
 export function parseLine<T>(text: string, { what, maxBytes, read, error: fail }: LineKind<T>): T & { mesh: string } {
   const cleaned = text.replace(/[\s"'`“”‘’\u200b\ufeff]/g, "");

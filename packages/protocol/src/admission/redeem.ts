@@ -82,8 +82,8 @@ export function decodeRedeem(content: Uint8Array): RedeemRequest {
 export function encodeRedeemAnswer(answer: RedeemAnswer): Uint8Array {
   if (answer.kind === "refused") return ANSWER.encode({ why: answer.why.slice(0, MAX_WHY_BYTES) });
   if (answer.kind === "seen") return ANSWER.encode({ seen: answer.address });
-  // Drop seeds until the answer fits, because earlier versions refuse a longer answer. Nine seeds fit even with a
-  // charter and rules of the maximum size.
+  // Drop seeds until the answer fits into `MAX_REDEEMED_BYTES`, because earlier versions refuse a longer answer. Nine
+  // seeds fit even with a charter and rules of the maximum size.
   for (let seeds = MAX_SEEDS; ; seeds--) {
     const encoded = ANSWER.encode({ ...answer, seeds: answer.seeds.slice(0, seeds) });
     if (encoded.length <= MAX_REDEEMED_BYTES || seeds === 0) return encoded;

@@ -18,9 +18,9 @@ export const MAX_REVOCATIONS = 100_000;
 /** The number of revoked ids in one signed page. With the longest mesh name, a full page takes about 4,020 bytes. */
 export const REVOCATIONS_PER_PAGE = 240;
 /**
- * The maximum number of revocation pages that a node stores for a mesh. A full list needs 416 pages, and the limit
- * leaves room for conflicting pages. Operators with separate copies of the authority's file can sign different pages
- * with the same index, and nodes keep all of those pages.
+ * The maximum number of revocation pages that a node stores for a mesh. The longest allowed list of revoked nodes needs
+ * 416 pages, and the limit leaves room for conflicting pages. Operators with separate copies of the authority's file
+ * can sign different pages with the same index, and nodes keep all of those pages.
  */
 export const MAX_REVOCATION_PAGES = 1_024;
 const REVOCATIONS_KIND = 0x02;
@@ -76,8 +76,8 @@ export const isRevocationPage = (content: Uint8Array): boolean =>
   content[0] === RULES_LEAD && content[1] === REVOCATIONS_KIND;
 
 /**
- * Decodes a signed page of the revocation list, including its leading bytes, without verifying it. Throws only
- * `DecodeError`. The result is a copy.
+ * Decodes a signed page of the revocation list without verifying the signature. `content` must begin with the two bytes
+ * that identify it as such a page. Throws only `DecodeError`. The result shares no memory with `content`.
  */
 export function decodeRevocationPage(content: Uint8Array): SignedRevocationPage {
   const signed = openSigned(KIND, content);

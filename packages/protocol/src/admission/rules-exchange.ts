@@ -1,6 +1,7 @@
 /**
- * The request and the reply of `mesh.rules`, with which two nodes exchange rules and pages of revocations. Each side
- * lists the documents that it has, and may attach documents that the other side lacks (docs/protocol/admission.proto).
+ * The request and the reply of the operation `mesh.rules`. With it, two nodes exchange signed documents: the topic
+ * rules and the lists of revoked nodes. Each side lists the documents that it has, and may attach documents that the
+ * other side lacks (docs/protocol/admission.proto).
  */
 import { bytes, list, Message, uint } from "../wire/fields.js";
 import type { SignedBytes } from "../wire/signed.js";
@@ -15,8 +16,8 @@ export const RULES_OPERATION = "mesh.rules";
  */
 export const MAX_EXCHANGED_DOCUMENTS = 32;
 /**
- * The maximum number of documents that a node holds: the rules, plus the revocation pages of its own mesh and of each
- * linked mesh.
+ * The maximum number of signed documents that a node holds. One document contains the topic rules. The rest are pages
+ * that list the revoked nodes of the node's own mesh and of each linked mesh.
  */
 export const MAX_HELD_DOCUMENTS = 1 + (1 + MAX_LINKS) * MAX_REVOCATION_PAGES;
 const FINGERPRINT_BYTES = 6;
@@ -35,7 +36,7 @@ const EXCHANGE = new Message({
 
 export const encodeRulesExchange = (exchange: RulesExchange): Uint8Array => EXCHANGE.encode(exchange);
 
-/** Throws only `DecodeError`. The documents are views of `content`. */
+/** Throws only `DecodeError`. The returned documents share their memory with `content`. */
 export const decodeRulesExchange = (content: Uint8Array): RulesExchange =>
   EXCHANGE.decode(content, MAX_EXCHANGE_BYTES, "exchange of rules");
 

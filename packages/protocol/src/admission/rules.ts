@@ -1,9 +1,10 @@
 /**
- * The rules of a mesh say who may write, read and keep each topic, and for how long its events stay. The mesh's
+ * The rules of a mesh say who may write, read and keep each topic, and for how long the topic's events stay. The mesh's
  * authority signs the rules, and every node enforces the newest rules (docs/how-to/rules.md).
  *
- * The rules are distributed like the links (docs/protocol/admission.proto). They are a separate document, because
- * earlier versions would drop unknown fields from an existing document.
+ * The rules reach the nodes in the same way as the mesh's signed list of links (docs/protocol/admission.proto). The
+ * rules are a separate document, because earlier versions of meshwork would drop unknown fields from an existing
+ * document.
  */
 import { DecodeError } from "../errors.js";
 import { ALL_TOPICS, isOperationName } from "../names.js";
@@ -23,7 +24,10 @@ import {
 import { hasSigned, openSigned, type Sign, type SignedBytes, type SignedKind, type Verify } from "../wire/signed.js";
 import { MAX_DOCUMENT_BYTES, signDocument } from "./signed-document.js";
 
-/** The first byte of rules and of pages of revocations. A second byte tells the two kinds apart. */
+/**
+ * The first byte of two kinds of signed documents: a mesh's rules, and each page of its list of revoked nodes. A second
+ * byte tells the two kinds apart.
+ */
 export const RULES_LEAD = 0x07;
 const RULES_KIND = 0x01;
 const MAX_PATTERN_BYTES = 65;
@@ -67,7 +71,10 @@ export interface SignedRules extends Rules, SignedBytes {}
 export const isRulePattern = (text: string): boolean =>
   text === ALL_TOPICS || isOperationName(text.endsWith(".*") ? text.slice(0, -2) : text);
 
-/** Returns the rule with the longest match: `logs.web`, then `logs.*`, then `*`. */
+/**
+ * Returns the most specific rule that matches the topic. For the topic `logs.web`, a rule for `logs.web` wins over
+ * `logs.*`, which wins over `*`.
+ */
 export function ruleFor(rules: readonly Rule[], topic: string): Rule | undefined {
   let best: Rule | undefined;
   for (const rule of rules) {
@@ -144,7 +151,10 @@ export function signRules(rules: Rules, sign: Sign): SignedRules {
 
 export const areRules = (content: Uint8Array): boolean => content[0] === RULES_LEAD && content[1] === RULES_KIND;
 
-/** Decodes rules with their leading bytes, without verifying them. Throws only `DecodeError`. The result is a copy. */
+/**
+ * Decodes signed rules without verifying the signature. `content` includes the two leading bytes that identify it as
+ * rules. Throws only `DecodeError`. The result shares no memory with `content`.
+ */
 export function decodeRules(content: Uint8Array): SignedRules {
   const signed = openSigned(KIND, content);
   const rules = RULES.decode(signed.payload, MAX_DOCUMENT_BYTES, KIND.what);

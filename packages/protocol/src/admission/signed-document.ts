@@ -21,9 +21,9 @@ interface Numbered {
 }
 
 /**
- * Compares an offered document with the document in force. Copies of the authority's file can produce different
- * documents with the same serial. Every node then chooses the document whose bytes sort first, and the other document
- * is a `conflict`.
+ * Compares an offered document with the document in force. The higher serial number wins. Two different documents can
+ * have the same serial if they were signed with separate copies of the authority's file. Every node then chooses the
+ * document whose bytes sort first, and the other document is a `conflict`.
  */
 export function orderOf(offered: Numbered, inForce: Numbered | undefined): "newer" | "known" | "older" | "conflict" {
   if (inForce === undefined || offered.serial > inForce.serial) return "newer";

@@ -73,7 +73,7 @@ test.each([
 });
 
 test("a ticket of a later version says that this program is too old", () => {
-  // This ticket has a correct checksum, but no field that this version can redeem.
+  // This ticket has a correct checksum, but its only field is unknown to this version of meshwork.
   const bytes = Uint8Array.from([0x3a, 0x01, 0x07, 0, 0, 0, 0]);
   new DataView(bytes.buffer).setUint32(3, crc32([...Buffer.from("mesh1"), 0x3a, 0x01, 0x07]));
   expect(whyNot(`mesh1:${toBase32(bytes)}`)).toContain("update this program");

@@ -19,7 +19,7 @@ const revoking = (id: string) => ({ revoked: [id.slice(0, REVOKED_DIGITS)] });
 const meshPass = (changes: Partial<Pass> = {}, holder = {}, issuer = ROOT) =>
   testPass({ types: ["berlin"], ...changes }, { mesh: "backbone", id: BERLIN, isMesh: true, ...holder }, issuer).bytes;
 const charter = (changes: Partial<Charter> = {}) => testCharter({ mesh: "berlin", root: BERLIN, ...changes }).bytes;
-/** Returns what a node of the mesh berlin presents in its hello. */
+/** Returns the credentials that a node of the mesh `berlin` presents in its handshake. */
 const shown = (changes: Partial<Pass> = {}, issuer = BERLIN, type = "desk") => {
   const pass = { root: BERLIN.slice(0, KEY_PREFIX_DIGITS), types: ["desk"], ...changes };
   return {
@@ -76,7 +76,8 @@ test("a speaker cannot act as its mesh's authority, because its pass is that of 
   const applicant = { id: BERLIN, role: "member", type: "berlin" } as const;
   expect(backbone.standingOf({ ...applicant, credential: speaker }).admitted).toBe(true);
   expect(meshes.offer(charter(), speaker)).toBe("foreign");
-  // The authority of a mesh cannot use the mesh's pass to join the backbone as a node either.
+  // The backbone gave this pass to a whole mesh. That mesh's authority cannot use the pass to join the backbone as a
+  // node.
   expect(backbone.standingOf({ ...applicant, credential: meshPass() }).admitted).toBe(false);
 });
 

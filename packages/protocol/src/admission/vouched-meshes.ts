@@ -28,7 +28,7 @@ const MAX_PROVEN = 32;
 const MAX_EARLY = 16;
 
 export interface VouchedMeshesOptions {
-  /** The `Admission` that holds the backbone's newest charter. */
+  /** The backbone's admission state, which includes its newest charter. */
   readonly backbone: Admission;
   readonly verify: Verify;
   readonly maxMeshes?: number;
@@ -59,8 +59,9 @@ export class VouchedMeshes {
    */
   readonly #meshes = new Map<string, Vouched>();
   /**
-   * The charters that arrived before their vouchers, by the authority's key. A charter and its voucher are separate
-   * broadcasts, which can arrive in either order.
+   * The charters that arrived before their vouchers. A voucher proves that the backbone vouches for a mesh. It is
+   * broadcast separately from the mesh's charter, so the two can arrive in either order. The map's keys are the
+   * authorities' public keys.
    */
   readonly #early = new Map<string, Uint8Array>();
 
@@ -82,12 +83,15 @@ export class VouchedMeshes {
     return this.#complete().reduce((sum, { charter }) => sum + partOf(charter), 0);
   }
 
-  /** Returns each mesh's voucher, followed by that mesh's charter. */
+  /**
+   * Returns two documents for each mesh: the proof that the backbone vouches for the mesh (its voucher), and then the
+   * mesh's charter.
+   */
   documents(): readonly Uint8Array[] {
     return this.#complete().flatMap(({ voucher, charter }) => [encodeVoucher(voucher), charter.bytes]);
   }
 
-  /** Returns the meshes whose charter is known, and for which the backbone still vouches. */
+  /** Returns the meshes whose charter this node has, and for which the backbone still vouches. */
   #complete(): { readonly voucher: Voucher; readonly charter: SignedCharter }[] {
     return [...this.#meshes.values()].flatMap(({ voucher, admission: { charter } }) =>
       charter === undefined || this.#backbone.isRevoked(voucher.root) ? [] : { voucher, charter },
@@ -95,8 +99,8 @@ export class VouchedMeshes {
   }
 
   /**
-   * Applies a voucher. The mesh's charter may arrive later. Returns `foreign` if the backbone does not vouch for the
-   * mesh.
+   * Applies a voucher, which is the proof that the backbone vouches for a mesh. The mesh's charter may arrive later.
+   * Returns `foreign` if the backbone does not vouch for the mesh.
    */
   vouch(content: Uint8Array): CharterOutcome {
     const voucher = readable(content, decodeVoucher);
@@ -112,8 +116,8 @@ export class VouchedMeshes {
   }
 
   /**
-   * Applies the charter of a mesh. `meshPass` is the backbone's pass for that mesh; it is needed only if the mesh is
-   * not known yet.
+   * Applies the charter of a mesh. `meshPass` is the backbone's pass for that mesh; it is needed only if this node does
+   * not have that pass yet.
    */
   offer(content: Uint8Array, meshPass?: Uint8Array): CharterOutcome {
     const charter = readable(content, decodeCharter);
@@ -143,7 +147,7 @@ export class VouchedMeshes {
     setNewest(this.#meshes, key, vouched, this.#maxMeshes);
   }
 
-  /** Whether the node has proven before that it belongs to one of the meshes. */
+  /** Whether the node with this id has already proven that it belongs to a mesh for which the backbone vouches. */
   hasProven(id: string): boolean {
     return [...this.#meshes.values()].some(
       ({ admission, voucher }) => admission.hasProven(id) && !this.#backbone.isRevoked(voucher.root),
@@ -192,8 +196,8 @@ const VOUCHER = new Message({ root: nodeId(1, "root"), pass: copied(bytes(2, MAX
 
 /**
  * Encodes a voucher, which proves that a backbone vouches for a mesh's name and public key. The voucher needs no
- * signature, because it contains the backbone's signed pass for that mesh. The nodes of the backbone's other meshes are
- * sent the voucher first, and then that mesh's charter (docs/protocol/admission.proto).
+ * signature, because it contains the backbone's signed pass for that mesh. To introduce the mesh to the backbone's
+ * other meshes, its voucher is sent first, and then its charter (docs/protocol/admission.proto).
  */
 export function encodeVoucher(voucher: Voucher): Uint8Array {
   return VOUCHER.encode(voucher, [VOUCHER_LEAD]);

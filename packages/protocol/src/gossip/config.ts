@@ -6,8 +6,8 @@
 import { BROADCAST_MAX_BYTES } from "../wire/gossip-codec.js";
 
 /**
- * A timer that fires up to this much early still counts as due. The driver's timers can be a millisecond or two ahead
- * of its clock.
+ * A timer that fires up to this much early still counts as due. Real timers can fire a millisecond or two before the
+ * clock shows their deadline.
  */
 export const TIMER_SLACK_MS = 50;
 
@@ -25,8 +25,8 @@ export const DEFAULT_GOSSIP_CONFIG = {
   shuffleActiveCount: 3,
   shufflePassiveCount: 4,
   /**
-   * This differs from iroh-gossip, which shuffles every minute. Shuffles are rarer here, because each one opens a
-   * connection, and a node can also find neighbours in its directory.
+   * The time between two shuffles, in which nodes exchange samples of their peers. iroh-gossip shuffles every minute.
+   * Shuffles are rarer here, because each one opens a connection, and a node can also find neighbours in its directory.
    */
   shuffleIntervalMs: 300_000,
   neighborRequestTimeoutMs: 500,
@@ -37,7 +37,7 @@ export const DEFAULT_GOSSIP_CONFIG = {
    */
   graftFirstTimeoutMs: 80,
   graftNextTimeoutMs: 40,
-  /** How long IHaves are collected before they are sent in one frame. */
+  /** How long announcements of messages (IHaves) are collected before they are sent in one frame. */
   ihaveDispatchDelayMs: 5,
   optimizationThresholdRounds: 7,
   messageCacheRetentionMs: 30_000,
@@ -46,11 +46,11 @@ export const DEFAULT_GOSSIP_CONFIG = {
   broadcastMaxBytes: BROADCAST_MAX_BYTES,
 
   /**
-   * The delays before the 2nd, 3rd and 4th Join while the node has no neighbours in the swarm. iroh-gossip does not
-   * retry Joins.
+   * A node repeats its Join request while it has no neighbours in the swarm. These are the delays before the 2nd, 3rd
+   * and 4th request. iroh-gossip does not retry Joins.
    */
   joinRetryDelaysMs: [1_000, 2_000, 4_000],
-  /** The delay before every further Join. */
+  /** The delay before the 5th Join request and each later one. */
   joinRetrySteadyMs: 30_000,
   /** Each delay is multiplied by a random factor in [1 - jitter, 1 + jitter]. */
   joinRetryJitter: 0.2,
@@ -58,8 +58,8 @@ export const DEFAULT_GOSSIP_CONFIG = {
   joinRetryFanout: 3,
 
   /**
-   * The following settings limit the sizes of the collections; iroh-gossip has no such limits. The comment on each
-   * collection says which entry is dropped at the limit.
+   * The following settings limit the sizes of gossip's maps, sets and queues; iroh-gossip has no such limits. Where
+   * each collection is declared, a comment says which entry is dropped at the limit.
    */
   contactsCapacity: 64,
   pendingNeighborsCapacity: 4_096,

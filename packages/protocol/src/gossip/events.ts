@@ -5,7 +5,10 @@
  */
 import type { GossipScope, TopicMessage } from "../wire/gossip-codec.js";
 
-/** Timers of one gossip swarm. The driver stores them and returns each one when it is due. */
+/**
+ * The timers of one gossip swarm. The node or the simulator stores each timer, and passes it back to the gossip state
+ * machine when it is due.
+ */
 export type GossipTimer =
   | { readonly kind: "shuffle" }
   | { readonly kind: "neighbor-request"; readonly peer: string }
@@ -13,8 +16,8 @@ export type GossipTimer =
   | { readonly kind: "graft"; readonly messageId: string }
   | { readonly kind: "evict-cache" }
   /**
-   * Repeats the Join with back-off while the node has no neighbours in the swarm (not in iroh-gossip). Only the timer
-   * with the newest token has an effect.
+   * Resends the Join message with back-off while the node has no neighbours in the swarm. iroh-gossip has no such
+   * retry. If several of these timers are pending, only the timer with the newest `token` has an effect.
    */
   | { readonly kind: "join-retry"; readonly token: number };
 
@@ -36,7 +39,10 @@ export type GossipInput =
       readonly kind: "join";
       readonly peers: readonly string[];
       readonly options?: TopicOptions;
-      /** How long these peers are protected from eviction once they are neighbours. Set when healing a partition. */
+      /**
+       * Once these peers are neighbours, they are not evicted from the active view for this long. The node sets this
+       * field when it reconnects the parts of a partitioned mesh.
+       */
       readonly protectMs?: number | undefined;
     }
   /**
@@ -56,7 +62,7 @@ export type GossipInput =
   | { readonly kind: "peer-lost"; readonly peer: string }
   | { readonly kind: "timer"; readonly timer: GossipTimer }
   | { readonly kind: "broadcast"; readonly content: Uint8Array; readonly scope: GossipScope["kind"] }
-  /** Our own PeerData changed. */
+  /** The contact information that this node sends to its peers (PeerData) has changed. */
   | { readonly kind: "own-data"; readonly data: Uint8Array | undefined }
   /**
    * Adds peers, such as seeds or members from the directory, through which the node can rejoin the swarm. The node does
@@ -69,7 +75,8 @@ export type GossipOutput =
   | { readonly kind: "send"; readonly to: string; readonly message: TopicMessage }
   | { readonly kind: "schedule"; readonly afterMs: number; readonly timer: GossipTimer }
   /**
-   * This gossip swarm no longer needs the peer. The router closes the connection only if no other swarm needs the peer.
+   * This gossip swarm no longer needs the peer. All swarms of a node share the connection, so it is closed only if no
+   * other swarm needs the peer.
    */
   | { readonly kind: "disconnect-peer"; readonly peer: string }
   | { readonly kind: "neighbor-up"; readonly peer: string }

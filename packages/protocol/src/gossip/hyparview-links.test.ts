@@ -81,7 +81,7 @@ test("other peers cannot evict a healing contact within one minute", () => {
           contacts.delete(gone);
         }
       }
-      // After a minute, the protection has ended and the contacts can be evicted.
+      // The peers in `contacts` are protected from eviction only for a minute, so they can be evicted now.
       for (let number = 0; number < 400; number++) evict(peer(0x8_000 + number), nowMs + MINUTE_MS);
       expect([...swarm.active].filter((id) => contacts.has(id))).toEqual([]);
       expect(swarm.sizes().protectedContacts).toBe(0);
@@ -96,7 +96,7 @@ test("if all neighbours are protected, one of them is evicted", () => {
   const [gone, ...more] = evict(peer(6), 1_000);
   expect([1, 2, 3, 4, 5].map(peer)).toContain(gone);
   expect(more).toEqual([]);
-  // Peer 6 is now the only unprotected neighbour.
+  // Peer 6 is now the only neighbour that is not protected from eviction.
   expect(evict(peer(7), 1_000)).toEqual([peer(6)]);
 });
 
@@ -108,7 +108,8 @@ test("at most eight contacts are protected, and expired protections make room fo
   for (let number = 100; number < 400; number++) for (const id of evict(peer(number), 1_000)) gone.add(id);
   expect([1, 2, 3, 4, 5, 6, 7, 8].map(peer).filter((id) => gone.has(id))).toEqual([]);
   expect([9, 10, 11, 12].map(peer).every((id) => gone.has(id))).toBe(true);
-  // Protecting a new peer removes the expired protections, even if no eviction has happened since they expired.
+  // A peer is protected from eviction only for a minute. Protecting a new peer removes the expired protections, even if
+  // no peer has been evicted since they expired.
   contact(peer(0x99), MINUTE_MS);
   expect(swarm.sizes().protectedContacts).toBe(1);
   for (let number = 400; number < 900; number++) {

@@ -38,7 +38,8 @@ function machine(
     for (const each of peers) from(each, { kind: "neighbor", priority: "high", data: undefined });
   };
   const passive = (...peers: number[]) => {
-    // A ShuffleReply adds these peers to the passive view. The machine may then ask one of them to be a neighbour.
+    // A ShuffleReply adds these peers to the passive view, which is the list of possible future neighbours. The state
+    // machine under test may then ask one of them to be a neighbour.
     from(0xeee, { kind: "shuffle-reply", nodes: peers.map((id) => ({ id: peer(id), data: undefined })) });
   };
   feed({ kind: "own-data", data: undefined });
@@ -237,8 +238,8 @@ describe("leaving", () => {
         from(1, { kind: "forward-join", peer: { id: peer(id), data: undefined }, ttl: 0 });
       passive(7);
       passive(8);
-      // A peer that refuses a request first sends a ShuffleReply. That reply triggers no new request, because the
-      // pending request still occupies the last free slot.
+      // Peer 7 refuses the request to become a neighbour, and sends a ShuffleReply before its refusal. That reply
+      // triggers no request to another peer, because the request to peer 7 still reserves the last free neighbour slot.
       expect(from(7, { kind: "shuffle-reply", nodes: [] })).toEqual(["disconnect-peer 7"]);
       const next = ["neighbor low to 8", "neighbor-request in 500"];
       expect(from(7, { kind: "disconnect", alive: true })).toEqual([]);

@@ -28,16 +28,24 @@ export type SwarmMessage = Exclude<TopicMessage, { kind: "gossip" | "prune" | "g
 export type SwarmInput =
   | Extract<GossipInput, { readonly kind: "repair" | "drop" | "replenish" | "peer-lost" | "own-data" | "quit" }>
   | Extract<GossipTimer, { readonly kind: "shuffle" | "neighbor-request" }>
-  /** Sends a Join to the peer, and protects the peer from eviction for `protectMs`. */
+  /**
+   * Sends a Join message to the peer. For `protectMs`, the peer is protected from being evicted from the active view.
+   */
   | { readonly kind: "join"; readonly peer: string; readonly protectMs?: number | undefined }
-  /** No neighbour is left. Sends a Join to these peers and a request to one passive peer. */
+  /**
+   * This node has no neighbour left. It sends a Join to these peers, and a Neighbor request to one peer from its list
+   * of candidates (the passive view).
+   */
   | { readonly kind: "rejoin"; readonly peers: readonly string[] }
   | { readonly kind: "message"; readonly from: string; readonly message: SwarmMessage };
 
 /** How long it will take to connect to this peer, judging by recent dials. 0 if a connection exists. */
 export type ConnectMs = (peer: string) => number;
 
-/** The timeout of a request is at least this many times the duration of recent dials, but at most `NEIGHBOR_REQUEST_MAX_MS`. */
+/**
+ * The timeout of a Neighbor request is at least this multiple of the time that a recent dial took. It never exceeds
+ * `NEIGHBOR_REQUEST_MAX_MS`.
+ */
 const NEIGHBOR_REQUEST_DIALS = 3;
 const NEIGHBOR_REQUEST_MAX_MS = 15_000;
 /** A node with two neighbours or fewer may be in a small part of the swarm that is cut off from the rest, without noticing it. */
@@ -57,8 +65,9 @@ export class HyParView {
   readonly passive: PassiveView;
   readonly #requests: NeighborRequests;
   /**
-   * Peers that left the active view but are alive. Such a peer stays in the passive view when its connection closes,
-   * and is then removed from this set. If the set is full, its oldest entry is removed.
+   * Peers that left the active view but are alive. A closed connection normally removes a peer from the passive view,
+   * which lists candidates for new neighbours. A peer in this set stays in the passive view, and is removed from this
+   * set instead. If the set is full, its oldest entry is removed.
    */
   readonly #keep: BoundedSet;
   readonly #protected = new ProtectedContacts();
@@ -152,7 +161,7 @@ export class HyParView {
     else if (message.kind === "shuffle-reply") this.#onShuffleReply(message.nodes, out);
     else if (message.kind === "neighbor") this.#onNeighbor(from, message.priority, message.data, nowMs, out);
     else this.#onDisconnect(from, message.alive, out);
-    // Only neighbours keep their connection.
+    // Close the connection to the sender unless the sender is now a neighbour.
     if (message.kind !== "disconnect" && !this.active.has(from)) out.push({ kind: "disconnect-peer", peer: from });
   }
 
@@ -170,9 +179,9 @@ export class HyParView {
   /**
    * Accepts the newcomer, evicting another neighbour if necessary, and announces the newcomer to all other neighbours.
    *
-   * The answer to a Join is a Neighbor message. A pending Neighbor request to the same peer would suppress that answer,
-   * so the request is forgotten first. iroh-gossip keeps the request, and therefore does not answer a restarted peer
-   * until the old connection times out.
+   * The answer to a Join is a Neighbor message. No Neighbor message is sent while a request to the same peer is
+   * pending, so any such request is forgotten first. The Rust library iroh-gossip keeps the request, and therefore does
+   * not answer a restarted peer until the old connection times out.
    */
   #onJoin(from: string, data: Uint8Array | undefined, nowMs: number, out: GossipOutput[]): void {
     this.#requests.delete(from);
@@ -185,8 +194,9 @@ export class HyParView {
   }
 
   /**
-   * A ForwardJoin carries a newcomer's id on a random walk through the swarm. The last node of the walk becomes a
-   * neighbour, once the newcomer has answered. One node on the way adds the newcomer to its passive view.
+   * A ForwardJoin carries a newcomer's id on a random walk through the swarm. The last node of the walk asks the
+   * newcomer to become its neighbour. One node on the way adds the newcomer to its passive view, which lists candidates
+   * for new neighbours.
    */
   #onForwardJoin(from: string, peer: PeerInfo, ttl: number, out: GossipOutput[]): void {
     if (peer.id === this.#self) return;
@@ -219,8 +229,8 @@ export class HyParView {
   }
 
   /**
-   * Adds a neighbour, and returns false if there is no slot for it. If all slots are taken, a request with high
-   * priority evicts another neighbour.
+   * Adds a neighbour. If all slots of the active view are taken, a request with high priority evicts another neighbour.
+   * Returns false if the peer could not be added.
    */
   #addActive(
     peer: string,
@@ -298,7 +308,8 @@ export class HyParView {
   }
 
   /**
-   * A Shuffle takes a random walk through the swarm. The last node of the walk exchanges candidates with the origin.
+   * A Shuffle message takes a random walk through the swarm. The last node of the walk and the original sender then
+   * exchange lists of peers that could become their neighbours.
    */
   #onShuffle(from: string, message: Extract<SwarmMessage, { kind: "shuffle" }>, out: GossipOutput[]): void {
     const { origin, nodes, ttl } = message;
@@ -317,12 +328,13 @@ export class HyParView {
   }
 
   /**
-   * Removes a neighbour. If the peer is alive, it moves to the passive view, and stays there when its connection
-   * closes.
+   * Removes a neighbour. If the peer is alive, it moves to the passive view (the candidates for new neighbours), and
+   * stays there when its connection closes.
    *
    * A Neighbor request to an evicted peer deliberately stays pending. This node then treats the peer's next Neighbor
-   * request as an answer, and does not reply. That shortens chains of evictions: if 100 nodes join through one peer at
-   * once, evictions end after 2 s instead of 100 s.
+   * request as an answer, and does not reply. That shortens the chain reaction in which each evicted peer seeks a new
+   * neighbour and causes another eviction. If 100 nodes join through one peer at once, evictions end after 2 s instead
+   * of 100 s.
    */
   #remove(peer: string, reason: RemovalReason, out: GossipOutput[]): void {
     this.active.delete(peer);
@@ -362,9 +374,9 @@ export class HyParView {
   }
 
   /**
-   * Treats the peer as dead, unless its Disconnect said that it stays alive. If a request to the peer was pending, the
-   * next candidate is asked now, because the request's timeout will no longer trigger that. In iroh-gossip, a failed
-   * dial ends the search for neighbours.
+   * Treats the peer as dead, unless its Disconnect message said that it stays alive. If a Neighbor request to the peer
+   * was pending, this node asks the next candidate now, because the request is removed and cannot time out. The Rust
+   * library iroh-gossip differs: it stops searching for neighbours after a failed dial.
    */
   #onConnectionClosed(peer: string, out: GossipOutput[]): void {
     const asked = this.#requests.delete(peer);
@@ -377,9 +389,9 @@ export class HyParView {
   }
 
   /**
-   * Asks at most one candidate to become a neighbour, if a slot is free. Each neighbour and each pending request
-   * occupies a slot, but a neighbour with a pending request counts only once. iroh-gossip counts that neighbour twice,
-   * which leaves its active views half full.
+   * Asks at most one candidate to become a neighbour, if the active view has a free slot. Each neighbour and each
+   * pending Neighbor request occupies a slot, but a neighbour with a pending request counts only once. The Rust library
+   * iroh-gossip counts that neighbour twice, which leaves its active views half full.
    */
   #refill(skip: string | undefined, out: GossipOutput[]): void {
     let taken = this.active.sizeWithoutObservers + this.#requests.size;
@@ -405,7 +417,8 @@ export class HyParView {
   /**
    * Whether the most recently asked peer has refused to become a neighbour, and this node has very few neighbours. The
    * node must then ask the next candidate when the request's timer fires, because the refusal itself triggers no new
-   * request. Without this check, two nodes could stay isolated until the next shuffle.
+   * request. Without this check, two nodes that have only each other as neighbours could stay isolated until the next
+   * periodic exchange of peers (shuffle).
    */
   #isAloneAfterRefusal(asked: string): boolean {
     return (
@@ -444,11 +457,15 @@ export class HyParView {
   }
 }
 
-/** The maximum number of peers that are protected from eviction. Healing one partition needs at most three. */
+/**
+ * At most this many peers are protected from being evicted from the active view. To heal one network partition, a node
+ * needs to protect at most three peers.
+ */
 const MAX_PROTECTED = 8;
 
 /**
- * The peers that were contacted to heal a partition, and that are protected from eviction for a while.
+ * The peers that this node contacted to heal a network partition. For a while, they are protected from being evicted
+ * from the active view.
  *
  * `HyParView` owns the instance. Expired entries are removed at the next access.
  */
@@ -476,9 +493,9 @@ class ProtectedContacts {
 }
 
 /**
- * After ten refusals, a node sends no more Neighbor requests until the next shuffle. Each refusal comes with new
- * candidates to ask. Without this limit, a node in a small mesh would keep asking forever if all other active views
- * were full.
+ * After ten refusals, a node sends no more Neighbor requests until the next periodic exchange of peers (shuffle). Each
+ * refusal comes with new candidates to ask. Without this limit, a node in a small mesh would keep asking forever if the
+ * active views of all other nodes were full.
  */
 const MAX_REFUSALS = 10;
 
@@ -490,9 +507,15 @@ const MAX_REFUSALS = 10;
  * connection is lost, or on timeout. If the set is full, the oldest request is removed.
  */
 class NeighborRequests extends BoundedSet {
-  /** Refusals since the last shuffle timer. */
+  /**
+   * How many of this node's Neighbor requests were refused since the timer for the periodic exchange of peers (shuffle)
+   * last fired.
+   */
   #refusals = 0;
-  /** The number of refusals that arrived while this node had no neighbours. The shuffle timer and a rejoin reset it. */
+  /**
+   * How many Neighbor requests were refused while this node had no neighbours. The count is reset at each periodic
+   * exchange of peers (shuffle), and when the node rejoins the swarm.
+   */
   #refusalsAlone = 0;
   lastAsked: string | undefined;
 

@@ -1,9 +1,10 @@
 /**
- * Retries the Join while the node has no neighbours in a gossip swarm. iroh-gossip sends only one Join. An iroh-gossip
- * node therefore stays isolated if the seed is down at that moment, or if it later loses all neighbours.
+ * Resends the Join message while the node has no neighbours in a gossip swarm. The Rust library iroh-gossip sends only
+ * one Join. An iroh-gossip node therefore stays isolated if the seed is down at that moment, or if the node later loses
+ * all neighbours.
  *
- * Retries use capped exponential back-off with jitter. The driver cannot cancel timers, so each timer carries a token,
- * and only the newest token is valid.
+ * Retries use capped exponential back-off with jitter. The code that runs the timers cannot cancel them, so each timer
+ * carries a token, and only the newest token is valid.
  *
  * `TopicState` owns the instance until the node leaves the swarm.
  */
@@ -27,8 +28,9 @@ export class JoinRetry {
   }
 
   /**
-   * Schedules the next Join retry if one is needed. This method runs after every input. A retry is needed while the
-   * node has no neighbours in the swarm, but knows peers to join through.
+   * Schedules the next Join retry if one is needed. `TopicState` calls this after it has handled an input, such as a
+   * message or a timer. A retry is needed while the node has no neighbours in the swarm, but knows peers to join
+   * through.
    */
   evaluate(neighbors: number, out: GossipOutput[]): void {
     if (neighbors > 0) {
@@ -45,7 +47,10 @@ export class JoinRetry {
     out.push({ kind: "schedule", afterMs: delayMs * jitter, timer: { kind: "join-retry", token: this.#token } });
   }
 
-  /** Returns the peers to send a Join to now. The list is empty if the timer is outdated. */
+  /**
+   * Call this when a retry timer fires. Returns the peers to which the node should now send a Join message. The list is
+   * empty if that timer was cancelled or replaced by a newer timer.
+   */
   fire(token: number): string[] {
     if (!this.#armed || token !== this.#token) return [];
     this.#armed = false;
@@ -56,10 +61,10 @@ export class JoinRetry {
 /**
  * The peers through which the node can rejoin a gossip swarm.
  *
- * Two kinds of peers share the `capacity`. Seeds are the peers passed to `join`. Known peers come from the directory,
- * from former neighbours and from shuffles. At `capacity` the oldest known peer is removed, or the oldest seed if there
- * is no known peer. A known peer is also removed when it announces that it is leaving. `JoinRetry` owns the instance
- * until the node leaves the swarm.
+ * There are two kinds of peers. Seeds are the peers passed to `join`. Known peers are former neighbours, members of the
+ * directory, and peers from the lists that nodes exchange ("shuffles"). If the total exceeds `capacity`, the oldest
+ * known peer is removed, or the oldest seed if there is no known peer. A known peer is also removed when it announces
+ * that it is leaving. `JoinRetry` owns the instance until the node leaves the swarm.
  */
 export class Contacts {
   readonly #seeds = new Set<string>();
@@ -94,7 +99,7 @@ export class Contacts {
     this.#known.delete(peer);
   }
 
-  /** The known peers, oldest first. */
+  /** Returns the peers in this list that are not seeds, oldest first. */
   known(): string[] {
     return [...this.#known];
   }

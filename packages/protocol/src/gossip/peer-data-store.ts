@@ -1,26 +1,24 @@
 /**
- * Stores the contact information (opaque PeerData) that peers have sent about themselves, so that ForwardJoin and
- * Shuffle can pass it on.
+ * Stores the contact information (opaque PeerData) that peers have sent about themselves, so that the gossip messages
+ * ForwardJoin and Shuffle can pass it on.
  *
- * `HyParView` owns the store. An entry is removed when its peer is in neither the active nor the passive view, and has
- * no pending request. At `capacity` the oldest entry is removed.
+ * `HyParView` owns the store. An entry is kept while its peer is a neighbour (active view), is a candidate for a
+ * neighbour (passive view), or has a pending request. If the store exceeds `capacity`, the oldest entry is removed.
  */
 import { dropOldest } from "../drop-oldest.js";
 import { sameBytes } from "../same-bytes.js";
 import { MAX_MESSAGE_SIZE, type PeerInfo } from "../wire/gossip-codec.js";
 
-/**
- * The largest frame is one byte below the maximum, because the receiver rejects a frame of exactly the maximum size.
- */
+/** A frame must stay one byte below `MAX_MESSAGE_SIZE`, because the receiver rejects a frame of exactly that size. */
 const FRAME_MAX_BYTES = MAX_MESSAGE_SIZE - 1;
 /**
- * The maximum size of the peer data in a ForwardJoin. The frame needs 40 more bytes for two enum tags, the id, an
- * option flag, the data's length (≤ 2 bytes) and the ttl (≤ 3 bytes).
+ * The maximum size of a peer's contact information in the gossip message ForwardJoin. The frame needs 40 more bytes for
+ * two enum tags, the peer's id, an option flag, the data's length (≤ 2 bytes) and the ttl (≤ 3 bytes).
  */
 const FORWARD_JOIN_DATA_MAX_BYTES = FRAME_MAX_BYTES - 40;
 /**
- * The maximum size of the list of nodes in a Shuffle. The frame needs 39 more bytes for two enum tags, the origin, the
- * count (≤ 2 bytes) and the ttl (≤ 3 bytes).
+ * The maximum size of the list of nodes in the gossip message Shuffle. The frame needs 39 more bytes for two enum tags,
+ * the original sender's id, the number of nodes (≤ 2 bytes) and the ttl (≤ 3 bytes).
  */
 const NODES_MAX_BYTES = FRAME_MAX_BYTES - 39;
 
@@ -50,8 +48,9 @@ export class PeerDataStore {
   }
 
   /**
-   * Returns as many of the peers as fit into a Shuffle or ShuffleReply, each with its stored PeerData. If a peer's
-   * PeerData does not fit, only the peer's id is included. The list ends when not even an id fits.
+   * Returns as many of the peers as fit into the gossip message Shuffle or ShuffleReply, each with its stored contact
+   * information. If that information does not fit, only the peer's id is included. The list ends when not even an id
+   * fits.
    */
   infos(peers: readonly string[], last?: PeerInfo): PeerInfo[] {
     const infos: PeerInfo[] = [];
@@ -69,8 +68,9 @@ export class PeerDataStore {
 }
 
 /**
- * Returns `info` in a form that fits into a ForwardJoin. A Join can carry slightly more PeerData than a ForwardJoin, so
- * PeerData that is too large is omitted.
+ * Returns `info` in a form that fits into the gossip message ForwardJoin, by omitting the peer's contact information
+ * (`data`) if it is too large. That can happen because the peer's own Join message has slightly more room than a
+ * ForwardJoin.
  */
 export function forwardable(info: PeerInfo): PeerInfo {
   return info.data !== undefined && info.data.length > FORWARD_JOIN_DATA_MAX_BYTES

@@ -14,7 +14,10 @@ export class PeerSet implements Iterable<string> {
     return this.#indexes.has(peer);
   }
 
-  /** The peers, in insertion order until one is removed. This is not a copy: do not change the set while iterating. */
+  /**
+   * Returns the peers. They are in insertion order as long as no peer has been removed. The array is not a copy: do not
+   * change the set while iterating.
+   */
   values(): readonly string[] {
     return this.#peers;
   }

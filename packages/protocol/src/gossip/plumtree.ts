@@ -29,11 +29,17 @@ export type TreeInput =
   | Extract<GossipOutput, { readonly kind: "neighbor-up" | "neighbor-down" }>
   | { readonly kind: "message"; readonly from: string; readonly message: TreeMessage };
 
-/** The round-trip time to a neighbour as measured by the driver's transport. Undefined if unknown. */
+/**
+ * Returns the round-trip time to a neighbour, as the transport has measured it. Returns undefined if there is no
+ * measurement.
+ */
 export type PeerRtt = (peer: string) => number | undefined;
 
 const ROUND_MAX = 0xffff;
-/** The timeout of a Graft is at least this many round trips to the peer asked, but at most `GRAFT_TIMEOUT_MAX_MS`. */
+/**
+ * After requesting a missing message from a peer (Graft), the node waits at least this many round-trip times for it,
+ * but at most `GRAFT_TIMEOUT_MAX_MS`.
+ */
 const GRAFT_ROUND_TRIPS = 1.5;
 const GRAFT_TIMEOUT_MAX_MS = 500;
 
@@ -58,9 +64,15 @@ export class Plumtree {
   readonly #rttMs: PeerRtt;
   readonly #cache: MessageCache;
   readonly #missing: MissingMessages;
-  /** Ids whose first graft timer is running. An entry is removed when the timer fires or the message arrives. */
+  /**
+   * The ids of announced messages that this node still waits for before it first requests (grafts) them. An id is
+   * removed when its timer fires or the message arrives.
+   */
   readonly #graftTimers: BoundedSet;
-  /** Queued IHaves for each lazy peer. They are sent after `ihaveDispatchDelayMs`. */
+  /**
+   * The unsent announcements (IHave) for each lazy peer, which is a neighbour that gets announcements instead of full
+   * messages. The announcements are sent after `ihaveDispatchDelayMs`.
+   */
   readonly #lazyQueue = new Map<string, IHave[]>();
   #ihaveTimerArmed = false;
   #evictDueMs: number | undefined;
@@ -132,14 +144,20 @@ export class Plumtree {
     else this.#onIHave(from, message.messages, out);
   }
 
-  /** Forgets a former neighbour. Its queued IHaves are dropped, because sending them would reopen the connection. */
+  /**
+   * Forgets a former neighbour. The announcements (IHave) that are queued for it are dropped, because sending them
+   * would reopen the connection.
+   */
   #onNeighborDown(peer: string): void {
     this.peers.neighborDown(peer);
     this.#missing.forgetPeer(peer);
     this.#lazyQueue.delete(peer);
   }
 
-  /** A broadcast with the scope `neighbors` goes only to eager peers. It is neither marked as received nor cached. */
+  /**
+   * A broadcast normally reaches the whole swarm. With the scope `neighbors`, the message goes only to this node's
+   * neighbours in the broadcast tree (eager peers), and is neither marked as received nor cached.
+   */
   #broadcast(content: Uint8Array, scope: GossipScope["kind"], nowMs: number, out: GossipOutput[]): void {
     const limitBytes = this.#config.broadcastMaxBytes;
     if (content.length > limitBytes) {
@@ -228,8 +246,9 @@ export class Plumtree {
   }
 
   /**
-   * Waits 80 ms for an announced message to arrive through the tree. This first timeout does not grow with the
-   * round-trip time, because that would delay deliveries.
+   * Handles a peer's announcements. The node waits 80 ms for an announced message to arrive through the broadcast tree,
+   * and then requests the message. Unlike the timeout of that request, this wait does not grow with the round-trip
+   * time, because a longer wait would delay deliveries.
    */
   #onIHave(from: string, messages: readonly IHave[], out: GossipOutput[]): void {
     if (!this.peers.has(from)) return;
@@ -294,7 +313,10 @@ export class Plumtree {
     if (this.#evictDueMs === undefined) this.#scheduleEviction(nowMs, out);
   }
 
-  /** Ignores a timer that fires early, because it was set before the node left and rejoined this gossip swarm. */
+  /**
+   * Removes expired messages from the cache. A timer that fires before `#evictDueMs` is ignored. Such a timer is left
+   * over from before the node left and rejoined this gossip swarm.
+   */
   #onEvictTimer(nowMs: number, out: GossipOutput[]): void {
     if (this.#evictDueMs === undefined || nowMs < this.#evictDueMs - TIMER_SLACK_MS) return;
     this.#cache.evict(nowMs);
@@ -406,7 +428,7 @@ class MissingMessages {
     dropOldest(this.#announcements, this.#capacity);
   }
 
-  /** Removes and returns the first announcer. */
+  /** Removes and returns the earliest announcement of the message. */
   takeFirst(id: string): Announcement | undefined {
     const known = this.#announcements.get(id);
     const first = known?.shift();
@@ -414,7 +436,7 @@ class MissingMessages {
     return first;
   }
 
-  /** Removes and returns all announcers, because the message has arrived. */
+  /** Removes and returns all announcements of a message. Call this when the message has arrived. */
   take(id: string): readonly Announcement[] {
     const known = this.#announcements.get(id);
     if (known === undefined) return [];

@@ -22,8 +22,8 @@ import type { PeerRtt } from "./plumtree.js";
 import { TopicState } from "./topic-state.js";
 
 /**
- * The limits of `#peerTopics` and `#closing`. They matter only if the driver never reports lost peers; normally the
- * number of connections bounds both collections.
+ * The size limits of `#peerTopics` and `#closing`. Normally the number of connections bounds both collections. The
+ * limits matter only if the code that uses the router never reports lost peers.
  */
 const PEERS_CAPACITY = 4_096;
 const CLOSING_CAPACITY = 64;
@@ -37,7 +37,10 @@ export interface GossipRouterOptions {
   readonly random: () => number;
   /** Computes BLAKE3-256 (32 bytes). */
   readonly hash: (bytes: Uint8Array) => Uint8Array;
-  /** Returns the round-trip time to a peer. If this is not set, the timeouts of Grafts are fixed. */
+  /**
+   * Returns the round-trip time to a peer. It determines the timeout of a Graft, which asks the peer for a missed
+   * broadcast. If this function is not set, the timeout is fixed.
+   */
   readonly rttMs?: PeerRtt;
   /**
    * Estimates how long connecting to a peer takes. If this is not set, the timeouts of neighbour requests are fixed.
@@ -109,15 +112,17 @@ export class GossipRouter {
     return routed;
   }
 
-  /** Call this when an idle connection was closed. The peer stays in the views. */
+  /**
+   * Call this when an idle connection was closed. If the peer is a neighbour or a candidate neighbour, it remains one.
+   */
   peerIdle(peer: string): void {
     this.#closing.delete(peer);
     this.#peerTopics.delete(peer);
   }
 
   /**
-   * Sets this node's PeerData, which its next Join, Neighbor and Shuffle messages carry. The data applies to all gossip
-   * swarms, including those that the node joins later.
+   * Sets this node's contact information (PeerData), which its next Join, Neighbor and Shuffle messages carry. The data
+   * applies to all gossip swarms, including those that the node joins later.
    */
   setOwnData(data: Uint8Array | undefined, nowMs: number): RoutedOutput[] {
     this.#ownData = data;
@@ -126,12 +131,15 @@ export class GossipRouter {
     return routed;
   }
 
-  /** Returns the neighbours. The array is not a copy, so it changes with the view. */
+  /** Returns this node's neighbours in the swarm. The array is not a copy, so it changes when the neighbours change. */
   activeView(topic: string): readonly string[] {
     return this.#topics.get(topic)?.swarm.active.values() ?? NOBODY;
   }
 
-  /** Returns the candidate neighbours. The array is not a copy, so it changes with the view. */
+  /**
+   * Returns this node's candidate neighbours in the swarm. The array is not a copy, so it changes when the candidates
+   * change.
+   */
   passiveView(topic: string): readonly string[] {
     return this.#topics.get(topic)?.swarm.passive.values() ?? NOBODY;
   }
@@ -190,7 +198,10 @@ export class GossipRouter {
     }
   }
 
-  /** Removes the gossip swarm from the peer's set. Returns true if the connection may be closed now. */
+  /**
+   * Removes the gossip swarm from the set of swarms in which the peer has sent messages. Returns true if the connection
+   * to the peer may be closed now.
+   */
   #release(peer: string, topic: string): boolean {
     const topics = this.#peerTopics.get(peer);
     if (topics === undefined) return false;
@@ -211,8 +222,8 @@ export class GossipRouter {
   }
 
   /**
-   * Called when this node leaves a gossip swarm. Closes the connections to peers that sent messages only in that swarm,
-   * without being neighbours. Scanning all peers is acceptable, because a node rarely leaves a swarm.
+   * Called when this node leaves a gossip swarm. Closes the connection to each peer that is not a neighbour and has
+   * sent messages only in that swarm. Scanning all peers is acceptable, because a node rarely leaves a swarm.
    */
   #forgetTopic(topic: string, routed: RoutedOutput[]): void {
     for (const [peer, topics] of this.#peerTopics) {

@@ -33,8 +33,8 @@ export class Shuffles {
   }
 
   /**
-   * Sends a Shuffle to a random neighbour. The Shuffle lists this node and a random sample of its active and passive
-   * views.
+   * Sends a Shuffle message to a random neighbour. The message lists this node and a random sample of its neighbours
+   * and candidate neighbours.
    *
    * If the timer fires early, the method does nothing and returns false. An early timer is left over from before the
    * node left and rejoined the swarm. Handling it would start a second series of timers.
@@ -61,7 +61,8 @@ export class Shuffles {
   }
 
   /**
-   * Sends a ShuffleReply with `count` peers from the passive view. If that view has too few, neighbours fill the list.
+   * Sends a ShuffleReply that lists `count` of this node's candidate neighbours (its passive view). If there are too
+   * few candidates, current neighbours fill the list.
    */
   reply(to: string, count: number, out: GossipOutput[]): void {
     const { random, active, passive, data } = this.#views;

@@ -12,9 +12,9 @@ import { JoinRetry } from "./join-retry.js";
 import { type PeerRtt, Plumtree } from "./plumtree.js";
 
 /**
- * If unanswered requests have shrunk the passive view to this size, a join retry refills the view from `Contacts`. This
- * matters after a mass failure. If 80 % of 500 nodes die, one survivor in a thousand would otherwise know only dead
- * peers.
+ * The passive view is the list of candidate neighbours. If unanswered requests have shrunk it to this size, the next
+ * attempt to join refills it with other peers that this node knows. This matters after a mass failure. If 80 % of 500
+ * nodes die, one survivor in a thousand would otherwise know only dead peers.
  */
 const FEW_PASSIVE_PEERS = 5;
 
@@ -46,7 +46,10 @@ export class TopicState {
     };
   }
 
-  /** Handles one input, and appends the outputs to `out`. Throws `MESH_E_BROADCAST_TOO_LARGE` (see Plumtree). */
+  /**
+   * Handles one input, and appends the outputs to `out`. Throws `MESH_E_BROADCAST_TOO_LARGE` if the input is an
+   * oversized broadcast.
+   */
   handle(input: GossipInput, nowMs: number, out: GossipOutput[]): void {
     const first = out.length;
     switch (input.kind) {
@@ -116,7 +119,10 @@ export class TopicState {
     }
   }
 
-  /** Passes changes of neighbours on to Plumtree, and remembers new neighbours as peers through which to rejoin. */
+  /**
+   * Reports new and lost neighbours to Plumtree, the broadcast protocol. Also remembers new neighbours as peers through
+   * which to rejoin.
+   */
   #feedTree(first: number, nowMs: number, out: GossipOutput[]): void {
     const end = out.length;
     for (let index = first; index < end; index++) {

@@ -119,9 +119,9 @@ export class HomeChoice {
     const isWanted = (each: Candidate) =>
       home === undefined || (each.failures < MOVE_ATTEMPTS && this.#fitOf(each) > this.#fitOf(home));
     const due = ranked.filter((each) => each.notBeforeMs <= nowMs && isWanted(each));
-    // Prefer the nodes with the fewest failures. The first back-off pauses are shorter than a dial, so a failed node is
-    // due again as soon as the next dial ends. If the leaf chose by rank alone, it would keep retrying its top-ranked
-    // nodes and never reach the other nodes.
+    // Prefer the nodes with the fewest failures. The first back-off pauses are shorter than a dial, so one node's pause
+    // ends while the leaf is still dialling the next node. If the leaf chose by rank alone, it would keep retrying its
+    // top-ranked nodes and never reach the other nodes.
     const [first] = due.sort((one, other) => one.failures - other.failures);
     return first?.id ?? Math.min(...ranked.map(({ notBeforeMs }) => notBeforeMs).filter((atMs) => atMs > nowMs));
   }
@@ -155,7 +155,8 @@ export class HomeChoice {
   failed(id: string, nowMs: number, leastPauseMs = 0): void {
     const candidate = this.#candidates.get(id);
     if (candidate === undefined) return;
-    // Count at most one failure per pause, because several topics can report the same failed dial.
+    // Do not count another failure while the leaf is already backing off from this node, because several topics can
+    // report the same failed dial.
     if (candidate.notBeforeMs <= nowMs) candidate.notBeforeMs = nowMs + this.#pauseMs(candidate.failures++);
     candidate.notBeforeMs = Math.max(candidate.notBeforeMs, nowMs + leastPauseMs);
   }

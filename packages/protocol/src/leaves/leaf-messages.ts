@@ -39,7 +39,10 @@ export const LEAF_OPERATIONS = {
 export const LEAF_LIMITS = {
   /** A leaf reports at most this many of its most recently used topics. */
   topics: 64,
-  /** The number of keepers that are listed for a leaf, unless more are needed to cover the leaf's topics. */
+  /**
+   * The normal length of the list of keepers that a leaf receives. The list is longer if these keepers do not keep all
+   * topics that the leaf uses.
+   */
   homes: 8,
   keepers: 32,
   /** An answer to `find` lists at most this many leaves, which is enough to show that a name is ambiguous. */
@@ -55,7 +58,7 @@ const PRESENCE = new Message({
   record: copied(recordBytes(1)),
   signature: copied(exactBytes(2, SIGNATURE_BYTES, "signature")),
 });
-/** A leaf's record, with its signature over that record and the id of its home. */
+/** A leaf's record and a signature by the leaf. The signature covers both the record and the id of the leaf's home. */
 export type LeafPresence = ReturnType<typeof PRESENCE.read>;
 const presence = (number: number) => optional(nested(number, LEAF_LIMITS.questionBytes, "presence", PRESENCE));
 

@@ -1,7 +1,7 @@
 /**
- * Judges the health of a leaf's connection from its packet counters, so that monitoring sends no packets. Timeouts are
- * counted in checks instead of elapsed time. No checks run while the leaf's own process stalls, so a stall is not
- * mistaken for a silent peer.
+ * Judges the health of a leaf's connection from its packet counters, so that monitoring sends no packets. The leaf
+ * calls `check` once a second, and timeouts are measured by counting these calls. No checks run while the leaf's own
+ * process stalls, so a stall is not mistaken for a silent peer.
  *
  * The class does no I/O. A leaf owns one instance for each connection.
  */
@@ -15,7 +15,8 @@ export const UNANSWERED_CHECKS = 15;
  */
 const REPEATED_PACKETS = 3;
 /**
- * The peer's code counts as hung if it leaves frames unanswered for this long. A healthy home confirms events sooner.
+ * A leaf considers its home to be hung if the home's application code answers no frame for this long. A healthy home
+ * confirms events sooner.
  */
 const UNHEARD_MS = 120_000;
 /**
@@ -44,7 +45,7 @@ export type UplinkVerdict = "silent" | "hung" | "forgetful-nat";
 
 export class UplinkWatch {
   readonly #keepAliveChecks: number;
-  /** The counters at the last check that found a new packet. */
+  /** The connection's counters as they were when `check` last found that a new packet had arrived. */
   #answered: UplinkCounters | undefined;
   #silentChecks = 0;
   #hungChecks = 0;
@@ -69,8 +70,8 @@ export class UplinkWatch {
 
   #isForgetful(isChallenged: boolean): boolean {
     const keepAlives = ++this.#checksSinceNewPort / this.#keepAliveChecks;
-    // Ignore path challenges that follow a change of port within half a keep-alive interval, because one change causes
-    // several challenges.
+    // When the leaf's public port changes, the peer sends several QUIC path challenges. To count the change only once,
+    // ignore further challenges for half a keep-alive interval.
     if (!isChallenged || keepAlives < 1 / 2) return false;
     this.#checksSinceNewPort = 0;
     this.#newPorts = keepAlives > 2 ? 1 : this.#newPorts + 1;

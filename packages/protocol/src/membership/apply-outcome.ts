@@ -8,7 +8,7 @@ import type { DirectoryEntry } from "./types.js";
 export interface RecordSource {
   /** The neighbour that delivered the record by gossip. */
   readonly deliveredBy?: string | undefined;
-  /** Whether the record arrived in a sync. */
+  /** Whether the record arrived in a sync, in which two nodes compare their directories. */
   readonly viaSync?: boolean | undefined;
   /** The age of the record, as the sync partner reported it. */
   readonly ageMs?: number | undefined;
@@ -17,7 +17,7 @@ export interface RecordSource {
 export type ApplyOutcome =
   | { readonly kind: "accepted-new" }
   | { readonly kind: "accepted-newer"; readonly previous: NodeRecord }
-  /** The record announces that the member is leaving. `entry` is undefined if the member was unknown. */
+  /** The record announces that the member is leaving. `entry` is undefined if the directory did not list the member. */
   | { readonly kind: "left"; readonly entry: DirectoryEntry | undefined }
   /** The directory already has this version of the record. */
   | { readonly kind: "duplicate" }
@@ -32,7 +32,10 @@ export type ApplyOutcome =
    * are never evicted.
    */
   | { readonly kind: "full" }
-  /** Another process uses this node's id. The node has to move to this generation and publish a new record. */
+  /**
+   * Another process uses this node's id. The node has to raise its own generation to `generation`, and publish a new
+   * record.
+   */
   | { readonly kind: "self-conflict"; readonly generation: number; readonly bootNonce: string };
 
 /** These outcomes are shared objects, which avoids an allocation for each of the many duplicate records. */

@@ -18,9 +18,12 @@ const collectGarbage = runInNewContext("gc") as () => void;
 const SELF = testId(0);
 const [ISSUER, WITNESS, ...OTHERS] = [1, 2, 3, 4, 5].map((number) => testId(1_000_000 + number)) as [string, string];
 const NEIGHBORS = [ISSUER, WITNESS, ...OTHERS];
-/** This number is below the directory's limits, so every departed member is remembered. */
+/**
+ * The number of members that depart in the test. It is below the directory's limits, so every departed member is
+ * remembered.
+ */
 const DEPARTED = 250;
-/** A run with this small number of departed members measures the baseline memory of the state machine. */
+/** A run with this small number of departed members measures the baseline memory of the membership state machine. */
 const FEW = 50;
 const MESHES = 4;
 const STEP_MS = 10_000;

@@ -24,7 +24,7 @@ export interface Departure {
   readonly state: "left" | "dead" | "expired";
   /** The time of the departure, by this node's clock. */
   readonly sinceMs: number;
-  /** The signers of a dead member's obituary, the issuer first. */
+  /** The members that signed a dead member's obituary. The member that created the obituary comes first. */
   readonly by: readonly string[];
 }
 

@@ -301,13 +301,14 @@ test("when full, a flood of invented ids displaces itself, and nobody who was ev
     expect(directory.apply(testSigned({ id: testId(number) }), from, 1_000).kind).toBe("accepted-new");
     expect(directory.size).toBe(10);
   }
-  // The flood of new ids competes for a single slot. All other members are still listed.
+  // The first new id evicted one member, and each further id evicted only the previous newcomer. All other members are
+  // still listed.
   expect(before.filter((id) => directory.get(id) === undefined)).toEqual([testId(9)]);
   const changes = directory.takeChanges();
   expect(changes.length).toBe(200);
   expect(changes[0]).toMatchObject({ kind: "expired", evicted: true, entry: { id: testId(9) } });
-  // A newcomer that has proven its key cannot be evicted. Once no evictable member is left, the directory refuses
-  // further newcomers as `full`.
+  // A newcomer cannot be evicted if it has proven its identity by connecting to this node. Once no evictable member is
+  // left, the directory refuses further newcomers as `full`.
   for (let number = 200; number < 205; number++) {
     directory.markProven(testId(number));
     expect(directory.apply(testSigned({ id: testId(number) }), from, 2_000).kind).toBe("accepted-new");

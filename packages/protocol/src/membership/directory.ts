@@ -50,9 +50,9 @@ export const DEFAULT_MAX_MEMBERS = 20_000;
 const MIN_SHRUNK_SCAN_GAP_MS = 10_000;
 const EXPECTATION_MS = 600_000;
 /**
- * Limits the rate at which one neighbour may introduce new members by gossip. Keys cost nothing to make, so a hostile
- * neighbour could otherwise fill every directory. Members beyond the limit arrive later by sync, which has its own
- * limits.
+ * Limits the rate at which one neighbour may introduce new members by gossip. New node identities cost nothing to make,
+ * so a hostile neighbour could otherwise fill every directory. Members beyond the limit are added later, when this node
+ * syncs its directory with a peer. A sync has its own limits.
  */
 export const NEWCOMER_BURST = 2_000;
 export const NEWCOMERS_PER_SECOND = 50;
@@ -61,7 +61,7 @@ export interface DirectoryOptions {
   readonly mesh: string;
   /** This node's id. The node is listed as a member after the first call of `setOwn`. */
   readonly self: string;
-  /** Computes BLAKE3, for the digests that syncs compare. */
+  /** Computes a BLAKE3 hash. Two nodes compare hashes of their directories to find the records that differ. */
   readonly hash: Hash;
   /** The maximum lifetime of a record (MESH_STALENESS_MS). */
   readonly stalenessMs?: number | undefined;
@@ -178,7 +178,10 @@ export class Directory {
     return this.#members.digest(bits);
   }
 
-  /** The records in these buckets. Takes time in proportion to the size of the directory. */
+  /**
+   * Returns the records of the members in the given buckets. Members are divided into 2^bits buckets by their ids. The
+   * call takes time in proportion to the size of the directory.
+   */
   recordsIn(bits: DigestBits, buckets: ReadonlySet<number>): NodeRecord[] {
     const found: NodeRecord[] = [];
     for (const { signed } of this.#members.values()) {
@@ -193,9 +196,10 @@ export class Directory {
   }
 
   /**
-   * Remembers for ten minutes how many members a sync partner has. Members of a larger mesh refresh their records less
-   * often, so a directory allows records a longer lifetime in a larger mesh. Without the partner's count, a new node
-   * with a nearly empty directory would assume a small mesh, and let members expire too early.
+   * When this node syncs its directory with a peer, this method remembers the peer's number of live members for ten
+   * minutes. Members of a larger mesh refresh their records less often, so a directory allows records a longer lifetime
+   * in a larger mesh. Without the peer's count, a new node with a nearly empty directory would assume a small mesh, and
+   * let members expire too early.
    */
   expectMembers(live: number, nowMs: number): void {
     this.#expectedMembers = Math.max(this.#expectedMembers, Math.min(live, this.#maxMembers));
@@ -335,8 +339,8 @@ export class Directory {
   }
 
   /**
-   * Removes the members that the mesh no longer admits. They get no tombstone, because `wants` refuses their records until they are
-   * admitted again.
+   * Removes the members that the mesh no longer admits. They need no tombstone, because the directory refuses their
+   * records anyway until they are admitted again (see `wants`).
    */
   removeUnadmitted(nowMs: number): void {
     for (const member of [...this.#members.values()]) {

@@ -10,7 +10,10 @@ const MANY_TICKS = 200;
 const unreached = (version = HELD) => ({ outcome: "unreached", ...version, signature: SIGNATURE }) as const;
 
 interface Course {
-  /** The answers to indirect probes, keyed by the number of the tick before which they arrive. */
+  /**
+   * The answers of another member that was asked to probe the suspect. The keys are tick numbers, and each answer
+   * arrives just before its tick.
+   */
   readonly answers?: Readonly<Record<number, IndirectReply>>;
   readonly isProven?: boolean;
 }

@@ -23,17 +23,17 @@ import type { IndirectReply } from "../wire/probe.js";
 import { compareVersions, type RecordVersion } from "../wire/version-order.js";
 
 /**
- * The number of ticks for which a node probes a member to verify an old obituary. This check lasts longer than a normal
- * examination. Its result is not urgent, and connecting over a lossy network takes time.
+ * The number of ticks for which a node probes a member to verify an old obituary. This check lasts longer than the
+ * check of a suspected member, because the result is not urgent, and connecting over a lossy network takes time.
  */
 const REPORT_CHECKED_TICKS = 22;
 /**
- * The number of ticks (5 s) between probes once the normal time for a verdict has passed. An examination lasts that
- * long if no other member confirms the suspect's death, which may mean that this node itself is cut off.
+ * The number of ticks between probes once a verdict is overdue. 20 ticks are 5 s. A verdict becomes overdue if no other
+ * member confirms the suspect's death, which may mean that this node itself is cut off.
  */
 const LATE_ROUND_TICKS = 20;
 /**
- * If another member reached the suspect within the last six ticks, the suspect is alive, and only this node's
+ * If another member reached the suspect within the last six ticks (1.5 s), the suspect is alive, and only this node's
  * connection to it is broken.
  */
 const REACHED_TICKS = 6;
@@ -53,7 +53,7 @@ export class Examination {
   readonly asked = new Set<string>();
   witness: Witness | undefined;
   #ticks = 0;
-  /** The tick of the last sign of life on any path. */
+  /** The tick at which the suspect last showed a sign of life on any network path. */
   #lifeTick = 0;
 
   constructor(peer: string, sinceMs: number, report?: Obituary, isByReport = report !== undefined) {
@@ -97,7 +97,7 @@ export class Examination {
       // If the other member heard from the suspect within `LIFE_SIGN_MS`, treat the suspect as heard just now, because
       // such a short silence is normal.
       this.livesElsewhere(reply.heardAgoMs <= LIFE_SIGN_MS ? 0 : reply.heardAgoMs);
-      // This member has just reached the suspect, so allow the next round to ask the same member again.
+      // The member `helper` has just reached the suspect, so allow the next round of probes to ask `helper` again.
       this.asked.delete(helper);
     } else if (
       reply.outcome === "unreached" &&

@@ -34,8 +34,8 @@ import { jittered } from "./jitter.js";
 import type { MembershipOutput } from "./membership-events.js";
 
 /**
- * The maximum number of members that are examined at once. The limit applies separately to examinations caused by
- * obituaries and to those caused by this node's own observations.
+ * The maximum number of possibly dead members that this node examines at once. The limit applies separately to
+ * examinations caused by obituaries and to those caused by this node's own observations.
  */
 export const MAX_EXAMINATIONS = 64;
 const HELPERS_PER_ROUND = 3;
@@ -82,8 +82,8 @@ export class Examinations {
   readonly #open = new Map<string, Examination>();
   #tickAtMs = Number.POSITIVE_INFINITY;
   /**
-   * True if the last tick fired late and was postponed by `REREAD_MS`. The pause lets the node read the answers that
-   * arrived while it was busy.
+   * True if the examinations' timer last fired late, so that their next step was postponed by `REREAD_MS`. The pause
+   * lets the node read the answers that arrived while it was busy.
    */
   #isRereading = false;
   #checkAtMs = Number.POSITIVE_INFINITY;
@@ -114,7 +114,7 @@ export class Examinations {
     this.#checkAtMs = Math.min(this.#checkAtMs, nowMs + CHECK_ALONE_MS);
   }
 
-  /** Call this when a member has died. The next regular check then runs sooner. */
+  /** Call this when a member has died. The next periodic check for further dead members then runs sooner. */
   died(nowMs: number): void {
     this.#deathAtMs = nowMs;
     const checksOthers = Number.isFinite(this.#checkAtMs) && !this.#isAlone;
@@ -155,7 +155,10 @@ export class Examinations {
     if (held !== undefined) this.#open.get(peer)?.answered(helper, reply, held);
   }
 
-  /** Advances the open examinations, and begins a regular check if one is due. */
+  /**
+   * Advances the running examinations of possibly dead members. If the periodic check is due, it also picks further
+   * members to examine.
+   */
   due(nowMs: number): ExaminationOutput[] {
     if (nowMs >= this.#checkAtMs) {
       const isAfterDeath = this.#isAfterDeath(nowMs);
@@ -164,7 +167,8 @@ export class Examinations {
     }
     if (nowMs < this.#tickAtMs) return [];
     const lateMs = nowMs - this.#tickAtMs;
-    // After a stall, this node may have lost its connections, so all examinations start over.
+    // A very late timer means that this node's process was stalled. The node may have lost its connections meanwhile,
+    // so all examinations start over.
     for (const { peer, report, isByReport } of lateMs > STALL_MS ? this.#open.values() : [])
       this.#open.set(peer, new Examination(peer, nowMs, report, isByReport));
     this.#isRereading = !this.#isRereading && lateMs > TICK_MS;
@@ -197,8 +201,8 @@ export class Examinations {
     const { members, random, neighbors, role } = this.#options;
     if (this.#isAlone) return members.sample(CHECKED_ALONE, random, (id) => !this.#open.has(id));
     if (role === "observer") return [];
-    // Count a member's declared neighbours that may still be monitoring it. This node does not count, because the
-    // member's record may still list this node after the two have disconnected.
+    // A member's record lists its neighbours. Count those that may still be monitoring the member. This node does not
+    // count, because the record may still list this node after the two have disconnected.
     const mayWatch = (id: string) => id !== members.self && members.versionOf(id) !== undefined;
     const isUnwatched = (id: string) => {
       const declared = members.neighborsOf(id);

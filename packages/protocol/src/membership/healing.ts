@@ -60,8 +60,8 @@ export interface HealingView {
 export class Healing {
   readonly #random: () => number;
   /**
-   * The members that have died or expired, and that may only be cut off by a network split. The earliest loss comes
-   * first.
+   * The members that were declared dead or have expired, in the order in which that happened. They may still be running
+   * on the other side of a network split.
    */
   readonly #lost = new Map<string, { readonly target: HealingTarget; readonly atMs: number }>();
   /** The members that have left, in the order in which they left. */
@@ -112,8 +112,8 @@ export class Healing {
   changed(view: HealingView, nowMs: number): void {
     if (!this.#hasTargets(view)) this.nextAtMs = Number.POSITIVE_INFINITY;
     else if (!view.hasNeighbors) this.nextAtMs = Math.min(this.nextAtMs, nowMs + this.#periodMs(view));
-    // Many nodes lose the same members at once. Choose a random time within the whole period, so that these nodes do
-    // not all dial together.
+    // Many nodes lose the same members at once. Delay the first dial by a random fraction of the interval between
+    // dials, so that these nodes do not all dial together.
     else if (!Number.isFinite(this.nextAtMs)) this.nextAtMs = nowMs + this.#periodMs(view) * this.#random();
   }
 
@@ -147,8 +147,8 @@ export class Healing {
   }
 
   /**
-   * Call this when a sync has ended. `apart` is the number of records that were new to either side. Returns true if
-   * this node should announce that two parts of the mesh have merged.
+   * Call this when a directory sync with `peer` has ended. `apart` is the number of records that were new to either
+   * side. Returns true if this node should announce that two parts of the mesh have merged.
    */
   shouldAnnounce(peer: string, apart: number, nowMs: number): boolean {
     if (!this.#found.delete(peer) || apart <= 1 || nowMs - this.#announcedAtMs < ANNOUNCE_GAP_MS) return false;

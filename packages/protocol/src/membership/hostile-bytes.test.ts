@@ -116,7 +116,8 @@ test("Readable content never breaks a membership, even if all signatures count a
         topic.runTo(topic.nowMs + 300);
       }
       applied += topic.of("change").length - before;
-      // Every accepted record must have a proper name, and must be available for forwarding.
+      // The name of every accepted member must contain its type. The directory must also have the member's signed
+      // record, so that the node can forward it.
       for (const { id, name, record } of topic.machine.directory.entries()) {
         expect(name).toContain(record.type);
         expect(topic.machine.directory.envelopeOf(id, topic.nowMs)?.signed.bytes.length).toBeGreaterThan(0);

@@ -79,7 +79,10 @@ export class LinkWatch {
     if (link.isNeighbor) this.#agree(link, nowMs);
   }
 
-  /** Checks the connections to all neighbours if a check is due. Returns the silent neighbours. */
+  /**
+   * Checks the connections to all neighbours if a check is due. Returns the neighbours that have shown no sign of life
+   * since the last check.
+   */
   look(outputs: MembershipOutput[], nowMs: number): string[] {
     if (nowMs < this.nextAtMs) return [];
     // A node cannot read pings while its process stalls. After a stall, reset the timers. Otherwise the node would

@@ -13,7 +13,10 @@ export interface ListedMember {
   readonly mesh: string;
 }
 
-/** The ids in a directory, as a set or as a map by id. `has` may return false for an id whose record is outdated. */
+/**
+ * The ids in a directory, as a set or as a map by id. `has` may treat a member as missing if the directory holds only
+ * an outdated record of that member.
+ */
 export type Listing = Pick<ReadonlySet<string>, "size" | "has" | "keys">;
 
 export function mustList({ mesh, observes = [] }: Lister, member: Pick<ListedMember, "mesh">): boolean {

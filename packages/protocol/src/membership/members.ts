@@ -20,7 +20,7 @@ export interface Member {
   firstSeenAtMs: number;
   /** True if the member has connected to this node and proven its key. */
   proven: boolean;
-  /** The member's index in `#list`. */
+  /** The member's index in the array of all live members, `Members.#list`. */
   at: number;
   /** The time at which the suspicion began. Undefined if the member is not suspected. */
   suspectedSinceMs: number | undefined;

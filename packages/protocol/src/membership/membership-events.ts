@@ -29,8 +29,8 @@ export type MembershipEvent =
   /** A peer has sent an obituary directly to this node, instead of broadcasting it. */
   | { readonly kind: "obituary"; readonly obituary: Obituary; readonly from: string }
   /**
-   * A peer asks whether this node can reach a suspect. The machine outputs a `reply` with the same `ask` number within
-   * `budgetMs`.
+   * A peer asks whether this node can reach a suspected member. Within `budgetMs`, the membership state machine outputs
+   * a `reply` with the same `ask` number.
    */
   | {
       readonly kind: "asked";
@@ -47,8 +47,8 @@ export type MembershipEvent =
       readonly reply: IndirectReply;
     }
   /**
-   * The result of a `try`. `heardAgoMs` is the time since the peer's last sign of life, or undefined if there was no
-   * sign of life.
+   * The node has finished pinging a peer, as the output `try` requested. `heardAgoMs` is the time since the peer's last
+   * sign of life, or undefined if there was no sign of life.
    */
   | { readonly kind: "tried"; readonly ask: number; readonly heardAgoMs?: number | undefined }
   /**
@@ -76,7 +76,7 @@ export type MembershipOutput =
   | { readonly kind: "ask"; readonly helper: string; readonly accusation: Accusation; readonly budgetMs: number }
   /** Ping the peer until it answers or `budgetMs` has passed, then report the event `tried`. */
   | { readonly kind: "try"; readonly ask: number; readonly peer: string; readonly budgetMs: number }
-  /** The answer to `asked`. */
+  /** Tell the peer that asked (event `asked`) whether this node could reach the suspected member. */
   | { readonly kind: "reply"; readonly ask: number; readonly reply: IndirectReply }
   /** Send an obituary directly to this peer, instead of broadcasting it. */
   | { readonly kind: "tell"; readonly peer: string; readonly obituary: Obituary }
@@ -85,13 +85,15 @@ export type MembershipOutput =
   /** Connect to the target, then report the event `contacted` or `dial-failed`. */
   | { readonly kind: "dial"; readonly target: HealingTarget }
   | Extract<GossipInput, { readonly kind: "replenish" | "repair" | "contacts" }>
-  /** Join the gossip swarm through this peer, and protect the peer from eviction for `protectMs`. */
+  /**
+   * Join the gossip swarm through this peer. For `protectMs`, the peer must not be evicted from this node's neighbours.
+   */
   | { readonly kind: "join"; readonly peer: string; readonly protectMs?: number }
   /**
    * Pass `drop` to gossip, which removes the peer as a neighbour. If `cut` is true, also close the peer's connections.
    */
   | { readonly kind: "drop"; readonly peer: string; readonly cut: boolean }
-  /** Pass `peer-lost` to gossip, because the peer is gone. If `cut` is true, also close the peer's connections. */
+  /** Tell the gossip layer that the peer is gone (`peer-lost`). If `cut` is true, also close the peer's connections. */
   | { readonly kind: "forget"; readonly peer: string; readonly cut: boolean }
   /** A dialled peer turned out to belong to another mesh. */
   | { readonly kind: "mismatch"; readonly peer: string }
@@ -102,6 +104,9 @@ export type MembershipOutput =
 
 export interface MembershipDecision {
   readonly outputs: readonly MembershipOutput[];
-  /** The driver has to send the event `tick` at this time, unless a later decision changes the time. */
+  /**
+   * The caller must send the state machine a `tick` event at this time, unless the machine returns another time before
+   * then.
+   */
   readonly nextAtMs: number;
 }

@@ -46,8 +46,8 @@ import { tombstoneAnswer } from "./tombstones.js";
 import type { DirectoryChange, DirectoryEntry } from "./types.js";
 
 /**
- * The driver provides the node's identity and key, a hash function, randomness, and what the transport knows about
- * peers.
+ * The code that runs `Membership` provides the node's identity and key, a hash function, randomness, and what the
+ * transport knows about peers.
  */
 export interface MembershipOptions extends DirectoryOptions {
   readonly role: "member" | "observer";
@@ -76,22 +76,29 @@ export interface MembershipOptions extends DirectoryOptions {
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
-/** The maximum number of members that are passed to gossip as peers through which to rejoin. */
+/**
+ * When this node loses a neighbour, it gives the gossip protocol up to this many random members through which to rejoin
+ * the swarm.
+ */
 const MAX_CONTACTS = 16;
 const EXPIRE_EVERY_MS = 5_000;
 /**
  * After this node's process has stalled, no member expires for this long. The members' newer records may still be
- * waiting in the sockets, or may arrive by sync.
+ * waiting in this node's sockets, or may arrive when it syncs its directory with a peer.
  */
 const CATCH_UP_MS = 15_000;
-/** If a sync delivers an obituary that is younger than this, the node treats the obituary like a fresh broadcast. */
+/**
+ * If a directory sync with a peer delivers an obituary that is younger than this, the node treats the obituary as if it
+ * had just been broadcast.
+ */
 const NEWS_MS = 5_000;
 /**
- * A broadcast normally arrives within this time. If a sync delivers an unknown record that is older than this, this
- * node has missed the record's broadcast. Its neighbours may have missed the broadcast too.
+ * A broadcast normally arrives within this time. A directory sync with a peer may deliver a record that this node
+ * lacks. If that record is older than this time, the node has missed the record's broadcast. The node's neighbours may
+ * have missed the broadcast too.
  */
 const LATE_AFTER_MS = 2_000;
-/** A new node publishes its record after its first sync, or at the latest after this time. */
+/** A new node publishes its record once it has synced its directory with a peer, or at the latest after this time. */
 const INTRODUCTION_MS = 5_000;
 /**
  * A broadcast may carry an outdated record of a departed member. Each node then decides at random whether to respond
@@ -101,7 +108,7 @@ const ANSWERS_TO_BURIED = 3;
 
 interface ObituarySource {
   readonly isNews: boolean;
-  /** The time since the obituary took effect at the node that sent it. */
+  /** How long ago the sender of the obituary began to treat the member as dead. */
   readonly ageMs: number;
   /** The peer that sent the obituary directly. Undefined for a broadcast. */
   readonly from?: string;
@@ -120,9 +127,12 @@ export class Membership implements HealingView {
   readonly #healing: Healing;
   readonly #neighbors = new Set<string>();
   readonly #foreign = new Set<string>();
-  /** The members that this node's current sync partners have reported as dead. */
+  /** The members that peers have reported as dead during the directory syncs that are running now. */
   readonly #deadElsewhere = new Set<string>();
-  /** Whether the current syncs have delivered an update that should already have reached this node by broadcast. */
+  /**
+   * Whether a running directory sync with a peer has delivered an update that should already have reached this node by
+   * broadcast.
+   */
   #hasMissed = false;
   #isIntroduced = false;
   #announcements = 0;
@@ -329,8 +339,8 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Notifies the record's publication schedule, `NeighborSupply` and `Healing` that the neighbours or the members have
-   * changed.
+   * Called when the neighbours or the members have changed. Notifies the components that schedule this node's record,
+   * find new neighbours, and heal network splits.
    */
   #viewChanged(nowMs: number): void {
     this.#own?.publication.live(this.live);
@@ -339,8 +349,8 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Returns the neighbours that have a directory. If all neighbours run another implementation, returns one random
-   * member instead.
+   * Returns the neighbours with which this node can sync its directory. A neighbour that runs another gossip
+   * implementation has no directory. If all neighbours are of that kind, returns one random member instead.
    */
   #syncPartners(): readonly string[] {
     const partners = [...this.#neighbors].filter((peer) => !this.#foreign.has(peer));
@@ -369,8 +379,8 @@ export class Membership implements HealingView {
     if (outcome.kind === "self-conflict") this.#conflict(outcome.generation, record, nowMs);
     else if (outcome.kind === "buried") this.#answerBuried(record.id, source.deliveredBy === record.id);
     else if (outcome.kind === "accepted-new") {
-      // If all neighbours run another implementation, the node cannot sync with them. It syncs with the first members
-      // that it hears of instead.
+      // A neighbour that runs another gossip implementation has no directory to sync with. If all neighbours are of
+      // that kind, this node syncs its directory with the first members that it hears of instead.
       if (this.#foreign.size > 0 && this.#foreign.size === this.#neighbors.size) this.#syncs.plan(record.id, 0, nowMs);
     } else if (outcome.kind === "accepted-newer") this.#examinations.published(record.id, carriedAge(source));
     this.#collect(nowMs);
@@ -492,8 +502,8 @@ export class Membership implements HealingView {
 
   #synced({ peer, ok, apart }: Extract<MembershipEvent, { kind: "synced" }>, nowMs: number): void {
     this.#syncs.ended(peer, ok, this.#neighbors.has(peer), nowMs);
-    // Publish the record after the first sync. Its refresh interval depends on the size of the mesh, which the node
-    // knows only now.
+    // Publish this node's record after the first directory sync with a peer. The record's refresh interval depends on
+    // the size of the mesh, which the node learns from that sync.
     if (ok && !this.#isIntroduced) this.#own?.publication.within(0, nowMs);
     this.#isIntroduced = this.#isIntroduced || ok;
     if (this.#hasMissed) this.#syncs.spread(this.#syncPartners(), peer, nowMs);
@@ -538,8 +548,8 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Passes the directory's changes on to the driver, and to this machine's other components, such as `Healing` and
-   * `Examinations`.
+   * Outputs the directory's changes to the code that runs this state machine. Also passes the changes to the state
+   * machine's own components, such as `Healing` and `Examinations`.
    */
   #collect(nowMs: number): void {
     const changes = this.directory.takeChanges();
@@ -570,7 +580,8 @@ export class Membership implements HealingView {
       case "left":
         this.#healing.left(targetOf(change.entry));
         this.#examinations.end(id);
-        // Tell gossip that the member is gone, because the member's own Disconnect may have been lost.
+        // Tell the gossip protocol that the member is gone, because the `Disconnect` message that the member sent may
+        // have been lost.
         this.#outputs.push({ kind: "forget", peer: id, cut: false });
         break;
       case "updated":

@@ -8,8 +8,8 @@ const IDS = Array.from({ length: 30 }, (_, number) => testId(number));
 const MINUTE_MS = 60_000;
 
 /**
- * Returns the members that a node offers to gossip until `untilMs`. The node has `count` neighbours in a mesh of `size`
- * nodes.
+ * Simulates a node until `untilMs`, and returns the members that it proposes to the gossip protocol as new neighbours.
+ * The node has `count` neighbours in a mesh of `size` nodes.
  */
 function offers(count: number, size: number, untilMs: number, options: Partial<NeighborSupplyOptions> = {}) {
   const random = new Random(1).next;

@@ -1,10 +1,11 @@
 /**
- * Offers members of the directory to gossip as candidate neighbours, if the node has too few neighbours. Gossip sends
- * the candidates low-priority requests, which never make a candidate evict one of its own neighbours.
+ * If the node has too few neighbours, this class picks members from the directory and offers them to the gossip layer
+ * as candidates. The gossip layer sends the candidates low-priority requests, which never make a candidate evict one of
+ * its own neighbours.
  *
- * While fewer than three of the node's neighbours are members, eight candidates are offered after 1, 2, 4, … 64 s. This
- * is needed because gossip alone may know too few peers. For example, if all nodes joined through one seed and that
- * seed dies, the survivors may know no other peer.
+ * While fewer than three of the node's neighbours are members, eight candidates are offered after 1, 2, 4, … 64 s. The
+ * offers are needed because the gossip layer may know too few peers by itself. For example, if all nodes joined through
+ * one seed and that seed dies, the survivors may know no other peer.
  *
  * The class does no I/O, and `Membership` owns it.
  */

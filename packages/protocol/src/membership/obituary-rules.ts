@@ -1,13 +1,16 @@
 /**
- * Rules for declaring a member dead. An obituary needs the signatures of two members that failed to reach the accused:
- * its issuer and a witness. The obituary invalidates the accused's records up to the version that it names.
+ * Rules for declaring a member dead. That member is called the accused. An obituary needs the signatures of two members
+ * that failed to reach the accused. Its fields `issuer` and `witness` name these signers. The obituary names a version
+ * of the accused's record, and invalidates all versions up to that one.
  *
  * | standing | when | what the receiver does |
  * | --- | --- | --- |
- * | proven | Both signers are live members. One signer is enough if no third member could sign. | It removes the
+ * | proven | Both signers are live members. One signer is enough if no other member could sign. | It removes the
  * accused. |
- * | claimed | A signer, or the node that sent the obituary, is or was a member. | It examines the accused itself. |
- * | void | Neither case applies, or the version is far ahead of the known version. | It ignores the obituary. |
+ * | claimed | A signer, or the node that sent the obituary, is or was a member. | It checks for itself whether the
+ * accused is alive. |
+ * | void | Neither case applies, or the generation is far ahead of the one in the receiver's directory. | It ignores
+ * the obituary. |
  *
  * The signatures themselves are verified by wire/obituary.ts.
  */
@@ -22,7 +25,9 @@ import type { Tombstone } from "./tombstones.js";
  */
 export const MAX_GENERATIONS_AHEAD = 1_024;
 /**
- * How far an obituary's sequence may be ahead of the known sequence. At one record every 2 s, this covers half an hour.
+ * How far the sequence number in an obituary about this node may be ahead of this node's own sequence number. Beyond
+ * this margin, the node refutes the obituary with a new generation. At one record every 2 s, the margin covers half an
+ * hour.
  */
 const MAX_SEQUENCE_AHEAD = 1_024;
 
@@ -51,10 +56,14 @@ export function standingOf(obituary: Obituary, directory: KnownMembers, from?: s
   return [...signers].some(isOrWasMember) ? "claimed" : "void";
 }
 
-/** The version that the next record of an accused node must exceed. */
+/**
+ * Returns the version that this node's next record must exceed in order to refute an obituary. `accused` is the version
+ * that the obituary names, and `own` is the version of this node's current record.
+ */
 export function versionToExceed(accused: RecordVersion, own: RecordVersion): RecordVersion {
   if (compareVersions(accused, own) <= 0) return own;
   const isOwnLife = accused.generation === own.generation && accused.sequence <= own.sequence + MAX_SEQUENCE_AHEAD;
-  // If the obituary names a version that this process cannot have published, move on to a new generation.
+  // If the obituary names a version of this node's record that this process cannot have published, use the generation
+  // after the obituary's.
   return isOwnLife ? accused : { generation: accused.generation + 1, sequence: 0 };
 }

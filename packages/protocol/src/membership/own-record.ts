@@ -19,8 +19,8 @@ import { versionToExceed } from "./obituary-rules.js";
 import { Publication, type PublicationOptions } from "./publication.js";
 
 /**
- * The fields of this node's record that the driver supplies, such as addresses and neighbours. They are read each time
- * a record is published.
+ * The fields of this node's record that the callback `describe` supplies, such as addresses and neighbours. The
+ * callback runs each time a record is published.
  */
 export type RecordDescription = Omit<
   NodeRecord,
@@ -37,7 +37,7 @@ export interface OwnRecordOptions extends PublicationOptions {
   readonly describe: () => RecordDescription;
   /** Returns an Ed25519 signature of 64 bytes. */
   readonly sign: (message: Uint8Array) => Uint8Array;
-  /** Called if the record cannot be published. The mesh then keeps the previous record. */
+  /** Called if this node's new record cannot be published. The other members then keep its previous record. */
   readonly unpublishable: (error: unknown) => void;
 }
 
@@ -68,7 +68,7 @@ export class OwnRecord {
     return this.#generation;
   }
 
-  /** The sequence of the last record, or 0 before the first record. */
+  /** The sequence number of this node's last record, or 0 before the first record. */
   get sequence(): number {
     return this.#sequence;
   }
@@ -114,7 +114,9 @@ export class OwnRecord {
     this.publication.refute(nowMs);
   }
 
-  /** Creates and signs the next record. Returns undefined before the boot and after the leave. */
+  /**
+   * Creates and signs this node's next record. Returns undefined if the node has not booted yet, or has left the mesh.
+   */
   publish(status: NodeRecord["status"], nowMs: number): SignedRecord | undefined {
     if (!this.isPublishing) return undefined;
     const last = versionToExceed(this.#toExceed, this);
@@ -155,7 +157,8 @@ export class OwnRecord {
    * this process has to stop.
    */
   conflict(generation: number, other: NodeRecord, nowMs: number): boolean {
-    // Count each conflict once. Several neighbours may deliver the same record before this node has answered it.
+    // Several neighbours may deliver the same conflicting record before this node has published a newer one. Only the
+    // first delivery counts as a conflict.
     const isNews = this.#generation < generation;
     if (isNews) this.#begin(generation);
     this.publication.refute(nowMs);

@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import { Publication, type PublicationOptions } from "./publication.js";
 
 const MINUTE_MS = 60_000;
-/** A mesh so large that no refresh is due during a test. */
+/**
+ * A member count so large that no record is due for a refresh during a test. The refresh interval grows with the number
+ * of members.
+ */
 const LARGE = 10_000;
 
 function make({ members = LARGE, ...options }: Partial<PublicationOptions> & { readonly members?: number } = {}) {

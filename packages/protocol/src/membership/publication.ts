@@ -4,11 +4,13 @@
  * | reason | when |
  * | --- | --- |
  * | The addresses, version or status change | at once, but at most once per `gossipIntervalMs` |
- * | The load class changes | a minute after the last record |
+ * | The load class changes, e.g. from `idle` to `high` | a minute after the last record |
  * | Most neighbours are not listed in the last record | after 15 to 45 s, when the neighbours have settled |
  * | Another node declares this node dead, or uses its id | at once, but at most every 0.5 s |
- * | The node gets its first neighbour | after the first sync or after 5 s, because earlier records reached nobody |
+ * | The node gets its first neighbour | after the two have compared their directories, or after 5 s |
  * | Nothing changes | after the refresh interval that the last record declares |
+ *
+ * The first neighbour is a reason to publish because the node's earlier records reached nobody.
  *
  * The class does no I/O, and `OwnRecord` owns it.
  */

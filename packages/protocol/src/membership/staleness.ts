@@ -1,8 +1,9 @@
 /**
  * Defines how often a member refreshes its record, and how long a record lives without a refresh.
  *
- * Each member publishes every max(120 s, 5 s × members). A node therefore receives at most one refresh every 5 s, in a
- * mesh of any size. A record lives for three of its intervals, so it survives two lost broadcasts.
+ * Each member publishes its record at an interval of 5 s times the number of members, but at least 120 s. A node
+ * therefore receives at most one refresh every 5 s, in a mesh of any size. A record lives for three refresh intervals,
+ * so it survives two lost broadcasts.
  */
 /**
  * The minimum time between two refreshes of a record. With a shorter interval, refreshes would be the largest cost of

@@ -7,7 +7,10 @@ import { testId } from "./testing/records.js";
 const [SMALL, SELF, LARGE, OTHER] = [0, 1, 2, 3].map(testId).sort() as [string, string, string, string];
 const MINUTE_MS = 60_000;
 
-/** Runs the syncs that are due. `end` returns whether a sync succeeds, or undefined if the sync never ends. */
+/**
+ * Creates a `SyncSchedule`, with helpers that advance the time and run the syncs that become due. `end` returns whether
+ * a sync succeeds, or undefined if the sync never ends.
+ */
 function make(end: (peer: string) => boolean | undefined = () => true, random = new Random(7).next) {
   const schedule = new SyncSchedule(SELF, random);
   const neighbors: string[] = [];

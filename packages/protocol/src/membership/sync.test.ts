@@ -17,8 +17,8 @@ interface Run {
 }
 
 /**
- * Runs a sync between two directories. It delivers the frames in order, and applies each record with its reported age,
- * without verifying it.
+ * Runs a sync, in which two directories exchange the records that differ. The frames are delivered in order. Each
+ * record is applied with the age that its sender reports, and its signature is not verified.
  */
 function sync(a: Directory, b: Directory, nowMs: number, delayMs = 0): Run {
   const sides = [

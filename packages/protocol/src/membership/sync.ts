@@ -42,8 +42,8 @@ import { buries, tombstoneAnswer } from "./tombstones.js";
 
 export const SYNC_LIMITS = { ids: 65_536, records: 4_096, receivedBytes: 64 * 1_048_576 } as const;
 /**
- * A sync compares directories by one digest per bucket of ids. A directory with up to this many members uses only 16
- * buckets, each with up to eight ids on average.
+ * A sync divides the members into buckets by id, and compares two directories by one digest per bucket. A directory
+ * with up to this many members uses only 16 buckets, so the average bucket holds at most eight members.
  */
 const COARSE_UP_TO_MEMBERS = 128;
 const FRAME_BUDGET_BYTES = MAX_SYNC_FRAME_BYTES - 512;
@@ -62,21 +62,23 @@ export interface ReceivedObituary {
 
 export type SyncOutput =
   | { readonly kind: "send"; readonly frame: Uint8Array }
-  /** The driver has to verify and apply these records. */
+  /** The caller has to verify these records and apply them to the directory. */
   | {
       readonly kind: "verify";
       readonly records: readonly ReceivedRecord[];
       /** The peer's obituaries of members that this node still lists. */
       readonly obituaries?: readonly ReceivedObituary[];
     }
-  /** The driver has to finish the sending half of the stream. */
+  /** The sync is complete. The caller has to close the sending half of the stream. */
   | { readonly kind: "done"; readonly sentRecords: number }
   /** The peer broke the protocol. Reset the stream. */
   | { readonly kind: "failed"; readonly error: DecodeError };
 
 type State = "new" | "root-sent" | "buckets-sent" | "ids-sent" | "offer-sent" | "ended";
 
-/** Reads the mesh that an opening frame is about. Throws `DecodeError`. */
+/**
+ * Reads the mesh's name from the first frame of a sync. Throws `DecodeError` if the frame is not a valid first frame.
+ */
 export function readSyncOpening(frame: Uint8Array): { readonly mesh: string } {
   const root = decodeSyncFrame(frame);
   if (root.kind !== "root") throw new DecodeError(`a sync opens with root, not with ${root.kind}`);
@@ -92,10 +94,14 @@ export class SyncSession {
    */
   theirRules: RulesVersion | undefined;
   /**
-   * The serials of the peer's links. Undefined before the peer's first frame, and if the peer does not support links.
+   * The versions (serial numbers) of the links to other meshes, as the peer has them. Undefined before the peer's first
+   * frame, and if the peer does not support links.
    */
   theirLinks: readonly number[] | undefined;
-  /** The serial of the initiator's charter. Undefined if the initiator has no authority. */
+  /**
+   * The serial number of the charter that the sync's initiator has. Undefined if the initiator knows of no authority
+   * for the mesh.
+   */
   theirCharter: number | undefined;
   #state: State = "new";
   #bits: DigestBits = 8;
@@ -122,8 +128,8 @@ export class SyncSession {
   }
 
   /**
-   * Opens the sync as its initiator. The responder calls only `handle`. `charterSerial` is the serial of this node's
-   * charter, if the mesh has an authority.
+   * Starts the sync. Only the initiating node calls this method; the responding node calls only `handle`. In a closed
+   * mesh, `charterSerial` is the serial number of this node's charter.
    */
   start(charterSerial?: number): readonly SyncOutput[] {
     if (this.#state !== "new") throw new RangeError("a sync session starts once");
@@ -139,7 +145,7 @@ export class SyncSession {
     return this.#take();
   }
 
-  /** Handles a frame of the other side. Ignores frames after the end. */
+  /** Handles a frame from the peer. Ignores frames that arrive after the sync has ended. */
   handle(frame: Uint8Array, nowMs: number): readonly SyncOutput[] {
     if (this.#state === "ended") return [];
     this.#receivedBytes += frame.length;
@@ -206,7 +212,8 @@ export class SyncSession {
       }
     }
     if (this.#buckets.size === 0) {
-      // No bucket differs, so the directories have become equal since the first frame. End the sync.
+      // The two directories differed when the sync began, but now the digests of all their hash buckets match. End the
+      // sync.
       this.#send({ kind: "equal", ...this.#shown });
       this.#end();
       return;
@@ -266,7 +273,8 @@ export class SyncSession {
       const read = this.#read(envelope);
       if (read !== undefined && "accused" in read) {
         this.#receivedRecords++;
-        // This is only a first filter. `Membership` judges the obituary again, with the id of the peer that sent it.
+        // Drop only the obituaries that are certainly invalid. `Membership` checks the remaining obituaries again, and
+        // also considers which peer sent them.
         if (standingOf(read, this.#directory, this.#directory.self) !== "void")
           obituaries.push({ obituary: read, ageMs });
         continue;
@@ -279,7 +287,7 @@ export class SyncSession {
       this.#receivedRecords++;
       records.push({ signed, ageMs });
     }
-    // The limit is doubled, because the peer also sends leave announcements and obituaries, in addition to the
+    // Allow twice `SYNC_LIMITS.records`, because the peer sends leave announcements and obituaries in addition to the
     // requested records.
     if (this.#receivedRecords > 2 * SYNC_LIMITS.records) throw new DecodeError("a sync of too many records");
     if (records.length === 0 && obituaries.length === 0) return;

@@ -1,4 +1,4 @@
-/** The entries and changes that a directory exposes to its readers. */
+/** The types of the member directory's entries, and of the changes that it reports. */
 import type { NodeRecord } from "../wire/record.js";
 
 /** One member in the directory. All times use this node's monotonic clock. */
@@ -47,8 +47,8 @@ export type DirectoryChange =
    */
   | { readonly kind: "refuted"; readonly entry: DirectoryEntry; readonly atMs: number }
   /**
-   * The member was declared dead. `by` lists the signers of the obituary, the issuer first. A member that is in fact
-   * alive comes back as `joined`.
+   * The member was declared dead. `by` lists the signers of the obituary, beginning with the node that created it. If
+   * the member is in fact alive, a `joined` change follows.
    */
   | { readonly kind: "dead"; readonly entry: DirectoryEntry; readonly by: readonly string[]; readonly atMs: number }
   /**
@@ -56,5 +56,8 @@ export type DirectoryChange =
    * room for a newcomer.
    */
   | { readonly kind: "expired"; readonly entry: DirectoryEntry; readonly atMs: number; readonly evicted?: true }
-  /** The reader was too slow and `missed` changes were dropped; read `entries()` again. */
+  /**
+   * The program consumed the directory's changes too slowly, so some were dropped. `missed` says how many. Call
+   * `entries()` again to get the current members.
+   */
   | { readonly kind: "lagged"; readonly entry?: undefined; readonly missed: number; readonly atMs: number };

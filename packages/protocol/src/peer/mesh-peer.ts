@@ -1,9 +1,10 @@
 /**
- * Runs a node's membership state machine for one mesh, and carries out the machine's syncs, indirect probes and pings.
- * All I/O goes through a `PeerPort`, so real and simulated nodes run the same code.
+ * Runs a node's membership state machine for one mesh. It carries out the actions that the machine requests: syncing
+ * directories, pinging a peer, and asking other members to probe a peer. All I/O goes through a `PeerPort`, so real and
+ * simulated nodes run the same code.
  *
- * The node's driver owns one `MeshPeer` for each mesh that the node joins or observes, and must call `stop`. Each
- * component of a `MeshPeer` limits its own memory.
+ * A node's membership driver (membership-driver.ts) owns one `MeshPeer` for each mesh that the node joins or observes,
+ * and must call `stop`. Each component of a `MeshPeer` limits its own memory.
  */
 import type { Directory } from "../membership/directory.js";
 import { Membership } from "../membership/membership.js";
@@ -20,7 +21,7 @@ export class MeshPeer {
   readonly #sync: SyncLanes;
   readonly #probes: ProbeLanes;
   readonly #reach: Reach;
-  /** The peers that are being dialled in order to heal a split. */
+  /** The peers that this node is dialling in order to reconnect the mesh after a network partition. */
   readonly #dialling = new Set<string>();
   #isStopped = false;
 
@@ -42,7 +43,10 @@ export class MeshPeer {
     return { ...this.machine.sizes(), ...this.#sync.sizes(), ...this.#probes.sizes(), tries: this.#reach.size };
   }
 
-  /** Hands an event to the membership machine and carries out what it decides. Returns its outputs. */
+  /**
+   * Passes an event to the membership state machine, and carries out the actions that the machine outputs. Returns
+   * those outputs.
+   */
   tell(event: MembershipEvent): readonly MembershipOutput[] {
     const { onEvent, onOutput } = this.#options;
     if (this.#isStopped || onEvent?.(event) === false) return [];

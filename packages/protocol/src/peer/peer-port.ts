@@ -15,9 +15,15 @@ import type { ProbeFrame } from "../wire/probe.js";
 
 export type LaneFrame =
   | { readonly kind: "probe"; readonly frame: ProbeFrame }
-  /** `opens` is true for the first frame of a sync that the sender starts. */
+  /**
+   * A frame of a sync, in which two neighbours compare their directories. `opens` is true if the sender starts a new
+   * sync with this frame.
+   */
   | { readonly kind: "sync"; readonly opens: boolean; readonly frame: Uint8Array }
-  /** The sender has finished its half of the sync, with or without an error. */
+  /**
+   * The sender has finished its part of a sync, with or without an error. In a sync, two neighbours compare their
+   * directories and exchange missing records.
+   */
   | { readonly kind: "sync-end" };
 
 /**
@@ -43,11 +49,14 @@ export interface PeerPort {
   /** Sends a ping if the peer has shown no recent sign of life. If `dial` is true, connects first if necessary. */
   ping(peer: string, dial: boolean, asNeighbor: boolean): void;
   /**
-   * Whether the peer has shown a sign of life since this time. This includes QUIC acknowledgements, which do not
-   * trigger `MeshPeer.heard`.
+   * Whether the peer has shown a sign of life since the time `ms`. QUIC acknowledgements count too, although the port
+   * does not report them to the `MeshPeer` when they arrive.
    */
   wasHeardSince(peer: string, ms: number): boolean;
-  /** Returns the peer's relation to this mesh, according to the peer's hello. */
+  /**
+   * Returns what the peer announced when it connected. `shared` means that the peer has joined this mesh's gossip
+   * swarm. `observer` means that the peer is a member of another mesh.
+   */
   contact(peer: string): { readonly shared: boolean; readonly observer: boolean };
 
   newLane(peer: string): number;
@@ -64,7 +73,10 @@ export interface PeerPort {
 /** The reports that a `MeshPeer` passes to its owner. The `MeshPeer` does not act on them itself. */
 export type PeerReport =
   | Extract<MembershipOutput, { kind: "mismatch" | "duplicate-identity" | "change" }>
-  /** A sync brought `entries` new members. */
+  /**
+   * This node has compared its directory with a neighbour's. `entries` is the number of members that were new to this
+   * node.
+   */
   | { readonly kind: "synced"; readonly entries: number; readonly durationMs: number };
 
 export interface MeshPeerOptions {
@@ -77,13 +89,22 @@ export interface MeshPeerOptions {
    */
   readonly charterSerial: () => number | undefined;
   readonly onCharterSerial: (serial: number) => void;
-  /** Like `charterSerial` and `onCharterSerial`, but for the mesh's links (`MeshLinks.serials`). */
+  /**
+   * Returns the serials of this node's list of links and of the linked meshes' charters (`MeshLinks.serials`).
+   * `onLinkSerials` is called with the serials that another member reports.
+   */
   readonly linkSerials: () => readonly number[] | undefined;
   readonly onLinkSerials: (serials: readonly number[], peer: string) => void;
-  /** Like `charterSerial` and `onCharterSerial`, but for the mesh's rules and revocations. */
+  /**
+   * Returns the version of the rules and revocations that this node has. `onRulesVersion` is called with the version
+   * that another member reports.
+   */
   readonly rulesVersion?: () => RulesVersion | undefined;
   readonly onRulesVersion?: (version: RulesVersion, peer: string) => void;
-  /** The maximum number of a sync's records that are applied without yielding. Default: all. */
+  /**
+   * When this node receives missing records from a neighbour's directory, it applies at most this many before it yields
+   * to the event loop. Default: all.
+   */
   readonly maxAtOnce?: number;
   /** Replaces a record by an equal one that already exists, to save memory in simulations. */
   readonly same?: (signed: SignedRecord) => SignedRecord;

@@ -1,11 +1,11 @@
 /**
- * Sends and receives indirect probes, which ask another member whether it can reach a suspect. The class also transfers
- * the obituaries that are sent directly to one peer. Each probe and each obituary uses its own stream (lane). The
- * membership machine decides what is asked and answered.
+ * Sends and receives indirect probes, which ask another member whether it can reach a suspected member. The class also
+ * transfers the obituaries that are sent directly to one peer. Each probe and each obituary uses its own stream (lane).
+ * The membership state machine decides which probes to send and how to answer probes.
  *
  * `MeshPeer` owns the instance, which holds at most 64 outgoing probes and 64 unanswered incoming probes. A probe ends
- * when it is answered, when it times out, or when the peer disconnects. An incoming probe can also lose its slot to
- * another peer (fair-share.ts).
+ * when it is answered, when it times out, or when the peer disconnects. At the limit, an incoming probe can also be
+ * dropped to make room for another peer's probe (fair-share.ts).
  */
 import { ANSWER_SLACK_MS } from "../detection-times.js";
 import type { MembershipEvent } from "../membership/membership-events.js";
@@ -59,7 +59,10 @@ export class ProbeLanes {
     this.#send(helper, lane, { kind: "indirect-request", accusation, budgetMs });
   }
 
-  /** Answers an incoming indirect probe. `ask` is the number from that probe's `asked` event. */
+  /**
+   * Answers an indirect probe, in which a peer asks whether this node can reach a suspected member. `ask` identifies
+   * the probe. It comes from the `asked` event that this class emitted when the probe arrived.
+   */
   reply(ask: number, reply: IndirectReply): void {
     const asker = this.#in.get(ask);
     if (asker === undefined) return;
@@ -67,7 +70,10 @@ export class ProbeLanes {
     this.#port.answer(asker.peer, asker.lane, { kind: "probe", frame: { kind: "indirect-reply", reply } });
   }
 
-  /** Sends an obituary directly to a peer. There is no retry, because gossip and sync also deliver obituaries. */
+  /**
+   * Sends an obituary directly to a peer. There is no retry, because obituaries also spread by gossip and when two
+   * nodes synchronise their directories.
+   */
   tell(peer: string, obituary: Obituary): void {
     this.#send(peer, this.#port.newLane(peer), { kind: "obituary", obituary });
   }

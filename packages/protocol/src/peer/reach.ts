@@ -2,8 +2,8 @@
  * Checks whether peers can be reached. An attempt connects if necessary, and then pings every 500 ms until the peer
  * answers or the time is up.
  *
- * `MeshPeer` owns the instance. Each attempt ends within its `budgetMs`, and the membership machine limits the number
- * of attempts.
+ * `MeshPeer` owns the instance. Each attempt has a time limit, and the state machine of the membership protocol limits
+ * the number of attempts.
  */
 import { PING_GAP_MS } from "../detection-times.js";
 import type { PeerPort } from "./peer-port.js";
@@ -38,7 +38,7 @@ export class Reach {
     this.#step(attempt);
   }
 
-  /** The peer has sent something, so all attempts to reach it succeed. */
+  /** Call this when the peer has sent something. All running attempts to reach the peer then end with success. */
   heard(peer: string): void {
     if (this.#tries.size === 0) return;
     for (const attempt of [...this.#tries]) if (attempt.peer === peer) this.#end(attempt, 0);

@@ -25,12 +25,12 @@ interface Running {
   readonly lane: number;
   readonly startMs: number;
   readonly deadline: PeerTimer;
-  /** Outputs of the session that are not carried out yet. */
+  /** The actions that the sync session has requested, and that have not been carried out yet. */
   waiting: SyncOutput[];
   isWaiting: boolean;
   opens: boolean;
   applied: number;
-  /** The number of records that this side sent, once it has finished. */
+  /** The number of records that this node has sent in the sync. Undefined until this node has finished sending. */
   sent: number | undefined;
   peerEnded: boolean;
 }
@@ -205,7 +205,8 @@ export class SyncLanes {
     const pausedAtMs = port.now();
     running.isWaiting = true;
     port.timer(0, () => {
-      // The remaining records have waited for this turn of the event loop, so add that time to their age.
+      // The remaining records were deferred until this turn of the event loop. Add the time that they waited to their
+      // age.
       const pauseMs = port.now() - pausedAtMs;
       const rest = records.slice(maxAtOnce).map(({ signed, ageMs }) => ({ signed, ageMs: ageMs + pauseMs }));
       running.waiting.unshift({ kind: "verify", records: rest });

@@ -5,15 +5,15 @@
  * If a user has reserved nothing in the pool, its next piece of work starts at once. Every user therefore makes
  * progress, even with work that is larger than its share.
  *
- * `Shares` owns the queue. Each connection or stream has at most one piece of work in the queue, which limits its
- * length.
+ * `Shares` owns the queue. The queue's length is limited, because each connection or stream has at most one piece of
+ * work in it.
  */
 import type { Pool, User } from "./pool.js";
 
 export interface Waiter {
   readonly user: User;
   readonly amount: number;
-  /** Called when there is room. The callback must reserve the amount before it returns. */
+  /** Called when the pool has room for this work. The callback must reserve that room before it returns. */
   readonly begin: () => void;
 }
 
@@ -26,7 +26,7 @@ export class PoolQueue {
     pool.onRelease = () => this.#admit();
   }
 
-  /** Whether the work may begin without waiting. */
+  /** Whether the user may reserve `amount` in the pool now, without waiting in the queue. */
   isFree(user: User, amount: number): boolean {
     return !this.#byUser.has(user.name) && this.#fits(user, amount);
   }

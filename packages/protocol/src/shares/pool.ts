@@ -14,8 +14,8 @@ import type { PoolLimits } from "./pools.js";
 export const LINKED_MESH_SHARES = { one: 1 / 4, all: 1 / 2 };
 
 /**
- * A node that is short of memory shrinks its pools by the factor `scale`. Below this value of `scale`, the minimum that
- * each peer or client is guaranteed (`least`) shrinks too.
+ * A node that is short of memory shrinks its pools to a fraction of their normal size. If that fraction falls below
+ * this value, the minimum that each peer or client is guaranteed shrinks too.
  */
 const RESERVE_SCALE = 1 / 8;
 
@@ -30,7 +30,7 @@ export interface User {
 export class Pool {
   limits: PoolLimits;
   taken = 0;
-  /** The fraction of the total that may be reserved. It is below 1 while the node is short of memory. */
+  /** The fraction of the pool's capacity that may be reserved. It is below 1 while the node is short of memory. */
   scale = 1;
   /**
    * The enclosing memory pool. Each unit that is reserved in this pool also reserves some bytes in the enclosing pool.

@@ -12,15 +12,15 @@ export interface PoolLimits {
   readonly what: string;
   readonly isBytes?: boolean;
   readonly total: number;
-  /** Caps the total at this fraction of the node's memory, which matters on a small machine. */
+  /** Caps the pool's `total` at this fraction of the node's memory. The cap matters on a small machine. */
   readonly partOfMemory?: number;
   /** One peer or client may reserve at most this much, even if more is free. */
   readonly perUser?: number;
   /** For each unit that a peer or client reserves, this many units of the pool must remain free. Default: 1. */
   readonly leaves?: number;
   /**
-   * The minimum that each peer or client may reserve even if the pool is exhausted. This minimum comes from an extra
-   * reserve of half the total.
+   * Each peer or client may reserve this much even if the pool is exhausted. For such reservations, the pool may exceed
+   * `total` by half.
    */
   readonly least?: number;
   /** If true, a lack of room in this pool only slows work down, and is not counted as a refusal. */
@@ -76,11 +76,11 @@ const TABLE = {
   httpConnections: { what: "HTTP connections", total: 8_192, ...each(12 * KIB) },
   httpWaiting: { what: "HTTP requests that wait behind others on their connection", perUser: 2_000, total: 16_000 },
   httpStreams: { what: "HTTP streams of events", total: 4_096, ...each(16 * KIB) },
-  // The total is below the 1,024 streams that a connection to a keeper allows, because the node needs some streams for
-  // itself.
+  // Each of these HTTP streams needs a stream to a keeper, and a connection to a keeper allows 1,024 streams. The total
+  // is lower, because the node needs some streams for itself.
   keeperStreams: { what: "HTTP streams of topics that this node does not keep", total: 1_000, leaves: 1 / 4, ...each(28 * KIB) },
-  // A peer accepts 1,024 concurrent requests from this node. The total is lower, so that some requests remain for the
-  // node's own programs.
+  // A peer accepts 1,024 concurrent requests from this node. HTTP clients may use only 1,000, so that the node's own
+  // programs can still send requests.
   httpCalls: { what: "running calls of HTTP clients", total: 1_000, leaves: 1 / 4, ...each(8 * KIB) },
   httpReaders: { what: "named readers of HTTP clients", perUser: 100, total: 2_000 },
   httpConfirmations: { what: "confirmations that are being added to the positions of readers (further ones wait)", perUser: 2, total: 64 },
@@ -106,8 +106,8 @@ export type PoolName = keyof typeof TABLE;
 export const POOLS: Readonly<Record<PoolName, PoolLimits>> = TABLE;
 
 /**
- * Pool totals scale down with the machine's memory, but only to this size. A machine with less memory gets the same
- * totals as a machine of this size.
+ * The less memory a machine has, the smaller its pools are. Below this amount of memory, the pools do not shrink any
+ * further.
  */
 export const SMALL_MACHINE_BYTES = 512 * MIB;
 

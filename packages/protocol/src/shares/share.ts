@@ -27,8 +27,9 @@ export interface SharedParts {
   /** The shares that may be closed in order to free memory, indexed by the name of their peer or client. */
   readonly yielding: Map<string, Set<Share>>;
   /**
-   * Tracks the objects that were passed to `countOnce`. Each object has one entry per peer or client. The entry holds
-   * the memory reservation, and the number of shares that refer to the object.
+   * Tracks the objects whose memory is charged only once, even if several shares refer to them (see `countOnce`). Each
+   * object has one entry per peer or client. The entry holds the memory reservation, and the number of shares that
+   * refer to the object.
    */
   readonly common: WeakMap<object, Map<string, { shares: number; readonly hold: Hold }>>;
   readonly onRefused: (pool: Pool) => void;
@@ -56,11 +57,17 @@ export class Share {
   readonly user: User;
   readonly #parts: SharedParts;
   readonly #holdings = new Map<PoolName, Holding>();
-  /** One function for each pending wait. `close` calls them to end or shorten the waits. */
+  /**
+   * This set has one function for each task of this share that is waiting, for example for memory or CPU time. `close`
+   * calls the functions to end or shorten the waits.
+   */
   #waits: Set<() => void> | undefined;
   #giveWay: ((why: Error) => void) | undefined;
   #isStalled: (() => boolean) | undefined;
-  /** The size of each object that was passed to `countOnce`. */
+  /**
+   * The size in bytes of each object that this share refers to. Other shares may refer to the same objects (see
+   * `countOnce`).
+   */
   #objects: Map<object, number> | undefined;
   #objectBytes = 0;
   #account: Share | undefined;
@@ -91,7 +98,10 @@ export class Share {
     if (this.#isClosed) throw CLOSED;
   }
 
-  /** Returns how much of a pool the peer or client has reserved through all its shares. */
+  /**
+   * Returns how much of a pool this share's peer or client has reserved in total, over all its connections, streams and
+   * requests.
+   */
   takenOf(pool: PoolName): number {
     return this.#parts.pools[pool].takenBy(this.user);
   }
@@ -148,7 +158,10 @@ export class Share {
     this.#objectBytes += bytes;
   }
 
-  /** Releases the objects that were passed to `countOnce`, except those for which `isKept` returns true. */
+  /**
+   * Drops this share's references to the objects whose memory `countOnce` has charged. A reference stays if `isKept`
+   * returns true for its object.
+   */
   forgetObjects(isKept: (object: object) => boolean = () => false): void {
     for (const [object, bytes] of this.#objects ?? []) {
       if (isKept(object)) continue;
@@ -209,13 +222,16 @@ export class Share {
 
   /**
    * Call this before each piece of work for the peer or client. Returns a promise if the work has to wait for CPU time.
-   * Otherwise the work has to follow at once, without an `await`.
+   * If it returns undefined, the caller must start the work at once, without an `await`.
    */
   step(): Promise<void> | undefined {
     return this.#parts.time.step(this.user.name, this.#onWait);
   }
 
-  /** Like `step`, but always returns a promise. Use it in code that would await anyway. */
+  /**
+   * Resolves when the peer or client gets CPU time for its next piece of work. Unlike `step`, this method always
+   * returns a promise. Use it in code that would await anyway.
+   */
   turn(): Promise<void> {
     return this.#parts.time.turn(this.user.name, this.#onWait);
   }
@@ -238,8 +254,8 @@ export class Share {
   };
 
   /**
-   * Allows `makeRoom` to close this share. `end` must free the share's memory. `isStalled` returns true if the remote
-   * end has stopped reading.
+   * Allows the node to close this share when its peer or client runs out of memory (see `makeRoom`). The callback `end`
+   * must free the share's memory. `isStalled` returns true if the peer or client has stopped reading.
    */
   mayGiveWay(end: (why: Error) => void, isStalled?: () => boolean): void {
     if (this.#isClosed) return;

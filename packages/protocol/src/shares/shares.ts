@@ -20,7 +20,7 @@ export const addressUser = (address: string): User => ({ name: `the address ${ad
 export interface SharesOptions {
   /** Measures the CPU time that peers and clients consume. Default: work takes no time. */
   readonly clock?: ShareClock;
-  /** The memory of the machine. Default: enough for the full total of every pool. */
+  /** The size of the machine's memory, which caps the sizes of the memory pools. By default there is no cap. */
   readonly memoryBytes?: number;
 }
 
@@ -78,7 +78,10 @@ export class Shares {
     this.pool(name).limits = { ...this.pool(name).limits, ...limits };
   }
 
-  /** Shrinks each pool that has `partOfMemory` to this fraction of its total. Existing reservations stay. */
+  /**
+   * Shrinks each memory pool (a pool with the limit `partOfMemory`) to the fraction `scale` of its full size. Existing
+   * reservations stay.
+   */
   scale(scale: number): void {
     for (const pool of Object.values(this.#parts.pools)) {
       if (pool.limits.partOfMemory === undefined) continue;

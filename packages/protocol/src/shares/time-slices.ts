@@ -66,7 +66,10 @@ const SWEEP_FROM = 4_096;
 interface Account {
   /** The CPU time left in the token bucket at `atMs`. It is negative if the bucket is overdrawn. */
   leftMs: number;
-  /** The CPU time that the peer or client has used recently, decayed up to `atMs`. */
+  /**
+   * The CPU time that the peer or client has used recently. The number decays over time, and this is its value at
+   * `atMs`.
+   */
   recentMs: number;
   atMs: number;
   readonly waiting: Set<() => void>;
@@ -115,8 +118,9 @@ export class TimeSlices {
   }
 
   /**
-   * Returns a promise if the peer or client has to wait for a time slice. In that case `onWait` is called with the
-   * waiter, which can be passed to `hasten`.
+   * Returns undefined if the peer or client may use the CPU now, and a promise if it has to wait for a time slice. If
+   * it has to wait, `onWait` receives a handle for the waiting work. Passing that handle to `hasten` moves the work to
+   * the front of the queue.
    */
   step(user: string, onWait?: OnWait): Promise<void> | undefined {
     const nowMs = this.#clock.nowMs();
@@ -137,9 +141,9 @@ export class TimeSlices {
   }
 
   /**
-   * Like `step`, but it always returns a promise. Callers are checked one at a time, each after the previous caller has
-   * resumed. With a plain `await step()`, many simultaneous callers would all pass the check before any of them had
-   * used CPU time.
+   * Resolves when the peer or client may use the CPU. Unlike `step`, it always returns a promise, and checks a caller's
+   * CPU allowance only after the previous caller has resumed. With a plain `await step()`, many simultaneous callers
+   * would all pass the check before any of them had used CPU time.
    */
   turn(user: string, onWait?: OnWait): Promise<void> {
     return new Promise((resolve) => {
@@ -151,7 +155,10 @@ export class TimeSlices {
     });
   }
 
-  /** Charges time that `step` cannot measure, because Node.js has spent it between callbacks. */
+  /**
+   * Charges a peer or client for CPU time that Node.js has spent between callbacks. This class cannot measure such time
+   * itself.
+   */
   spend(user: string, spentMs: number): void {
     const nowMs = this.#clock.nowMs();
     this.#debit(this.#accounts.get(user) ?? this.#open(user, nowMs), spentMs, nowMs);

@@ -7,8 +7,8 @@
  */
 const WARM_UP_ROUNDS = 16;
 /**
- * A stream that is selected by name discards one initial number fewer than a numbered stream. Do not change this: the
- * recorded seeds of soak tests would then produce different test plans.
+ * A new generator discards its first numbers. It discards one number fewer if its `stream` argument is a string. Do not
+ * change this: the recorded seeds of soak tests would then produce different test plans.
  */
 const NAMED_WARM_UP_ROUNDS = 15;
 

@@ -63,13 +63,17 @@ export const FAILED_HEADER = {
    * large. The content is then available only in the original topic.
    */
   isEmpty: "failed-without-content",
-  /** Set if the original event had the label `isOfProgram`, so that a retry can restore the label. */
+  /**
+   * Set if the original event had the flag `isOfProgram`, so that a retry can restore the flag. The flag keeps a
+   * program's event from being mistaken for one of meshwork's internal events.
+   */
   isOfProgram: "failed-of-program",
 } as const;
 
 /**
  * Returns the topic to which a companion topic belongs, or undefined if the topic is not a companion. `isMqtt` returns
- * whether hubs use a topic. Callers that check rights or limits must pass `isMqtt`.
+ * whether hubs use a topic. Without `isMqtt`, `<topic>.retained` and `<topic>.sessions` are not recognised as
+ * companions, so callers that check rights or limits must pass it.
  */
 export function ownerOfTopic(topic: string, isMqtt: (topic: string) => boolean = () => false): string | undefined {
   if (topic.includes("@")) return undefined;

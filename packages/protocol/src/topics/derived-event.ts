@@ -1,9 +1,9 @@
 /**
- * Each event of a derived topic has a label that lists the source events that it marks as processed ("settles"). From
- * these labels, `derive` can tell on any node which source events already have a result.
+ * Each event of a derived topic marks some source events as processed ("settles" them), and lists them in its metadata.
+ * From this metadata, `derive` can tell on any node which source events already have a result.
  *
- * From time to time, `derive` appends a checkpoint: an event without a body that lists all source events processed so
- * far. A checkpoint is written as already expired, so ordinary readers skip it and only `derive` sees it.
+ * From time to time, `derive` appends a progress snapshot. This event has no body, and lists all source events
+ * processed so far. A snapshot is written as already expired, so ordinary readers skip it and only `derive` sees it.
  */
 import { bytes, type Field, list, Message, mapped, nested, optional, text } from "../wire/fields.js";
 
@@ -23,8 +23,8 @@ export interface EventSource {
   /** The topics from which the source event was itself derived. */
   readonly earlier?: readonly string[] | undefined;
   /**
-   * An encoded position that selects earlier events of the derived topic. This event inherits their `settles`: every
-   * source event that they mark as processed also counts as marked by this event.
+   * An encoded position that selects earlier events of the derived topic. If one of those events marks a source event
+   * as processed, this event counts as marking that source event too.
    */
   readonly covers?: Uint8Array | undefined;
 }
@@ -49,7 +49,7 @@ const RESERVED = "$meshwork/";
 export const isReservedKey = (key: string): boolean => key.startsWith(RESERVED);
 
 /**
- * Returns the event key of the checkpoints of `derive`, which list all source events processed so far. `source` is the
- * key of the source topic.
+ * Returns the event key of a derived topic's progress snapshots. Each snapshot lists all source events processed so
+ * far. `source` is the key of the source topic.
  */
 export const settlingKeyOf = (source: string): string => `${RESERVED}derived/${source}`;

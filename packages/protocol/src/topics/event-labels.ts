@@ -4,7 +4,9 @@
  */
 import type { EventSource } from "./derived-event.js";
 
-/** The header under which readers and workers see the field `appendedFor` of an event. */
+/**
+ * If a keeper has appended an event on behalf of another node, readers and workers find that node's id in this header.
+ */
 export const APPENDED_FOR_HEADER = "appended-for";
 
 export interface EventLabels {
@@ -26,7 +28,7 @@ export interface EventLabels {
   readonly appendedFor?: string | undefined;
   /**
    * True if the node itself has set the header `idempotency-key` for an HTTP client's request. This label is used only
-   * together with `isOfProgram`.
+   * together with `isOfProgram`, which would otherwise make meshwork ignore that header.
    */
   readonly hasOwnRequestName?: boolean | undefined;
 }

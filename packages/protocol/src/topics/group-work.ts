@@ -173,7 +173,7 @@ export class FrameSplitter {
   #size = 0;
   #wantedSize = LENGTH_BYTES;
 
-  /** The size of the message that is not complete yet. */
+  /** How many bytes of the next, still incomplete message have arrived. */
   get bufferedBytes(): number {
     return this.#size;
   }

@@ -25,8 +25,8 @@ import { quickDecode, quickEncode, quickKey } from "./quick-event.js";
 export const EVENT_LIMITS = { headers: 64, headerNameBytes: 256, headerBytes: 8_192 } as const;
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024;
 /**
- * The latest valid timestamp, which is the end of 31 December 9999. Later timestamps are refused, because no change
- * with a real date could overwrite a change that has one.
+ * The latest valid timestamp, which is the end of 31 December 9999. Later timestamps are refused. In a table, the
+ * newest change wins, so a change with such a timestamp could never be overwritten by a change with a real date.
  */
 export const MAX_TIME_MS = 253_402_300_799_999;
 

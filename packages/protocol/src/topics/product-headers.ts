@@ -1,10 +1,10 @@
 /**
  * The headers that meshwork itself interprets in ordinary topics. A program may use the same header names, and readers
- * receive its headers unchanged. The program's event then has the label `isOfProgram`, which stops meshwork from
- * interpreting the headers.
+ * receive the program's headers unchanged. The program's event then has the flag `isOfProgram`, which stops meshwork
+ * from interpreting the headers.
  *
- * Wherever meshwork accepts an event from a program, it calls `labelsForHeaders` to set that label. meshwork reads
- * these headers only through `requestNameOf` and `headersForHub`.
+ * Wherever meshwork accepts an event from a program, it calls `labelsForHeaders` to set that flag. meshwork reads these
+ * headers only through `requestNameOf` and `headersForHub`.
  */
 import type { EventLabels } from "./event-labels.js";
 
@@ -26,8 +26,9 @@ const OF_HUBS: readonly string[] = [PRODUCT_HEADER.mqtt, PRODUCT_HEADER.mqttPart
 const NO_HEADERS: Headers = Object.freeze({});
 
 /**
- * Returns the flags that keep meshwork from interpreting headers that a program has chosen. Most events need none.
- * `hasOwnRequestName` is true if this node has added the idempotency key of an HTTP request to these headers.
+ * A program may set headers whose names meshwork also uses, such as `mqtt`. For such an event, this function returns
+ * flags that tell meshwork not to interpret those headers. Most events need no flags. `hasOwnRequestName` is true if
+ * this node has added the idempotency key of an HTTP request to `headers`.
  */
 export function labelsForHeaders(headers: Headers | undefined, hasOwnRequestName = false): Authorship | undefined {
   if (headers === undefined) return undefined;
@@ -55,8 +56,8 @@ export function requestNameOf(labels: EventLabels): string | undefined {
 }
 
 /**
- * Returns the headers that an MQTT hub may interpret. If a program has chosen the event's headers, those with the names
- * that hubs use, such as `mqtt`, are removed.
+ * Returns the headers that an MQTT hub may interpret. Normally, these are all of the event's headers. If a user's
+ * program has set the headers, the names that are reserved for hubs, such as `mqtt`, are left out.
  */
 export function headersForHub(labels: EventLabels | undefined): Headers {
   if (labels?.headers === undefined) return NO_HEADERS;

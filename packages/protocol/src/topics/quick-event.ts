@@ -1,7 +1,7 @@
 /**
- * A fast codec for the most common labelled events: those with a key, short headers and times, all in ASCII. It
- * produces the same bytes as the general codec in labelled-event.ts. All other events are left to the general codec,
- * which takes five times as long.
+ * A fast codec for events that have labels, such as a key, headers or an expiry time. It handles the common case in
+ * which the key and the headers are short ASCII strings. It produces the same bytes as the general codec in
+ * labelled-event.ts. All other events are left to the general codec, which takes five times as long.
  */
 import type { LabelledEvent } from "./event-labels.js";
 import { isKey } from "./keys.js";
@@ -25,8 +25,8 @@ const MAX_HEADERS = 8;
 const CHUNK = 0x80;
 const UTF8 = new TextDecoder("utf-8", { fatal: false, ignoreBOM: true });
 /**
- * The size of the shared buffer into which small events are encoded. It equals the size of Node's own buffer pool. A
- * referenced event keeps the whole shared buffer in memory, so the buffer must be small.
+ * The size of the shared buffer into which small events are encoded. Node.js uses the same size for its own buffer
+ * pool. The buffer must be small, because all of it stays in memory while any of its events is in use.
  */
 const POOL_BYTES = 8_192;
 const MAX_POOLED_BYTES = 1_024;
@@ -74,7 +74,7 @@ function writeText(to: Uint8Array, at: number, tag: number, text: string): numbe
   return end;
 }
 
-/** Returns undefined if the event needs the general encoder. */
+/** Encodes an event. Returns undefined if the event needs the slower, general encoder in labelled-event.ts. */
 export function quickEncode(marker: Uint8Array, event: LabelledEvent): Uint8Array | undefined {
   const { body, key, headers = {}, expiresAtMs, changedAtMs, source } = event;
   if (source !== undefined || (key !== undefined && !isShortAscii(key))) return undefined;
@@ -142,8 +142,8 @@ function asciiOf(bytes: Uint8Array, from: number, end: number): string | undefin
 }
 
 /**
- * Reads the fields of one encoded event, and sets `isBroken` if the event needs the general decoder. Each decoding call
- * creates its own reader.
+ * Reads the fields of one encoded event. Sets `isBroken` if the event needs the slower, general decoder in
+ * labelled-event.ts. Each decoding call creates its own reader.
  */
 class Reader {
   readonly #bytes: Uint8Array;

@@ -62,11 +62,12 @@ function narrowed(ofOwner: Rule, own: Rule): Rule {
     ...ofOwner,
     writers: inBoth("writers"),
     readers: inBoth("readers"),
-    // Allow the keepers of both rules, because a name such as `orders.payment.failed` can have two uses. The keepers of
-    // `orders` write dead-lettered events to it, and the keepers of `orders.*` may hold it as an ordinary topic.
+    // Allow a keeper if the main topic's rule or the companion topic's own rule allows it, because a name such as
+    // `orders.payment.failed` can have two uses. The keepers of `orders` write dead-lettered events to it, and the
+    // keepers of `orders.*` may hold it as an ordinary topic.
     keepers: inAny(ofOwner.keepers, own.keepers),
-    // If only the more specific rule allows a type to write, treat that type as a former writer. Its stored events then
-    // stay readable.
+    // A node type may not write if the companion topic's own rule allows it, but the main topic's rule does not. List
+    // such a type as a former writer, so that the events that it has already stored stay readable.
     formerWriters: inAny(ofOwner.formerWriters, own.formerWriters, own.writers),
     formerKeepers: inAny(ofOwner.formerKeepers, own.formerKeepers),
   };

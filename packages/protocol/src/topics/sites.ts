@@ -3,7 +3,7 @@
 /** The compacted topic that holds the roster. */
 export const SITES_TOPIC = "mesh.sites";
 
-/** Whether a topic name or a topic key refers to the roster. */
+/** Whether `topic` is the roster's topic. It can be given as a plain name or as `<mesh>/<name>`. */
 export const isSitesTopic = (topic: string): boolean =>
   !topic.includes("@") && topic.slice(topic.indexOf("/") + 1) === SITES_TOPIC;
 

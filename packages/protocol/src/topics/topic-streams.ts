@@ -50,8 +50,9 @@ export const TOPIC_OPERATIONS = {
 } as const;
 
 /**
- * How a caller asks for compressed frames. With `offered`, the keeper agrees only if the caller is far away. With
- * `wanted`, it agrees at any distance.
+ * The values with which a caller asks a keeper for a compressed stream. With `wanted`, the keeper agrees. With
+ * `offered`, it agrees only if the connection uses a relay or has a long round-trip time. If the keeper's own
+ * compression setting is `on` or `off` instead of `auto`, that setting decides.
  */
 export const FRAMES = { offered: 1, wanted: 2 } as const;
 
@@ -96,9 +97,9 @@ export interface ArchiveFigures {
   readonly waiting: number;
   /** The number of objects that the keeper has found damaged or missing. */
   readonly damagedObjects: number;
-  /** Why the last request failed. Undefined if it succeeded. */
+  /** Why the keeper's last request to the archive failed. Undefined if it succeeded. */
   readonly error?: string;
-  /** How long requests have been failing. */
+  /** How long the keeper's requests to the archive have been failing. */
   readonly failingMs?: number;
 }
 
@@ -120,7 +121,7 @@ export interface GroupFigures {
   readonly oldestMs?: number;
   /** True if the keeper's limits will soon delete the oldest unfinished event. */
   readonly isLate?: boolean;
-  /** The number of events that the keeper deleted before they were done. */
+  /** The number of events that the keeper deleted before the group or named reader had processed them. */
   readonly lost?: number;
 }
 
@@ -131,7 +132,10 @@ export interface KeeperTrouble {
    * The number of events that the node still has to push to the keeper. Undefined if the keeper has not answered yet.
    */
   readonly lacks?: number;
-  /** The error of the last exchange. Undefined if there was no error, but the keeper has left out events. */
+  /**
+   * The error of the last exchange. Undefined if the exchange ended without an error, but the keeper did not store all
+   * events.
+   */
   readonly error?: string;
   /** The time until the node tries again. */
   readonly retryMs: number;
@@ -169,7 +173,7 @@ export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "wai
    * this field nor sort their lists that way.
    */
   readonly isTroubled?: boolean;
-  /** The readers of the last week, beginning with the reader that is furthest behind. */
+  /** The readers that have read the topic in the last week, beginning with the reader that is furthest behind. */
   readonly readers: readonly TopicReaderFigures[];
   /** The client programs that have appended through this node since it started. */
   readonly clients?: readonly TopicClientFigures[];
@@ -184,8 +188,9 @@ export interface MqttFigures {
   /** The number of persistent sessions whose client is not connected. */
   readonly away: number;
   /**
-   * A selection of the connected and absent clients, the most noteworthy first. If there is room, the list also has
-   * clients that published something and then left without a persistent session.
+   * Details of some clients. The connected clients come first, beginning with those that have problems. They are
+   * followed by offline clients that have a persistent session. If there is room, the list also has clients that
+   * published something and then left without a persistent session.
    */
   readonly clients: readonly MqttClientFigures[];
 }
@@ -210,7 +215,10 @@ export interface MqttClientFigures {
   readonly idleMs?: number;
   /** The number of messages that were sent to the client and that it has not acknowledged. */
   readonly unconfirmed: number;
-  /** The number of the topic's events that the client is behind. Some of them may not match its subscriptions. */
+  /**
+   * How far the client is behind, counted in events of the topic. Some of these events may not match the client's
+   * subscriptions.
+   */
   readonly behind: number;
   /** The number of QoS 0 messages that were dropped during this connection, because the client was too slow. */
   readonly lost: number;
@@ -254,7 +262,7 @@ export interface TopicReaderFigures {
 export const readerName = ({ id, name = id, client }: Pick<TopicReaderFigures, "id" | "name" | "client">): string =>
   client === undefined ? name : `${client} at ${name}`;
 
-/** The history of a topic over the last week, as the console shows it. */
+/** Statistics on how a topic was written and read over the last week, as the console shows them. */
 export interface TopicActivity {
   /** The total number of events over time. */
   readonly events: readonly CountAt[];
@@ -280,9 +288,15 @@ export interface TopicGive {
   readonly starts: Uint8Array;
   /** The source topic, if the stream carries results of `derive`. Earlier versions ignore this field. */
   readonly source?: string | undefined;
-  /** Asks for compression with a value of `FRAMES`. If this is not set, the stream is not compressed. */
+  /**
+   * Asks the keeper for a compressed stream. The value is `FRAMES.offered` or `FRAMES.wanted`. If this is not set, the
+   * stream is not compressed.
+   */
   readonly frames?: number | undefined;
-  /** True if the writer is a leaf. The keeper then does not notify the writer when a live reader arrives. */
+  /**
+   * True if the writer is a leaf. A keeper normally notifies a writer when a live read of the topic begins, but it does
+   * not notify a leaf.
+   */
   readonly isLeaf?: boolean | undefined;
 }
 
@@ -297,15 +311,18 @@ export interface TopicRead {
   readonly last?: number | undefined;
   /** The read skips the events before this Unix time in ms. */
   readonly sinceMs?: number | undefined;
-  /** How long ago the program asked to read. `last` and `sinceMs` never skip events that have arrived since then. */
+  /**
+   * How long ago the program asked to read. The keeper sends the events that have arrived since then, even if the
+   * fields `last` or `sinceMs` would skip them.
+   */
   readonly askedMsAgo?: number | undefined;
   /** True if the caller only inspects the topic. The keeper then does not list it among the topic's readers. */
   readonly looks?: boolean | undefined;
   /** A key filter (`keys.ts`). Earlier versions ignore it and send all events. */
   readonly key?: string | undefined;
   /**
-   * The name of the client program for which the node reads, such as `delivery`. Earlier versions list the node itself
-   * as the reader.
+   * The name of the client program for which the node reads, such as `delivery`. Keepers of earlier versions ignore
+   * this field, and list the node itself as the reader.
    */
   readonly client?: string | undefined;
   /**
@@ -313,7 +330,10 @@ export interface TopicRead {
    * flag if a hash is wrong.
    */
   readonly unchecked?: boolean | undefined;
-  /** Asks for compression with a value of `FRAMES`. If this is not set, the stream is not compressed. */
+  /**
+   * Asks the keeper for a compressed stream. The value is `FRAMES.offered` or `FRAMES.wanted`. If this is not set, the
+   * stream is not compressed.
+   */
   readonly frames?: number | undefined;
   /**
    * True if the reader is a leaf. If the read is not live, the keeper then pulls from all other keepers before it
@@ -338,8 +358,8 @@ export interface WriterPass {
 /** The limits by which a keeper deletes events. */
 export interface TopicLimits {
   /**
-   * True if this keeper deletes events when its disk is full, which can happen at any topic size. This limit is sent to
-   * other keepers as a `maxBytes` of 1.
+   * True if this keeper deletes events when its disk is full. That can happen however small the topic is, so the keeper
+   * reports this setting to other keepers as a `maxBytes` of 1.
    */
   readonly deletesWhenFull?: boolean;
   /** If the keeper compacts, this is how long it keeps the old values of keys. */
@@ -351,9 +371,12 @@ export interface TopicLimits {
 /** A keeper's answer on a topic stream. `position` says which events the keeper has stored on disk. */
 export interface TopicSeen {
   readonly position: Uint8Array;
-  /** The events that `last` and `sinceMs` skip. The reader counts them as read. */
+  /**
+   * The events that the keeper skips because the read request has set `last` or `sinceMs`. The reader counts them as
+   * read.
+   */
   readonly skipped?: Uint8Array;
-  /** The events of the position that the keeper has deleted. Earlier versions omit this field. */
+  /** The events that `position` includes, but that the keeper has since deleted. Earlier versions omit this field. */
   readonly deleted?: Uint8Array;
   /**
    * How long the writer may collect events before it pushes them, provided that nobody is waiting for them. Earlier
@@ -509,7 +532,10 @@ export class TakenReader {
   readonly #word = new DataView(new ArrayBuffer(TAKEN_BYTES));
   #filled = 0;
 
-  /** Returns the last number that this chunk completes, or undefined if it completes none. */
+  /**
+   * Consumes a chunk of the stream, and returns the event count from the last report that ends in this chunk. Returns
+   * undefined if no report ends in the chunk.
+   */
   push(chunk: Uint8Array): number | undefined {
     let events: number | undefined;
     for (const byte of chunk) {

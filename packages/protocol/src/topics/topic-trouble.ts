@@ -1,15 +1,15 @@
 /**
- * Pure functions that decide which topics and groups may need an alert. A node lists these topics and groups first in
- * its figures, so that they remain if the list is truncated.
+ * Pure functions that decide which topics and groups may need an alert. When a node reports its statistics, it lists
+ * these topics and groups first, so that they remain if the list is truncated.
  */
 import { standstillMs } from "./group-progress.js";
 import { reportOfFigures } from "./topic-report.js";
 import { type GroupFigures, MAX_FIGURES, type TopicFigures } from "./topic-streams.js";
 
 /**
- * A topic may need an alert above either of these thresholds. `DELAY_MS` applies to how long events have waited.
- * `OWN_SHARE` applies to the used fraction of a writer's size limit, while the writer has unconfirmed events. No alert
- * rule of the console has a lower threshold.
+ * A topic may need an alert if it exceeds either of these thresholds. `DELAY_MS` is how long events may wait for a
+ * keeper, a reader or a group. `OWN_SHARE` is the fraction of its size limit that a writer may fill while it has
+ * unconfirmed events. No alert rule of the console has a lower threshold.
  */
 const DELAY_MS = 300_000;
 const OWN_SHARE = 0.8;

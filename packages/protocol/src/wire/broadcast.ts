@@ -1,9 +1,11 @@
 /**
  * Decodes the gossip broadcasts of a mesh: node records, obituaries, and announcements that a split mesh has merged.
- * Charters (kind 0x03) are decoded as `unknown`, because `Admission` handles them before they reach the membership.
+ * Charters (kind 0x03) are decoded as `unknown`, because the admission code takes them out before broadcasts reach the
+ * membership protocol.
  *
- * A record has no kind byte. It starts with a protobuf tag, which is at least 0x08. The other kinds start with a byte
- * from 0x00 to 0x07, which is never a valid tag. A node that knows only records therefore rejects the other kinds.
+ * The first byte of a broadcast tells the kinds apart. A record starts with a protobuf tag, which is at least 0x08. The
+ * other kinds start with a byte from 0x00 to 0x07, which is never a valid tag. A node that can decode only records
+ * therefore rejects the other kinds.
  */
 import { DecodeError } from "../errors.js";
 import type { SignedRecord } from "./envelope.js";
@@ -15,7 +17,10 @@ export type Broadcast =
   | { readonly kind: "record"; readonly signed: SignedRecord }
   | { readonly kind: "obituary"; readonly obituary: Obituary }
   | { readonly kind: "merged"; readonly merged: SignedMerged }
-  /** A kind that only later versions know. Gossip forwards it, and this node ignores it. */
+  /**
+   * A kind of broadcast that was added in a later version of meshwork. This node forwards the broadcast, and otherwise
+   * ignores it.
+   */
   | { readonly kind: "unknown"; readonly lead: number };
 
 const FIRST_FIELD_TAG = 0x08;

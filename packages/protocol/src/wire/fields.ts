@@ -1,7 +1,7 @@
 /**
- * Defines protobuf messages as tables of fields, from which `Message` encodes and decodes them. Fields are written in
- * the table's order, and undefined fields are left out. When reading, unknown fields are skipped, and the last value of
- * a repeated scalar wins.
+ * Defines each protobuf message as a table of fields. The class `Message` uses the table to encode and decode the
+ * message. Fields are written in the table's order, and undefined fields are left out. The decoder skips unknown
+ * fields. If a scalar field occurs several times, its last value wins.
  */
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { DecodeError } from "../errors.js";
@@ -210,7 +210,7 @@ export const meshName = (number: number) => text(number, 63, "mesh", isMeshName)
 
 export const nodeType = (number: number) => text(number, 63, "type", isNodeType, "type is not a valid node type");
 
-/** A field of bytes. As with `exactBytes`, the decoded value is a view of the input. */
+/** A field of bytes. The decoded value is a view of the input buffer, not a copy. */
 export const bytes = (number: number, maxBytes = Number.POSITIVE_INFINITY, what = "") =>
   field(
     bytesTag(number),

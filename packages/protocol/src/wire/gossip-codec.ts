@@ -37,9 +37,15 @@ export const MAX_MESSAGE_SIZE = 4096;
  * reserved, because the hop count (`round`) needs a second byte from 128 on.
  */
 export const BROADCAST_MAX_BYTES = 4056;
-/** The most ids that fit into one IHave frame: floor((4096 - 33 - 3) / 35). */
+/**
+ * The most message ids that fit into one IHave frame, with which a node announces the broadcasts that it has:
+ * floor((4096 - 33 - 3) / 35).
+ */
 export const IHAVE_MAX_PER_FRAME = 116;
-/** The limit of our own PeerData, so that a shuffle of eight nodes fits into a frame: (4095 - 39) / 8 - 35. */
+/**
+ * The maximum size of this node's contact information (PeerData). A Shuffle message with the PeerData of eight nodes
+ * must fit into one frame: (4095 - 39) / 8 - 35.
+ */
 export const PEER_DATA_MAX_BYTES = 472;
 
 const ID_BYTES = 32;

@@ -1,7 +1,7 @@
 /**
- * The hello is the first frame that each end sends on a `/meshwork/1` connection. It identifies the process (boot
- * nonce) and names its mesh, its gossip swarms and its role. Hellos of later protocol versions stay readable, because
- * unknown fields are skipped.
+ * The hello is the first frame that each end sends on a `/meshwork/1` connection. It identifies the sender's process by
+ * a boot nonce, which changes with each start. It also names the sender's mesh, gossip swarms and role. Hellos of later
+ * protocol versions stay readable, because unknown fields are skipped.
  */
 import { DecodeError } from "../errors.js";
 import { isMeshName } from "../names.js";
@@ -44,11 +44,11 @@ export interface HelloCredential {
   readonly mesh: string;
   readonly pass?: Uint8Array;
   /**
-   * The serial of the sender's charter, or 0 if it has none. The charters follow the hello as further frames, in the
-   * order of the credentials.
+   * The version number of the sender's charter, or 0 if the sender has no charter. The charters themselves follow the
+   * hello as further frames, in the order of the hello's list `credentials`.
    */
   readonly charterSerial: number;
-  /** The version of the sender's rules. Earlier versions omit this field. */
+  /** The version of the sender's rules. Earlier releases of meshwork omit this field. */
   readonly rules?: RulesVersion;
 }
 
@@ -57,9 +57,12 @@ export interface HelloCredential {
  * `mesh.rules` request to exchange the missing documents.
  */
 export interface RulesVersion {
-  /** The serial of the rules, or 0 if the node has none. */
+  /** The version number of the rules, or 0 if the node has no rules. */
   readonly serial: number;
-  /** A digest of the rules and of all pages of revocations, including those of linked meshes (`digestOfDocuments`). */
+  /**
+   * A digest of the rules and of all documents that list revoked nodes, including the documents of linked meshes.
+   * `digestOfDocuments` computes it.
+   */
   readonly digest: number;
 }
 
@@ -93,7 +96,10 @@ export function encodeHello(hello: Hello): Uint8Array {
   return HELLO.encode({ ...hello, credentials: hello.credentials?.slice(0, HELLO_LIMITS.credentials) });
 }
 
-/** Decodes a hello of any version from 1. Throws only `DecodeError`. Unknown roles of later versions read as `observer`. */
+/**
+ * Decodes a hello of protocol version 1 or later. Throws only `DecodeError`. A role that this version does not know is
+ * decoded as `observer`.
+ */
 export function decodeHello(content: Uint8Array): Hello {
   const hello = HELLO.decode(content, HELLO_LIMITS.bytes, "hello");
   if (hello.protocolVersion < 1) throw new DecodeError("protocol_version is 0");

@@ -50,7 +50,10 @@ const MERGED = new Message({
   buried: exactBytes(5, BURIED_BYTES, "buried"),
 });
 
-/** Returns the index of a member's bit in the bitmap `buried`. The index is the first ten bits of the member's id. */
+/**
+ * Returns the index of a member's bit in `buried`, the bitmap of members that were considered dead. The index is the
+ * first ten bits of the member's id.
+ */
 export function buriedBit(id: string): number {
   return Number.parseInt(id.slice(0, 3), 16) >> 2;
 }
@@ -65,18 +68,21 @@ export function isBuriedIn(bitmap: Uint8Array, id: string): boolean {
   return ((bitmap[buriedBit(id) >> 3] ?? 0) & (1 << (buriedBit(id) & 7))) !== 0;
 }
 
-/** Encodes and signs a digest. `sign` must use the issuer's key. */
+/** Encodes and signs a `MergedDigest`. `sign` must use the key of the node `merged.issuer`. */
 export function signMerged(merged: MergedDigest, sign: Sign): SignedMerged {
   return { ...merged, ...signPayload(KIND, MERGED.encode(merged), sign) };
 }
 
-/** Decodes a merged digest with its leading byte. Throws only `DecodeError`. The result is a copy. */
+/**
+ * Decodes a `MergedDigest`. `content` must include the first byte, which identifies the kind of broadcast. Throws only
+ * `DecodeError`. The result shares no memory with `content`.
+ */
 export function decodeMerged(content: Uint8Array): SignedMerged {
   const signed = openSigned(KIND, content);
   return { ...MERGED.decode(signed.payload, MAX_MERGED_BYTES, KIND.what), ...signed };
 }
 
-/** True if the issuer made the signature. */
+/** True if the digest was signed by the node `merged.issuer`. */
 export function verifyMerged(merged: SignedMerged, verify: Verify): boolean {
   return hasSigned(merged.issuer, KIND, merged, verify);
 }

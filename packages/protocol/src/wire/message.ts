@@ -12,7 +12,9 @@ import { DecodeError, MeshError, type MeshErrorCode } from "../errors.js";
 import { isOperationName } from "../names.js";
 import { bytesTag, decodeProto, PRINTABLE, type ProtoReader, required, varintTag } from "./protobuf.js";
 
-/** The largest body of a request, reply or message: 1 MiB. Larger data needs an application stream. */
+/**
+ * The largest body of a request, reply or message: 1 MiB. Larger data must be sent over a byte stream (`openStream`).
+ */
 export const MAX_BODY_BYTES = 1_048_576;
 /** The largest frame: body and header. Stream readers use it as their limit. */
 export const MAX_MESSAGE_FRAME_BYTES = MAX_BODY_BYTES + 8_192;
@@ -95,15 +97,15 @@ const encoder = new TextEncoder();
 const POOL_BYTES = 16_384;
 
 /**
- * Writes the protobuf fields of many frames into shared memory. The `BinaryWriter` of `@bufbuild/protobuf` allocates
- * memory for each frame, which takes 1 to 2 µs.
+ * Writes the protobuf fields of many frames into one buffer. This is faster than the `BinaryWriter` of
+ * `@bufbuild/protobuf`, which spends 1 to 2 µs on allocating memory for each frame.
  */
 class FrameWriter {
   readonly #maxHeaderBytes: number;
   #pool = new Uint8Array(0);
-  /** The offset in `#pool` at which the current frame begins. */
+  /** The offset at which the current frame begins in `#pool`, the buffer that many frames share. */
   #start = 0;
-  /** The offset in `#pool` of the next byte to write. */
+  /** The offset of the next byte to write in `#pool`, the buffer that many frames share. */
   #at = 0;
 
   /** The fields before the body must fit into `maxHeaderBytes`, at most 16 KiB. */
@@ -171,7 +173,7 @@ class FrameWriter {
   }
 }
 
-/** This one writer encodes all frames. The limits above keep every header below 4 KiB. */
+/** This one `FrameWriter` encodes all frames. `MESSAGE_LIMITS` keeps every frame's header below 4 KiB. */
 const writer = new FrameWriter(4_096);
 
 /** Encodes a request frame. Throws MESH_E_BAD_OPERATION or MESH_E_BODY_TOO_LARGE. */
@@ -261,7 +263,7 @@ function readFields(reader: ProtoReader): Fields {
     else if (tag === TAG.deadlineMs) fields.deadlineMs = reader.checkedUint32();
     else if (tag === TAG.traceparent) fields.traceparent = reader.text(MESSAGE_LIMITS.traceparentBytes, "traceparent");
     else if (tag === TAG.tracestate) fields.tracestate = reader.text(MESSAGE_LIMITS.tracestateBytes, "tracestate");
-    // Unknown outcomes of later versions count as failures.
+    // A later version of meshwork may send an outcome that this version does not know. Treat it as a failure.
     else if (tag === TAG.outcome) fields.outcome = OUTCOMES[reader.uint53()] ?? "refused";
     else if (tag === TAG.message) fields.message = reader.text(MESSAGE_LIMITS.messageBytes, "message");
     else if (tag === TAG.errorCode) fields.errorCode = reader.text(MESSAGE_LIMITS.errorCodeBytes, "error_code");

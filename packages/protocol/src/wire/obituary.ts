@@ -1,8 +1,8 @@
 /**
  * An obituary is the claim of two live members that a third member is dead (docs/protocol/obituary.proto). It is
- * broadcast (kind 0x01, wire/broadcast.ts) and also sent in syncs. It refers to one version (generation and sequence)
- * of the accused member's record. If that member is alive, it refutes the obituary by publishing a record with a higher
- * sequence.
+ * broadcast (kind 0x01, wire/broadcast.ts), and also sent when two nodes synchronise their directories. It refers to
+ * one version (generation and sequence) of the accused member's record. If that member is alive, it refutes the
+ * obituary by publishing a record with a higher sequence.
  *
  * The two signers are called the issuer and the witness. Each signs these bytes:
  *
@@ -21,7 +21,10 @@ import { exactBytes, Message, meshName, nodeId, optional, uint } from "./fields.
 import { SIGNATURE_BYTES, type Sign, type Verify } from "./signed.js";
 import type { RecordVersion } from "./version-order.js";
 
-/** The leading byte of an obituary. It cannot be a protobuf tag, because it would have field number 0. */
+/**
+ * The first byte of an obituary. No protobuf message begins with this byte, because it would denote the invalid field
+ * number 0.
+ */
 export const OBITUARY_LEAD = 0x01;
 /**
  * The maximum size of an obituary. Even with the longest mesh name, an obituary has only 318 bytes, which leaves room
@@ -95,7 +98,10 @@ export function encodeObituary({ issuer, witness, ...accusation }: Omit<Obituary
   return OBITUARY.encode({ ...accusation, ...signers, ...seconded }, [OBITUARY_LEAD]);
 }
 
-/** Decodes an obituary with its leading byte. Throws only `DecodeError`. The result is a copy. */
+/**
+ * Decodes an obituary. `content` must begin with `OBITUARY_LEAD`. Throws only `DecodeError`. The result shares no
+ * memory with `content`.
+ */
 export function decodeObituary(content: Uint8Array): Obituary {
   if (content[0] !== OBITUARY_LEAD) throw new DecodeError("not an obituary", 0);
   if (content.length > MAX_OBITUARY_BYTES) throw new DecodeError(`an obituary of ${content.length} bytes`);
@@ -117,8 +123,8 @@ export function verifyObituary(obituary: Obituary, verify: Verify): boolean {
 }
 
 /**
- * Whether `witness`, the second signer of an obituary, has signed exactly this accusation. Answers to indirect probes
- * are checked with this function before they are used.
+ * Whether `witness`, the second signer of an obituary, has signed exactly this accusation. A node that has asked
+ * another member to probe a suspect checks that member's answer with this function before using it.
  */
 export function verifyWitness(accusation: Accusation, witness: ObituarySigner, verify: Verify): boolean {
   return verify(witness.id, obituarySignatureInput(accusation, "witness"), witness.signature);

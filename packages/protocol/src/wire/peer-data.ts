@@ -1,9 +1,10 @@
 /**
- * PeerData in the format of iroh-gossip's default net layer: `AddrInfo { relay_url: Option<RelayUrl>, direct_addresses:
- * BTreeSet<SocketAddr> }` in postcard. Empty bytes are valid and mean "no information".
+ * Encodes and decodes PeerData, the addresses that a node attaches to its gossip messages. The format is that of
+ * iroh-gossip's default net layer: `AddrInfo { relay_url: Option<RelayUrl>, direct_addresses: BTreeSet<SocketAddr> }`
+ * in Rust's postcard encoding. Empty bytes are valid and mean "no information".
  *
- * Peers only learn a node's new addresses with its next Join, Neighbor or Shuffle. PeerData is therefore only a hint
- * for dialling.
+ * Peers only learn a node's new addresses with its next Join, Neighbor or Shuffle message. PeerData is therefore only a
+ * hint for dialling.
  */
 import { PEER_DATA_MAX_BYTES } from "./gossip-codec.js";
 import {

@@ -32,7 +32,10 @@ export type ProbeFrame =
   | { readonly kind: "obituary"; readonly obituary: Obituary };
 
 export type IndirectReply =
-  /** The asked member last received data from the target `heardAgoMs` ago. */
+  /**
+   * The member that was asked to probe the target has reached it. `heardAgoMs` is the time since that member last
+   * received data from the target.
+   */
   | { readonly outcome: "reached"; readonly heardAgoMs: number }
   /**
    * The asked member did not reach the target in time, and supplies the second signature for an obituary. The signature
@@ -107,7 +110,7 @@ function readReply(content: Uint8Array): IndirectReply {
   const reply = REPLY.decode(content, MAX_PROBE_FRAME_BYTES, "indirect answer");
   const { outcome, heardAgoMs, generation, sequence, signature } = reply;
   if (outcome === OUTCOME.reached) return { outcome: "reached", heardAgoMs: required(heardAgoMs, "heard_ago_ms") };
-  // Unknown outcomes of later versions read as `declined`.
+  // A later version of meshwork may send an outcome that this version does not know. Treat that outcome as `declined`.
   if (outcome !== OUTCOME.unreached) return { outcome: "declined" };
   return {
     outcome: "unreached",

@@ -26,7 +26,7 @@ export class ProtoReader extends BinaryReader {
     return this.pos >= this.len;
   }
 
-  /** Skips a field. Throws on field number 0 and on unmatched groups. */
+  /** Skips a field. Throws on field number 0, and if the start and end tags of a protobuf group do not match. */
   skipField(tag: number): void {
     const field = tag >>> 3;
     if (field === 0) throw new DecodeError("field number 0", this.pos);
@@ -55,14 +55,17 @@ export class ProtoReader extends BinaryReader {
     return big;
   }
 
-  /** Like `uint53`, but at most 2^32 - 1. (The library's own `uint32` silently drops higher bits.) */
+  /**
+   * Reads an unsigned integer, and throws if it is above 2^32 - 1. (The protobuf library's own `uint32` silently drops
+   * higher bits.)
+   */
   checkedUint32(): number {
     const value = this.uint53();
     if (value > 0xffff_ffff) throw new DecodeError("a number is above 2^32 - 1", this.pos);
     return value;
   }
 
-  /** Returns a view of the input. */
+  /** Reads a byte array of at most `maxBytes`. The result is not a copy, but shares its memory with the input. */
   limitedBytes(maxBytes: number, what: string): Uint8Array {
     const start = this.pos;
     const bytes = this.bytes();
@@ -86,7 +89,10 @@ export class ProtoReader extends BinaryReader {
     return this.string(true);
   }
 
-  /** Reads 64 bits as 16 hex digits, which is the text form of a boot nonce. */
+  /**
+   * Reads 64 bits as 16 hex digits. This is the text form of a boot nonce, the random number that identifies one run of
+   * a node.
+   */
   hex64(): string {
     return BigInt(this.fixed64()).toString(16).padStart(16, "0");
   }

@@ -72,7 +72,10 @@ export function encodePublished(message: Published, topic: Uint8Array, sign: Sig
   return signPayload(KIND, payload, sign, topic).bytes;
 }
 
-/** Returns undefined if the content is a raw message from another implementation. Throws only `DecodeError`. */
+/**
+ * Decodes a published message. Returns undefined if the content lacks meshwork's leading bytes, for example because
+ * another gossip implementation has sent it. Throws only `DecodeError`.
+ */
 export function decodePublished(content: Uint8Array): SignedPublished | undefined {
   if (KIND.lead.some((byte, at) => content[at] !== byte)) return undefined;
   const { payload, signature } = openSigned(KIND, content);

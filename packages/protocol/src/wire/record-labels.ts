@@ -61,7 +61,7 @@ export const tagField = (number: number): Field<readonly [string, string]> =>
     ([key, value]) => ({ key, value }),
   );
 
-/** Whether two records have the same tags and topics, in any order. */
+/** Whether two records have the same labels. The order of tags and topics does not matter. */
 export function sameLabels(a: Labels, b: Labels): boolean {
   if (a.servesGroups !== b.servesGroups) return false;
   return sameTags(a.tags, b.tags) && sameNames(a.topics, b.topics) && sameNames(a.keeps, b.keeps);

@@ -1,6 +1,6 @@
 /**
  * The protobuf codec of the node record, in which a node describes itself. docs/protocol/node-record.proto lists the
- * field numbers and limits. Records are sent both by gossip and in syncs.
+ * field numbers and limits. Records are sent by gossip, and also when two nodes synchronise their directories.
  *
  * Required fields are written even if they are zero, so that a missing field is detected. An unknown status from a
  * later version is decoded as `alive`, and an unknown load class as `normal`. Addresses that cannot be parsed are
@@ -41,7 +41,7 @@ export interface NodeRecord {
   readonly type: string;
   /** A counter that grows each time the node starts. It is stored beside the identity file. */
   readonly generation: number;
-  /** Grows with each publication within a generation. */
+  /** Within one generation, this number grows each time the node publishes its record. */
   readonly sequence: number;
   readonly addresses: readonly string[];
   readonly relayUrl?: string;
@@ -91,7 +91,10 @@ export const RECORD_LIMITS = {
   payloadBytes: 4_000,
   addresses: 8,
   neighbors: 16,
-  /** The limit of each address, relay URL and version. Mesh and type names have at most 63 characters. */
+  /**
+   * The maximum length of each address, of the relay URL and of the version string. Mesh and type names have a separate
+   * limit of 63 characters.
+   */
   stringBytes: 128,
   credentialBytes: 1_024,
 } as const;
@@ -101,7 +104,10 @@ const STATUSES = ["alive", "leaving"] as const;
 /** CPU figures are sent in millionths of a core, because an idle node uses about a thousandth. */
 const MICROS = 1_000_000;
 
-/** Measured figures are rounded and limited to 0 to 2^53 - 1, so that a wrong measurement cannot stop a node from publishing. */
+/**
+ * Measured values are rounded and clamped between 0 and 2^53 - 1. Otherwise a wrong measurement could not be encoded,
+ * and the node could not publish its record.
+ */
 const measured = (number: number) =>
   mapped(
     uint(number),
@@ -173,7 +179,10 @@ export function encodeRecord(record: NodeRecord): Uint8Array {
   return RECORD.encode({ ...record, keeps, keepsAll, servesGroups, tags: record.tags && Object.entries(record.tags) });
 }
 
-/** Decodes a record. Throws only `DecodeError`. The signature belongs to the envelope (envelope.ts). */
+/**
+ * Decodes a record. Throws only `DecodeError`. The signature is not checked here, because it is part of the envelope
+ * that wraps the record (envelope.ts).
+ */
 export function decodeRecord(payload: Uint8Array): NodeRecord {
   return slim(RECORD.decode(payload, RECORD_LIMITS.payloadBytes, "node record"));
 }

@@ -1,7 +1,10 @@
 /**
  * Records, passes, charters and broadcasts all use this signed envelope, which holds an encoded payload and an Ed25519
- * signature. The signature covers a domain string that identifies the kind of message, a zero byte, an optional context
- * and the payload. The signature is therefore not valid in any other protocol or for another mesh.
+ * signature. The signature covers a domain string, a zero byte, an optional context and the payload.
+ *
+ * The domain string identifies the kind of message, so the signature is not valid in any other protocol. The context is
+ * signed but not sent. For example, the context of a pass includes the mesh's name, so the pass is not valid for
+ * another mesh.
  */
 import { DecodeError } from "../errors.js";
 import { bytes, exactBytes, Message } from "./fields.js";

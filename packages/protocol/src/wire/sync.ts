@@ -1,7 +1,7 @@
 /**
- * Frames of directory sync (stream tag 0x03): one byte for the kind, then protobuf (docs/protocol/sync.proto).
- * membership/sync.ts defines who sends which frame. This file checks the sizes of frames (at most 64 KiB), digests, ids
- * and envelopes.
+ * Defines the frames with which two nodes sync their directories (stream tag 0x03). A frame has one byte for its kind,
+ * followed by protobuf (docs/protocol/sync.proto). membership/sync.ts defines who sends which frame. This file checks
+ * the sizes of frames (at most 64 KiB), digests, ids and signed records.
  */
 import { DecodeError } from "../errors.js";
 import { MAX_ENVELOPE_BYTES } from "./envelope.js";
@@ -30,14 +30,17 @@ export const MAX_SYNC_FRAME_BYTES = 65_536;
  */
 export const MAX_IDS_PER_FRAME = 1_024;
 /**
- * The maximum length of `linkSerials`. It holds the serial of the list of links, the charter serials of up to 16 linked
- * meshes, and one digest of the meshes for which a backbone vouches.
+ * The maximum length of the array `linkSerials`. The array holds the version numbers of the mesh's list of links and of
+ * up to 16 linked meshes' charters. It also holds one digest of the meshes for which a backbone vouches.
  */
 const MAX_LINK_SERIALS = 18;
 
 /** The length of one digest of a directory (membership/directory-digest.ts). */
 export const DIGEST_BYTES = 8;
-/** The number of id bits that select a bucket. The values 0, 4 and 8 result in 1, 16 and 256 buckets. */
+/**
+ * To compare directories, a sync groups the members into buckets by this many leading bits of their ids. The values 0,
+ * 4 and 8 result in 1, 16 and 256 buckets.
+ */
 export type DigestBits = 0 | 4 | 8;
 
 export interface SyncVersion extends RecordVersion {
@@ -52,16 +55,19 @@ export interface SyncItem {
 
 /** The fields that each side adds to its first frame. */
 interface ShowsLinks {
-  /** The serials of the sender's links (`MeshLinks.serials`). Earlier versions omit this field. */
+  /**
+   * The version numbers of the sender's list of links and of the linked meshes' charters (`MeshLinks.serials`). Earlier
+   * versions of meshwork omit this field.
+   */
   readonly linkSerials?: readonly number[] | undefined;
-  /** The version of the sender's rules and revocations. Earlier versions omit this field. */
+  /** The version of the sender's rules and revocations. Older releases of meshwork omit this field. */
   readonly rules?: RulesVersion | undefined;
 }
 
 export type SyncFrame =
   /**
-   * This frame starts a sync. It holds the sender's number of live members, a digest of its whole directory, and the
-   * serial of its charter, if it has one.
+   * This frame starts a sync. It holds the number of live members in the sender's directory, and a digest of that whole
+   * directory. If the sender has a charter, the frame also holds the charter's version number.
    */
   | ({
       readonly kind: "root";
@@ -120,7 +126,10 @@ export function encodeSyncFrame(frame: SyncFrame): Uint8Array {
   return FRAME.encode(frame, lead);
 }
 
-/** Decodes a frame. Throws only `DecodeError`. Envelopes are views of the frame and are not decoded here. */
+/**
+ * Decodes a frame. Throws only `DecodeError`. The signed records in the frame are not decoded here, and are returned as
+ * views of `content`.
+ */
 export function decodeSyncFrame(content: Uint8Array): SyncFrame {
   return decodeProto(content, MAX_SYNC_FRAME_BYTES, "sync frame", (reader) => {
     const kind = reader.checkedUint32();

@@ -6,16 +6,16 @@
  * - the hops so far (u8): 0 from the node that made it, 1 from a node that forwards it;
  * - an OTLP export request in protobuf, which is not decoded here.
  *
- * An answer is one byte: 1 taken, 2 later, 3 refused, 4 no intake known. Unknown answers of later versions read as
- * `refused`.
+ * An answer is one byte: 1 accepted, 2 retry later, 3 refused, 4 the receiver does not know where to deliver telemetry.
+ * An unknown answer from a later version is decoded as `refused`.
  */
 import { DecodeError } from "../errors.js";
 
 /** The maximum size of a telemetry batch. For comparison, a batch of 512 spans has about 130 kB. */
 export const MAX_TELEMETRY_BATCH_BYTES = 768 * 1_024;
 /**
- * A batch is forwarded at most once. If a node does not know where to deliver telemetry (the intake), it can send its
- * batch through a node that does.
+ * A batch is forwarded at most once. If a node does not know where to deliver telemetry, it can send its batch through
+ * a node that knows the destination.
  */
 export const MAX_TELEMETRY_HOPS = 1;
 const HEADER_BYTES = 2;

@@ -4,7 +4,10 @@ import type { SignedRecord } from "../../wire/envelope.js";
 import { signRecord } from "../../wire/envelope.js";
 import type { NodeRecord } from "../../wire/record.js";
 
-/** Returns a node id for a number. The ids differ in their first six digits, and spread over all digest buckets. */
+/**
+ * Returns a node id for a number. The ids differ in their first six digits. Their first bytes vary widely, because a
+ * directory groups its members by that byte when it computes its digest.
+ */
 export function testId(number: number): string {
   const bytes = new Uint8Array(32);
   let state = (number + 1) * 0x9e3779b1;

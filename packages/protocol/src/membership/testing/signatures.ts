@@ -1,6 +1,6 @@
 /**
- * Fake signatures for tests, which show who signed what without cryptography. A signature is the 32-byte hash of the
- * key and the message, repeated twice.
+ * Fake signatures for tests, which show who signed what without cryptography. The key and the message are hashed
+ * together, and the signature consists of two copies of that 32-byte hash.
  */
 import { hexInto } from "../../ids.js";
 import type { SignedRecord } from "../../wire/envelope.js";
@@ -42,7 +42,7 @@ export function testObituary(accusation: Accusation, issuer: string, witness?: s
   return signObituary(accusation, issuer, testSigner(issuer), second);
 }
 
-/** Returns a record that is signed by its own id, so that `testVerify` accepts it. */
+/** Returns a node's record with that node's fake signature, so that `testVerify` accepts it. */
 export function testSignedBy(overrides: Partial<NodeRecord> & { readonly id: string }): SignedRecord {
   return signRecord(testRecord(overrides), testSigner(overrides.id));
 }

@@ -1,6 +1,6 @@
 /**
- * Runs one node's `Membership` in virtual time, with real codecs. The test acts as the driver. `answer` is called for
- * each output, so that the test can simulate the rest of the network.
+ * Runs one node's `Membership` state machine in virtual time, with real codecs. The test supplies the machine's inputs.
+ * The callback `answer` receives each output, so that the test can simulate the rest of the network.
  */
 import { Random } from "../../testing/random.js";
 import { type Broadcast, decodeBroadcast } from "../../wire/broadcast.js";
@@ -33,7 +33,7 @@ export interface Topic extends Driven<MembershipEvent, MembershipOutput> {
   /** What the node has broadcast, decoded. */
   broadcasts(): readonly Broadcast[];
   records(): readonly NodeRecord[];
-  /** The kinds of all changes of the directory. */
+  /** Returns the kind of each change that the directory has reported so far, such as `joined` or `left`. */
   changes(): readonly string[];
 }
 

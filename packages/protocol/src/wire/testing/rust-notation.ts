@@ -1,6 +1,6 @@
 /**
- * Converts messages that `interop/` wrote as JSON into our own types. They use serde's names for variants and fields,
- * and hex for byte strings.
+ * Converts messages that the Rust program in `interop/` wrote as JSON into meshwork's own types. The JSON uses serde's
+ * names for variants and fields, and hex for byte strings.
  */
 import { hexToBytes } from "../../ids.js";
 import type { PeerInfo, TopicMessage } from "../gossip-codec.js";
