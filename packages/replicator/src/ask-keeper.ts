@@ -1,6 +1,6 @@
 /**
- * Asks one keeper which events it has, on a stream that `TopicCore` does not manage. A node asks this before it deletes
- * events because of their age.
+ * Asks one keeper which events it has. The query uses its own stream, separate from the streams of normal replication.
+ * A node asks this before it deletes events because of their age.
  */
 import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { encodeTopicGive, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";

@@ -24,8 +24,8 @@ import type { Keeper } from "./topic-core.js";
  */
 const STALLED_MS = 20_000;
 /**
- * While a new keeper waits for the other keepers, it delays its first answer to a writer by up to this long. Healthy
- * keepers answer far sooner.
+ * Before a new keeper answers a writer's push, it waits up to this long for the other keepers to say which events they
+ * have deleted. Healthy keepers answer far sooner.
  */
 const ADOPTION_MS = 5_000;
 /**
@@ -53,8 +53,8 @@ export class CatchUp {
   /** Maps each current keeper to whether a pull from it has ended without an error. */
   #isPulled = new Map<string, boolean>();
   /**
-   * The last answer of each other keeper. An answer is kept after its keeper has left, because this keeper may still
-   * have to apply the deletions that it lists.
+   * Each other keeper's last answer to a pull, which says which events that keeper holds and which it has deleted. An
+   * answer is kept after its keeper has left, because this keeper may still have to apply those deletions.
    */
   readonly #answers = new Map<string, KeeperAnswer>();
   /** Whether other keepers have reported deletions that this log has not applied yet. */
@@ -62,11 +62,14 @@ export class CatchUp {
   #isAdopting = false;
   /** A keeper is new if it had no events of other writers when it started. */
   #isNew: boolean;
-  /** When a pull last brought events. Undefined until a keeper is listed or a writer asks. */
+  /**
+   * The time from which a stall of the catch-up is measured. It is reset when a pull brings events or another keeper
+   * appears. If it is still undefined, `isComplete` sets it to the current time.
+   */
   #progressAtMs: number | undefined;
   /**
-   * Counts the calls of `beginAgain`. A pull that began before the last call does not prove that this keeper has caught
-   * up.
+   * Counts how often `beginAgain` has restarted the catch-up. A pull that began before the last restart does not prove
+   * that this keeper has caught up.
    */
   #round = 0;
   readonly #listeners = new Set<() => void>();
@@ -112,7 +115,10 @@ export class CatchUp {
     this.#progressAtMs = undefined;
   }
 
-  /** Returns the functions with which a pull that begins now reports its steps. */
+  /**
+   * Call this when a pull from `keeper` begins. Returns the callbacks through which the pull reports the keeper's
+   * answer, the stored batches, and its end.
+   */
   beginPull(keeper: string) {
     const round = this.#round;
     const step = (record: () => void) => {
@@ -229,8 +235,8 @@ export class CatchUp {
         this.#check();
       },
       () => {
-        // Recording the deletions has failed: the disk may be full, or the topic's folder may not exist yet. The next
-        // check tries again.
+        // The log could not mark the events as deleted: the disk may be full, or the topic's folder may not exist yet.
+        // The next call of `#check` tries again.
         this.#isAdopting = false;
         this.#mustAdopt = true;
       },

@@ -39,8 +39,9 @@ export interface Channel {
    */
   read(take: (chunk: Buffer) => Promise<void> | undefined): Promise<void>;
   /**
-   * Allows the delivery of short chunks to be delayed and batched with chunks of other streams. A chunk that contains
-   * the four bytes of `mark` is delivered at once. Passing undefined turns the delay off.
+   * Allows the transport to delay short incoming chunks, and to deliver them together with chunks of other streams.
+   * `mark` is a 32-bit number, and a chunk that contains its four bytes is delivered at once. Passing undefined turns
+   * the delay off.
    */
   wakeOnlyFor?(mark: number | undefined): void;
 }
@@ -61,7 +62,10 @@ export interface Network {
  * it has missed, and should never have missed this many.
  */
 export const NAMED_INCARNATIONS = 10_000;
-/** An answer lists at most this many incarnations, in about 10 MB. Other nodes refuse an answer of 16 MB. */
+/**
+ * An encoded position lists at most this many incarnations, which take about 10 MB. That keeps an answer below 16 MB,
+ * the size at which other nodes refuse it.
+ */
 const MAX_LISTED = 1_000_000;
 
 /**
@@ -103,8 +107,8 @@ function upToLast(position: Position, writer: string): Position {
 }
 
 /**
- * Encodes the events that a reader skips. For each writer, it lists the incarnations back to the first event that the
- * reader gets.
+ * Encodes the events that a reader skips. The result also lists each writer's earlier incarnations. That list goes back
+ * only as far as the writer's first event that the reader does not skip.
  */
 export function encodeSkipped(skipped: Position, seen: Position): Uint8Array {
   const wanted = seen.without(skipped);
@@ -125,7 +129,10 @@ export function decodeHas({ position, deleted }: TopicSeen, incarnations: Incarn
 export const sendSeen = (channel: Channel, seen: TopicSeen): Promise<void> | undefined =>
   channel.write(encodeTopicSeen(seen));
 
-/** Calls `onSeen` for each `TopicSeen` on a stream on which the keeper sends no other messages. */
+/**
+ * Calls `onSeen` for each `TopicSeen`, the message in which a keeper reports which events it has. The stream must carry
+ * no other messages.
+ */
 export function readSeen(channel: Channel, onSeen: (seen: TopicSeen) => void): Promise<void> {
   let rest: Uint8Array = new Uint8Array(0);
   return channel.read((chunk) => {
@@ -141,11 +148,17 @@ export function readSeen(channel: Channel, onSeen: (seen: TopicSeen) => void): P
 export interface AnswerSink {
   readonly seen: (seen: TopicSeen) => Promise<void> | undefined;
   readonly take: (batches: readonly Batch[]) => Promise<void> | undefined;
-  /** Receives the events that the keeper has left out. Only readers with a key filter need it. */
+  /**
+   * Called with the position of the events that the keeper has left out because they do not match the reader's key
+   * filter. A reader without such a filter can omit this callback.
+   */
   readonly leftOut?: (events: Position) => void;
-  /** Receives the size of the incomplete batch after each chunk. */
+  /** Called after each chunk with the size of the batch that has only partly arrived. */
   readonly unfinished?: (bytes: number) => void;
-  /** Set this if the request has offered compressed frames. */
+  /**
+   * The options for decompressing the answer. Set them if the read request has allowed the keeper to send compressed
+   * frames.
+   */
   readonly frames?: ExpansionOptions;
 }
 
@@ -186,8 +199,8 @@ export async function readAnswer(channel: Channel, sink: AnswerSink): Promise<vo
 }
 
 /**
- * Resolves with the events that a keeper has, of all writers. The channel must be a read stream that was opened with
- * `isKeeper`. The batches that follow the keeper's first message are ignored.
+ * Resolves with a keeper's report of which events it has from each writer. The channel must belong to a read request
+ * that had the flag `isKeeper` set. The batches that follow the report are ignored.
  */
 export function readHas(channel: Channel, incarnations: Incarnations): Promise<KeeperHas> {
   channel.end();
@@ -213,8 +226,8 @@ export function adoptIncarnations(log: Log, theirs: Position, mayLearn?: () => b
 }
 
 /**
- * Copies the predecessors of a writer's `latest` incarnations from `theirs` into the log. Copies nothing if other nodes
- * could then no longer decode this log's positions.
+ * Copies from the position `theirs` into the log which incarnations came before a writer's `latest` incarnations.
+ * Copies nothing if the change would make this log's positions impossible for other nodes to decode.
  */
 function adoptLineages(
   { seen }: Log,
@@ -252,8 +265,8 @@ interface OutboxOptions {
   /** Returns how long the keeper allows this writer to buffer events, or 0 if a program waits for them. */
   readonly mayWaitMs: () => number;
   /**
-   * Called just before events are sent. If the callback calls `ask`, the confirmation request is sent together with the
-   * events.
+   * Called just before events are sent. The callback may call `Outbox.ask` to request the keeper's confirmation. That
+   * request is then sent together with the events.
    */
   readonly onSend: () => void;
 }
@@ -323,9 +336,9 @@ export class Outbox {
 /** The most bytes of batches that are buffered while the reading program processes earlier events. */
 const WINDOW_BYTES = 2 * 2 ** 20;
 /**
- * If this many bytes are waiting, the stream is probably delivering a long history. The program then waits until
- * `GATHERED_BYTES` have arrived, but for at most `GATHER_MS`. Larger chunks save time, because a chunk needs only one
- * signature check per writer. One check takes as long as processing 300 events.
+ * If this many bytes are queued for the reading program, the stream is probably delivering a long history. The program
+ * then waits until `GATHERED_BYTES` have arrived, but for at most `GATHER_MS`. Larger chunks save time, because a chunk
+ * needs only one signature check per writer. One check takes as long as processing 300 events.
  */
 const HISTORY_BYTES = 64 * 1024;
 const GATHERED_BYTES = 2 ** 20;
@@ -348,8 +361,8 @@ export class Chunks {
   #takenBytes = 0;
 
   /**
-   * If `share` is set, the batches count towards the memory share of that peer or client. When the share is exceeded,
-   * its largest read may be ended to free memory.
+   * If `share` is set, the batches count towards the memory share of the peer or client that is reading. If that peer
+   * or client exceeds its share, its largest read may be ended to free memory.
    */
   constructor(clock: Clock, share?: Share) {
     this.#clock = clock;
@@ -357,7 +370,10 @@ export class Chunks {
     this.#memory = share?.count("memory");
   }
 
-  /** Returns a promise if the window is full. The promise resolves when the program has taken the batches. */
+  /**
+   * Adds batches to the queue. Returns a promise if the queue then holds `WINDOW_BYTES` or more. The promise resolves
+   * when the reading program has taken the batches.
+   */
   put(batches: readonly Batch[]): Promise<void> | undefined {
     this.#batches ??= [];
     for (const batch of batches) {

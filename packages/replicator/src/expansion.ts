@@ -21,7 +21,7 @@ export interface ExpansionOptions {
    * every step of decompression.
    */
   readonly share?: Share | undefined;
-  /** Receives the size of the frames that wait in memory. */
+  /** Called with the number of received bytes that wait in memory to be decompressed. */
   readonly onHeld?: (bytes: number) => void;
 }
 

@@ -50,8 +50,8 @@ export class HoldBack {
   /** Whether the writer is currently holding back its events from this keeper. */
   isHolding = false;
   /**
-   * The time of the keeper's first answer on the open push stream. Undefined unless the keeper is still catching up
-   * with other keepers.
+   * While the keeper is catching up with other keepers, this is the time of its first answer on the writer's current
+   * push stream. Otherwise it is undefined.
    */
   #sinceMs: number | undefined;
   /**
@@ -64,13 +64,17 @@ export class HoldBack {
     return this.#sinceMs !== undefined;
   }
 
-  /** Whether `decide` can change anything. */
+  /**
+   * Whether the writer is holding back events from this keeper, or may begin to. If not, there is no need to call
+   * `decide`.
+   */
   get isActive(): boolean {
     return this.isHolding || (this.isIncomplete && !this.#isReleased);
   }
 
   /**
-   * Records an answer on the push stream. `hasLost` means that the keeper lacks events which it has reported before.
+   * Records the keeper's answer on the stream through which the writer pushes its events. `hasLost` means that the
+   * keeper now lacks events that it reported having earlier.
    */
   answered(isCatchingUp: boolean, hasLost: boolean, nowMs: number): void {
     this.#sinceMs = isCatchingUp ? (this.#sinceMs ?? nowMs) : undefined;
@@ -94,9 +98,9 @@ export class HoldBack {
     const ahead = others.filter(({ confirmed }) => confirmed === undefined || !seen.contains(confirmed));
     const overdue = needs.filter((need) => nowMs >= dueAtMs(need));
     const complete = others.filter(({ isComplete }) => isComplete).length;
-    // Stop holding back events from this keeper permanently in two cases:
+    // In two cases, the writer starts pushing to this keeper and keeps doing so:
     // - The keeper has nothing left to pull, because no other keeper has more of this writer's events.
-    // - A program has waited too long, and needs more copies than the caught-up keepers can confirm.
+    // - A program has waited too long for confirmations, and needs more copies than the caught-up keepers can confirm.
     //
     // If a program has waited too long although enough keepers have caught up, the writer pushes to this keeper only
     // until that wait ends.
@@ -113,9 +117,10 @@ export class HoldBack {
   }
 
   /**
-   * Like `decide`, but for a leaf. The leaf pushes once a program has waited for `AWAITED_MS`. That time does not start
-   * before the keeper's first answer, so that the leaf has time to switch to another keeper. A closing leaf does not
-   * allow this extra time.
+   * Decides whether a leaf holds its events back from a keeper that is still catching up. Returns the time at which to
+   * decide again. The leaf pushes once a program has waited `AWAITED_MS` for a confirmation. That wait is counted from
+   * the keeper's first answer at the earliest, so that the leaf has time to switch to another keeper. If the leaf is
+   * closing, the program's whole wait counts.
    */
   decideForLeaf(needs: readonly Need[], isClosing: boolean, nowMs: number): number {
     const dueOf = (need: Need) => (isClosing ? dueAtMs(need) : Math.max(need.sinceMs, this.#sinceMs ?? 0) + AWAITED_MS);

@@ -1,6 +1,6 @@
 /**
- * Names the rules of docs/topic-logs.md, in the order of their numbers. The simulator switches off one rule at a time,
- * to prove that some schedule then fails.
+ * The names of the numbered rules in docs/topic-logs.md, in the same order. To prove that each rule is needed, the
+ * simulator switches off one rule at a time, and checks that some simulated run then fails.
  */
 export const INVARIANTS = [
   "trust-only-answers",

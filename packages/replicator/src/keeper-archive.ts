@@ -16,7 +16,10 @@ export interface KeeperArchive {
    * the caller must await first. The promise can reject only for pulled batches.
    */
   beforeStore(batches: readonly Batch[], way: "pushed" | "pulled"): Promise<void> | undefined;
-  /** Resolves when the log's `seen` includes all events that the archive has now. */
+  /**
+   * Resolves when all events that are now in the archive have been added to the log's `seen`, the position of the
+   * events that the log has or once had.
+   */
   catchUp(): Promise<void>;
 }
 

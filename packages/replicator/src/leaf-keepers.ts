@@ -41,9 +41,9 @@ export interface LeafKeepersOptions {
 }
 
 /**
- * Whether an error means that the connection has failed, as opposed to an error of the topic at the keeper.
- * `LeafKeepers` does not count connection errors against a keeper, because the leaf removes an unreachable keeper from
- * its list anyway.
+ * Whether an error means that the connection to a keeper has failed, and not that the keeper has a problem with the
+ * topic. `LeafKeepers` does not count connection errors as failures of a keeper, because the leaf removes an
+ * unreachable keeper from its list of keepers anyway.
  */
 export const isLostConnection = (error: unknown): boolean =>
   ["MESH_E_PEER_LOST", "MESH_E_UNREACHABLE"].includes((error as MeshError | undefined)?.code ?? "");

@@ -10,8 +10,8 @@ import { MeshError } from "@meshwork/protocol";
 import type { Replicator } from "./replicator.js";
 
 /**
- * The timeout for pulling from all other keepers. It is long enough to detect a dead keeper, and leaves the leaf time
- * to ask another keeper.
+ * The timeout for pulling from all other keepers before a leaf's read is answered. It is long enough to detect a dead
+ * keeper, and short enough that the leaf can still ask another keeper.
  */
 const ROUND_MS = 10_000;
 /**

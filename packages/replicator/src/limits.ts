@@ -1,5 +1,6 @@
 /**
- * Compares the limits of keepers, to find the events that another keeper has deleted and this keeper would delete too.
+ * Compares the retention and compaction settings of keepers, to find the events that another keeper has deleted and
+ * this keeper would delete too.
  */
 import { Position } from "@meshwork/log";
 import type { TopicLimits, TopicSeen } from "@meshwork/protocol";
@@ -7,7 +8,7 @@ import type { KeeperHas } from "./topic-core.js";
 
 /** What another keeper has answered to a pull. */
 export interface KeeperAnswer extends KeeperHas {
-  /** The keeper's limits. Undefined if the keeper has no limit, or runs an earlier version. */
+  /** The keeper's retention and compaction settings. Undefined if the keeper has none, or runs an earlier version. */
   readonly limits: TopicLimits | undefined;
 }
 
@@ -17,7 +18,9 @@ export interface KeeperAnswer extends KeeperHas {
  */
 const ANY_SIZE = 1;
 
-/** Encodes the limits as fields of a `TopicSeen`. */
+/**
+ * Encodes a keeper's retention and compaction settings as fields of the keeper's answer to another node (`TopicSeen`).
+ */
 export function encodeLimits(limits: TopicLimits | undefined): Partial<TopicSeen> {
   const { maxAgeMs, compacts, deletesWhenFull } = limits ?? {};
   const maxBytes = deletesWhenFull ? ANY_SIZE : limits?.maxBytes;

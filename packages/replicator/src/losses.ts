@@ -17,7 +17,10 @@ export interface KeeperLoss {
   readonly dropped: number | undefined;
 }
 
-/** Resolves with the answer of each keeper, this node included. Rejects if a keeper does not answer. */
+/**
+ * Asks each keeper how many events after `position` retention has deleted. The answers include this node's, if it is a
+ * keeper. Rejects if a keeper does not answer.
+ */
 export async function askForLosses(
   { replicator, server }: { readonly replicator: Replicator; readonly server: TopicServer },
   position: Position,

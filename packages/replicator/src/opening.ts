@@ -5,8 +5,8 @@
 import type { Channel } from "./channel.js";
 
 /**
- * Resolves with the channel, or rejects as soon as the signal aborts. Connecting to a silent keeper takes seconds, and
- * an aborted caller must not wait for that.
+ * Resolves with the channel, or rejects as soon as the signal aborts. An attempt to connect takes seconds if the keeper
+ * does not answer, and an aborted caller must not wait for that.
  */
 export function openedUnlessAborted(opening: Promise<Channel>, signal: AbortSignal): Promise<Channel> {
   return new Promise((resolve, reject) => {

@@ -9,16 +9,17 @@ export const FEW_EVENTS = 64;
  * number.
  */
 const PORTION_EVENTS = 2_000;
-/** The objects of an event take about this much memory. */
+/** The JavaScript objects that represent one decoded event take about this much memory. */
 const EVENT_OBJECT_BYTES = 400;
 
 export const countEvents = (batches: readonly Batch[]): number =>
   batches.reduce((sum, { first, last }) => sum + last - first + 1, 0);
 
 /**
- * Splits batches into the portions that a program gets at once. Portions are small because event objects take more
- * memory than the encoded events, and the garbage collector copies the objects that are in use. There is always at
- * least one portion: an empty portion tells the program's loop that the keeper is still searching for events.
+ * Splits batches into portions. A reading program gets one portion at a time. Portions are small for two reasons: event
+ * objects take more memory than encoded events, and the garbage collector spends time on copying each object that is in
+ * use. If there are no batches, the result is one empty portion. It tells the program's read loop that the keeper is
+ * still searching for events.
  */
 export function portionsOf(batches: readonly Batch[]): readonly (readonly Batch[])[] {
   const portions: Batch[][] = [[]];

@@ -30,8 +30,8 @@ interface LeafLane {
 }
 
 /**
- * Like `whenIdle`, but for a leaf, whose push streams stay open while they are idle. It calls `end` if events stay
- * unconfirmed. The keeper has then not accepted these events, and only a new stream sends them again.
+ * Watches a leaf's push stream, which stays open even while it is idle. Calls `end` if events stay unconfirmed for too
+ * long. In that case the keeper has not accepted the events, and the leaf resends them only on a new stream.
  */
 export function whenUnconfirmed(
   clock: Clock,

@@ -22,8 +22,8 @@ export function refusalIn(error: unknown): MeshError | undefined {
 }
 
 /**
- * Like `refusalIn`, but for a reader. A keeper can also refuse a reader by closing the connection, which it does with
- * nodes that it no longer admits.
+ * Returns the keeper's refusal that a reader's error contains, if any. Unlike `refusalIn`, it also recognises that the
+ * keeper has closed the connection because it no longer admits this node.
  */
 export function readerRefusalIn(error: unknown): MeshError | undefined {
   const { cause } = (error ?? {}) as { readonly cause?: unknown };

@@ -1,10 +1,10 @@
 /**
- * Replicates one topic by carrying out the decisions of a `TopicCore`. A node passes in a real log, clock and network,
- * and the simulator passes in simulated ones.
+ * Replicates one topic. A `TopicCore` decides what to push and pull, and this class carries out these decisions. A node
+ * passes in a real log, clock and network, and the simulator passes in simulated ones.
  *
- * Two rules hold in addition to those of `TopicCore`. First, a keeper confirms only what is on its disk (`TopicServer`
- * enforces that). Second, each answer to a push is checked for duplicated event ids, which arise when this machine is
- * cloned together with its memory.
+ * Two invariants hold in addition to those of `TopicCore`. First, a keeper confirms only what is on its disk
+ * (`TopicServer` enforces that). Second, each answer to a push is checked for duplicated event ids, which arise when
+ * this machine is cloned together with its memory.
  *
  * The code that opens the topic owns the replicator, and ends it with `close` or `stop`. A replicator has at most three
  * streams (query, push and pull) to each keeper.
@@ -82,20 +82,21 @@ const HELD_CHECK_MS = 1_000;
 const RESUME_WAIT_MS = 1_000;
 const MAX_REQUEST_BYTES = 256 * 1024;
 /**
- * Until a keeper has reported which events it has, a push request to it lists this many incarnations of each branch.
+ * A push request normally lists the incarnations that the keeper lacks. If the keeper has not yet reported which events
+ * it has, the request lists up to this many incarnations of each branch.
  */
 const FIRST_NAMED = 100;
 /**
- * Both numbers are fractions of `maxOwnBytes`. Above `TRIMMED_SHARE`, a writer begins to delete events that a keeper
- * holds, so that appends need not wait for space. Above `FULL_SHARE`, it also deletes events that the keeper once had
- * but has deleted.
+ * Both numbers are fractions of `maxOwnBytes`, the most that a writer may store of a topic. Above `TRIMMED_SHARE`, a
+ * writer begins to delete events that a keeper holds, so that appends need not wait for space. Above `FULL_SHARE`, it
+ * also deletes events that the keeper once had but has deleted.
  */
 const TRIMMED_SHARE = 0.8;
 const FULL_SHARE = 0.9;
 
 /**
- * Checks batches from another node, and passes those that may be stored to `store`. It rejects to refuse all of the
- * batches.
+ * Checks batches from another node, and calls `store` with the batches that may be stored. If the returned promise
+ * rejects, all batches are refused.
  */
 export type Receiver = (
   batches: readonly Batch[],
@@ -111,7 +112,7 @@ export interface ReplicatorOptions {
   readonly id: string;
   readonly log: Log;
   readonly keeps: boolean;
-  /** Returns the limits by which this keeper deletes events now, or undefined if it has none. */
+  /** Returns this keeper's current retention limits for the topic, or undefined if there are none. */
   readonly limits?: (() => TopicLimits | undefined) | undefined;
   /** True if the keepers are in a linked mesh. */
   readonly isRemote: boolean;
@@ -123,7 +124,7 @@ export interface ReplicatorOptions {
   readonly clock: Clock;
   /** Returns a random number from 0 to 1. */
   readonly random: () => number;
-  /** Returns the receiver that checks events pulled from this keeper. */
+  /** Returns the function that checks the events that this node pulls from the given keeper. */
   readonly receiverOf: (keeper: string) => Receiver;
   readonly lackingProofOf?: UnprovenOptions["lackingProofOf"];
   /** Called when this node, as a keeper, has stored new events. */
@@ -145,7 +146,10 @@ export interface ReplicatorOptions {
    * copied together with its memory.
    */
   readonly onCopied: () => void;
-  /** The simulator uses `omit` to switch off one invariant, and `trace` to see what the core decides. */
+  /**
+   * The simulator uses `omit` to switch off the code that enforces one invariant, and `trace` to see the decisions of
+   * `TopicCore`.
+   */
   readonly omit?: Invariant | undefined;
   readonly trace?: ((event: CoreEvent, decisions: readonly Decision[]) => void) | undefined;
 }
@@ -218,7 +222,7 @@ export class Replicator {
   #resuming: Promise<void> | undefined;
   #askingAgain: Promise<void> | undefined;
   readonly #copies = new Copies();
-  /** The number of appends that are waiting in `#prepare`. */
+  /** The number of appends that are waiting in `#prepare` for a keeper's answer or for free space. */
   #preparing = 0;
   #isStopped = false;
   /** The error that was passed to `stop`, if any. Pending appends fail with this error. */
@@ -290,7 +294,10 @@ export class Replicator {
     return this.#core.toldBy(keeper);
   }
 
-  /** The number of open streams, pending waits and recorded unproven batches, for metrics. */
+  /**
+   * The total number of entries that this replicator holds, for metrics. It counts open streams, pending calls of
+   * `wait`, and the batches that pulls have skipped because they could not be proven authentic.
+   */
   get size(): number {
     return [...this.#unproven.values()].reduce((sum, { size }) => sum + size, this.#lanes.size + this.#waits.size);
   }
@@ -368,7 +375,10 @@ export class Replicator {
     if (kind === "push") this.leafKeepers?.pushEnded(keeper, failure?.cause);
   }
 
-  /** Fails all waits for copies if every keeper refuses this node's events. */
+  /**
+   * Call this when a keeper has refused this node's events. If all keepers refuse them, every append that is waiting
+   * for confirmations fails.
+   */
   #refusedBy(keeper: string): void {
     this.leafKeepers?.avoid(keeper);
     if (this.refusals.ofAll("push", this.#keepers) === undefined) return;
@@ -382,7 +392,8 @@ export class Replicator {
 
   /**
    * Sends the events that a keeper lacks, even while the local disk is still syncing them. If only this node's own
-   * events are pushed, the stream stays open for new events until a timer of `push-watch.ts` ends it.
+   * events are pushed, the stream stays open for new events. The timers in `push-watch.ts` end it when it is idle or
+   * stuck.
    */
   async #push(
     { keeper, has, wasRefused, needsProbe }: OpenLane,
@@ -430,7 +441,8 @@ export class Replicator {
         encoder = new FrameEncoder(this.frameCounts);
       own = theirs.seen;
       mayWaitMs = leaf?.sendEveryMs || (seen.mayWaitMs ?? 0);
-      // Send the buffered events now if the keeper allows no delay, which happens when it has a live reader.
+      // Send the buffered events now if the keeper allows no delay. A keeper allows no delay while it serves a live
+      // read.
       if (mayWaitMs === 0) void outbox.flush()?.catch(() => {});
       if (log.leaveCopiedIncarnation(own)) this.options.onCopied();
       onReport({ seen: theirs.seen, held: theirs.held, isCatchingUp: seen.isCatchingUp });
@@ -438,8 +450,8 @@ export class Replicator {
     }).then(() => {
       if (own === undefined) throw new Error("the keeper did not answer");
     });
-    // The loop below stops when the stream fails, or when a closing keeper ends it. An error is thrown where `ended` is
-    // awaited.
+    // The loop below stops when the stream fails, or when the keeper shuts down and ends the stream. The stream's error
+    // is not lost here: it is thrown later, where `ended` is awaited.
     const stop = () => end.abort();
     ended.then(stop, stop);
     await Promise.race([answered, ended]);
@@ -447,8 +459,8 @@ export class Replicator {
     const position = (has ?? log.seen)
       .rebasedOn(new Incarnations(log.seen.incarnations))
       .withWriter(this.#writer, own!);
-    // The stream stays open while events are held back, because the keeper reports on this stream when it has caught
-    // up.
+    // This node may hold its events back while the keeper is catching up with the other keepers. The stream stays open
+    // meanwhile, because the keeper uses it to report that it has caught up.
     if (this.#core.holdsBack(keeper)) return this.#whileHeld(keeper, ended);
     const ownEvents = () => log.heldOf(this.#writer);
     if (leaf !== undefined) {
@@ -459,15 +471,16 @@ export class Replicator {
       lane.sendNow();
     }
     let usedAtMs = clock.nowMs();
-    // Returns the events that the keeper must confirm before the next check. If it does not, the stream is ended. No
-    // confirmation is required while a backlog is being sent, because sending it may take hours.
+    // A leaf regularly checks that the keeper confirms its events, and otherwise ends the stream. This function returns
+    // the events that must be confirmed by the next check. No confirmation is required while a backlog is being sent,
+    // because sending it may take hours.
     const expected = () => (backlog === undefined ? ownEvents() : new Position());
     const stopWatching =
       leaf === undefined
         ? whenIdle(clock, () => usedAtMs, stop)
         : whenUnconfirmed(clock, { ...leaf, offered: expected, confirmed: () => own! }, stop);
-    // After a failed push, a leaf first sends a single batch as a probe. That works only for this node's own events,
-    // because the keeper confirms no other events on this stream.
+    // After a failed push, a leaf first sends a single batch as a probe, and waits for its confirmation. That works
+    // only for this node's own events, because the keeper confirms no other events on this stream.
     let mustProbe = needsProbe === true && backlog !== undefined && !pushesAll;
     /**
      * Sends one batch with a confirmation request. Resolves when the keeper has confirmed the batch, or when the stream
@@ -498,8 +511,9 @@ export class Replicator {
           await probe(toPush.shift()!);
           if (end.signal.aborted) break;
         }
-        // The backlog is finished when all its events have been sent. It is also finished when the log has nothing more
-        // to send, because the log may have deleted or lost some of these events.
+        // The backlog consists of the events that were already waiting in a leaf's log. It is finished when all these
+        // events have been sent. It is also finished when the log has nothing more to send, because the log may have
+        // deleted or lost some of them.
         endsBacklog = backlog !== undefined && (position.contains(backlog) || position.contains(ownEvents()));
         const isFull = outbox.add(toPush);
         if (endsBacklog) [backlog, endsBacklog] = [undefined, false];
@@ -516,8 +530,9 @@ export class Replicator {
   }
 
   /**
-   * Waits for `ended` while events are held back from a keeper that is catching up. Meanwhile a leaf may switch to
-   * another keeper, because otherwise its events would reach no keeper at all.
+   * Waits for the push stream to end (`ended`) while this node holds its events back, because the keeper is still
+   * catching up with the other keepers. A leaf may switch to another keeper during this wait, because otherwise its
+   * events would reach no keeper at all.
    */
   #whileHeld(keeper: string, ended: Promise<void>): Promise<void> {
     const { leafKeepers } = this;
@@ -532,7 +547,7 @@ export class Replicator {
     return ended.finally(() => cancel());
   }
 
-  /** Asks a keeper which events it has, of all writers. */
+  /** Asks a keeper which events it has. The question normally covers all writers. */
   async #query(open: Open): Promise<KeeperHas> {
     const { topic, log, leaf } = this.options;
     const request = { topic, after: encodePosition(log.seen), live: false, isKeeper: true };
@@ -542,8 +557,8 @@ export class Replicator {
     };
     const own = log.seen.onlyWriter(this.#writer);
     const askForOwn = () => ask(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts: encodeForRequest(own) }));
-    // A leaf asks only about its own events. The answer to a read would list thousands of other leaves, followed by
-    // their events.
+    // A leaf asks only about its own events. Asking about all writers takes a read request, whose answer would list
+    // thousands of other leaves, followed by their events.
     if (leaf !== undefined && own.writerCount === log.seen.writerCount) return askForOwn();
     return ask(TOPIC_OPERATIONS.read, encodeTopicRead(request)).catch((error) => {
       if (refusalIn(error) === undefined) throw error;
@@ -607,8 +622,8 @@ export class Replicator {
           if (why === undefined) steps.onStored(admitted);
         }),
     });
-    // If the log has refused a batch, throw that error only now, so that the later batches of the pull were still
-    // stored.
+    // If the log has refused a batch, throw that error now. Throwing it earlier would have kept the pull's later
+    // batches from being stored.
     if (refusal !== undefined) throw refusal;
     if (archive !== undefined && !log.seen.contains(offered)) await archive.catchUp();
     if (hasRefused || log.seen.contains(offered)) this.#withholding.delete(keeper);
@@ -673,7 +688,7 @@ export class Replicator {
     });
   }
 
-  /** Makes a leaf send the events that it has gathered. */
+  /** If this node is a leaf, sends its buffered events to the keeper now. */
   sendNow(): void {
     for (const lane of this.#lanes.values()) lane.sendNow?.();
   }
@@ -724,7 +739,10 @@ export class Replicator {
       );
   }
 
-  /** Like `Log.appendAfter`, with the checks of `add`. */
+  /**
+   * Passes the events to `send` as signed batches, and stores them only after `send` has resolved (`Log.appendAfter`).
+   * Like any append, it first checks that this node may write and has space.
+   */
   async appendAfter(
     events: readonly Uint8Array[],
     timeoutMs: number,
@@ -747,8 +765,9 @@ export class Replicator {
     if (this.#stoppedBy !== undefined) throw this.#stoppedBy;
     if (keeps) return;
     const refusal = this.refusals.ofAll("push", this.#keepers);
-    // Discard the result of `#resumeNumbering` after a refusal. If this node has not written yet, its next append then
-    // asks the keepers again, and learns whether they still refuse.
+    // Before its first write, a node asks the keepers for its earlier events, and `#resuming` caches that query. Clear
+    // it if all keepers refuse this node's pushes. The next append then asks again, and learns whether they still
+    // refuse.
     if (refusal !== undefined) this.#resuming = undefined;
     if (refusal !== undefined) throw refusal;
     await this.#makeSpace(timeoutMs);
@@ -778,9 +797,9 @@ export class Replicator {
       }
       if (group.unnamed > 0) return;
       if (group.names !== undefined) return this.handle({ kind: "named", wait: group.wait });
-      // None of this `CopyGroup`'s appends was stored, so cancel its wait for copies, and close it to later events. A
-      // `CopyGroup` is normally closed when a write starts, but the log refuses an oversized event without starting a
-      // write.
+      // The appends in `group` wait together for the keepers' confirmations. None of them was stored, so cancel the
+      // wait, and let no later append join the group. The start of a disk write normally closes the group, but the log
+      // refuses an oversized event without starting a write.
       this.#copies.seal();
       this.#giveUp(group.wait);
     };
@@ -813,8 +832,8 @@ export class Replicator {
   }
 
   /**
-   * Asks a keeper for this node's last event, and makes the log number new events from there on. This is needed if the
-   * node has lost its disk, for example in a container without a volume.
+   * Asks a keeper for this node's last event, so that the numbers of new events continue from there. This is needed if
+   * the node has lost its disk, for example in a container without a volume.
    */
   async #resumeNumbering(): Promise<void> {
     const { log, clock, mayFindKeepers } = this.options;
@@ -907,9 +926,9 @@ export class Replicator {
   }
 
   /**
-   * Recovers events that the local disk has lost. Other keepers may have these events, and so may their writers. The
-   * writers believe that this keeper still has the events, so they would not push them by themselves. The keeper
-   * therefore sends each writer the digest of its position, which makes the writer push again.
+   * Recovers events that the local disk has lost. Other keepers may have these events, and so may the nodes that wrote
+   * them. The writers believe that this keeper still has the events, so they would not push them by themselves. The
+   * keeper therefore sends a hash of its own position to each writer, which makes the writer push again.
    */
   lost(events: Position): void {
     const { topic, log, keeps, network, idsOf } = this.options;
@@ -917,17 +936,17 @@ export class Replicator {
     if (!keeps) return;
     const body = encodeTopicCompare({ topic, digest: digestOf(log.seen) });
     for (const id of idsOf([...events.writers])) {
-      // Ignore a failure. A writer of an earlier version refuses this request, but still pushes the lost events after
-      // its next append.
+      // Ignore a failure. A writer that runs an earlier version of meshwork refuses this request. After its next
+      // append, it still pushes the events that this keeper has lost.
       network.request(id, TOPIC_OPERATIONS.compare, body).catch(() => {});
     }
   }
 
   /**
-   * Asks all keepers how the incarnations in a reader's position relate to the other incarnations of this writer.
-   * Without an answer, the reader would receive duplicated events. An unreachable keeper is therefore asked again until
-   * the mesh declares it dead. The method also waits while this node may still discover more keepers. It gives up after
-   * `CLARIFY_MS`.
+   * Asks all keepers which earlier incarnations of this writer the incarnations in a reader's position continue from.
+   * Without an answer, the reader would receive events that it has already read. An unreachable keeper is therefore
+   * asked again until the mesh declares it dead. The method also waits while this node may still discover more keepers.
+   * It gives up after `CLARIFY_MS`.
    */
   async clarify(position: Position, writer: string, signal: AbortSignal): Promise<void> {
     if (this.options.omit === "clarify-incarnations") return;
@@ -978,7 +997,10 @@ export class Replicator {
   }
 }
 
-/** `clarify` gives up after this time, by which the mesh has removed any unreachable keeper. */
+/**
+ * How long `clarify` keeps asking the keepers about a writer's incarnations. The time is long enough for the mesh to
+ * declare an unreachable keeper dead.
+ */
 const CLARIFY_MS = 20_000;
 const CLARIFY_AGAIN_MS = 500;
 /** These error codes mean that a node did not answer. */

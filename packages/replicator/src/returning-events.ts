@@ -48,7 +48,8 @@ export class ReturningEvents {
     limits: () => TopicLimits | undefined,
   ): readonly Batch[] | Promise<readonly Batch[]> {
     const log = this.#log;
-    // Fast path: most keepers have never lacked an event.
+    // Fast path for most keepers: this keeper has never lost an event, and never lacked an event that another keeper
+    // had. So no batch needs to be checked.
     if (this.#seenElsewhere.writerCount === 0 && log.lost.writerCount === 0) return batches;
     const { maxAgeMs = Number.POSITIVE_INFINITY, maxBytes = Number.POSITIVE_INFINITY, compacts } = limits() ?? {};
     const returning = compacts

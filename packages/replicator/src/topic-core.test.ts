@@ -21,8 +21,8 @@ function has(writers: Readonly<Record<string, number>>) {
 }
 
 /**
- * Creates a core whose log has these events. `happens` passes an event to the core, and returns its decisions as short
- * strings.
+ * Creates a `TopicCore`. `writers` says how many events of each writer its log has. The returned function `happens`
+ * passes an input to the core, and returns the core's decisions as short strings.
  */
 function coreWith(writers: Readonly<Record<string, number>>, keeps = false) {
   const { held } = has(writers);

@@ -112,7 +112,10 @@ export type CoreEvent =
   | { readonly kind: "sent"; readonly keeper: string; readonly endsBacklog?: boolean }
   | { readonly kind: "ended"; readonly keeper: string; readonly lane: LaneKind; readonly error?: string | undefined }
   | { readonly kind: "wait"; readonly wait: Wait }
-  /** The events of a `copies` wait have been written, so their numbers are known. */
+  /**
+   * A program waits for keepers to confirm some events. Those events have now been written to this node's log, which
+   * has given them their numbers.
+   */
   | { readonly kind: "named"; readonly wait: Wait }
   | { readonly kind: "gave-up"; readonly wait: Wait }
   /** The log needs space. */
@@ -125,8 +128,8 @@ export interface OpenLane {
   readonly kind: LaneKind;
   readonly keeper: string;
   /**
-   * The events that the keeper has seen. If this is set, the node pushes the events of all writers, rather than only
-   * its own events.
+   * The events that the keeper has or once had. If this is set, the node pushes the events of all writers, rather than
+   * only its own events.
    */
   readonly has: Position | undefined;
   /**
@@ -154,7 +157,7 @@ export type Decision =
   /** Ends a wait. `keeper` is the keeper that satisfied the wait, if the wait was for a keeper. */
   | { readonly kind: "answer"; readonly wait: Wait; readonly isMet: boolean; readonly keeper: string | undefined };
 
-/** The part of the log that the core reads. The core never changes the log. */
+/** The properties and methods of the log that `TopicCore` uses. `TopicCore` never changes the log. */
 export interface LogView {
   readonly seen: Position;
   readonly held: Position;
@@ -169,12 +172,16 @@ export interface TopicCoreOptions {
   /** The keepers are in a linked mesh, so this node has to search for them. */
   readonly isRemote: boolean;
   /**
-   * True for a leaf, which minimizes its traffic. A leaf's core knows only the keepers that `LeafKeepers` has chosen.
+   * True if this node is a leaf, which minimizes its traffic. On a leaf, `TopicCore` is not told about all keepers, but
+   * only about those that the leaf has chosen to use (`LeafKeepers`).
    */
   readonly isLeaf?: boolean;
   /** Returns a random number from 0 to 1. */
   readonly random: () => number;
-  /** The simulator sets this to switch off one invariant. */
+  /**
+   * The simulator sets this to make the node violate one invariant of replication, and then checks that a test notices
+   * the violation.
+   */
   readonly omit?: Invariant | undefined;
 }
 
@@ -195,9 +202,15 @@ interface View {
   readonly keeper: Keeper;
   /** The events that the keeper has, according to its own answers. Undefined if they are unknown. */
   has: KeeperHas | undefined;
-  /** What the keeper last reported as seen. This is kept for status reports, and may be outdated after a failure. */
+  /**
+   * The events that the keeper has or once had, according to its last report. This position is kept for status reports,
+   * and may be outdated after a failure.
+   */
   lastReported: Position | undefined;
-  /** Whether `has` covers all writers. If false, `has` covers only this node's events. */
+  /**
+   * Whether this node knows which events the keeper has of every writer. If false, the field `has` covers only this
+   * node's events.
+   */
   knowsAll: boolean;
   /** Whether the open push stream sends the events of all writers, rather than only this node's events. */
   pushesAll: boolean;
@@ -211,7 +224,7 @@ interface View {
    * trigger each other's pulls for ever.
    */
   isMismatchKnown: boolean;
-  /** Whether the keeper has been asked to confirm since the last event was sent to it. */
+  /** Whether this node has asked the keeper for a confirmation since it last sent the keeper an event. */
   isAsked: boolean;
   askedAtMs: number;
   /**
@@ -275,12 +288,16 @@ export class TopicCore {
   /** Holds each wait with the time at which it began. */
   readonly #waits = new Map<Wait, number>();
   /**
-   * For each `everything` wait, the keepers from which this node still has to pull. A pull satisfies the wait only if
-   * its number is higher than `above`, which means that it started after the wait began.
+   * A wait of kind `everything` lasts until this node has pulled from every keeper. For each such wait, this map holds
+   * the keepers that remain. A pull counts only if it started after the wait began, in which case its sequence number
+   * is higher than `above`.
    */
   readonly #pendingPulls = new Map<Wait, { readonly above: number; readonly keepers: Set<string> }>();
   #lanesOpened = 0;
-  /** The id of the first keeper in the list. A leaf reads only from this keeper. */
+  /**
+   * The id of the first keeper in the list of keepers that `TopicCore` last received. A leaf reads only from this
+   * keeper.
+   */
   #first: string | undefined;
   /** The time from which the node should try to free space in its log, or `NEVER` if the log has enough space. */
   #fullAtMs = NEVER;
@@ -299,8 +316,8 @@ export class TopicCore {
   }
 
   /**
-   * Handles one event, and returns the resulting decisions. The caller must send a `tick` at the returned `nextAtMs`,
-   * unless another event comes first.
+   * Handles one input of the state machine, and returns the resulting decisions. The caller must call this method with
+   * a `tick` at the returned time `nextAtMs`, unless another input comes first.
    */
   handle(event: CoreEvent, nowMs: number): { readonly decisions: readonly Decision[]; readonly nextAtMs: number } {
     this.#nextAtMs = NEVER;
@@ -324,8 +341,8 @@ export class TopicCore {
   }
 
   /**
-   * Whether the open push stream must hold its events back, because the keeper is catching up. The core replaces the
-   * stream when that changes.
+   * Whether the open push stream must hold its events back, because the keeper is still pulling from other keepers.
+   * When the answer changes, `TopicCore` replaces the stream with a new one.
    */
   holdsBack(keeper: string): boolean {
     return this.#views.get(keeper)?.holdBack.isHolding === true;
@@ -343,7 +360,7 @@ export class TopicCore {
     });
   }
 
-  /** Returns the events that the keeper last reported as seen. */
+  /** Returns the events that the keeper has or once had, according to its last report. */
   toldBy(keeper: string): Position | undefined {
     return this.#views.get(keeper)?.lastReported;
   }
@@ -368,7 +385,10 @@ export class TopicCore {
     if (this.#options.isRemote) this.#searchAtMs = Math.min(this.#searchAtMs, this.#searchedAtMs + SEARCH_AGAIN_MS);
   }
 
-  /** Records an event that concerns one keeper. The event is ignored if that keeper is gone. */
+  /**
+   * Applies an input of the state machine that concerns one keeper. The input is ignored if that node is no longer in
+   * the list of keepers.
+   */
   #recordForKeeper(event: Extract<CoreEvent, { readonly keeper: string }>, nowMs: number): void {
     const view = this.#views.get(event.keeper);
     if (view === undefined) return;
@@ -388,8 +408,8 @@ export class TopicCore {
     view.isMismatchKnown = true;
     compareAt(view, nowMs);
     if (this.#options.keeps) return;
-    // A keeper sends its digest to a writer only when it has lost events of that writer. An open push stream would not
-    // send those events a second time, so restart the push.
+    // A keeper sends the digest of its log to a writer only when the keeper has lost events of that writer. An open
+    // push stream would not send those events a second time, so restart the push.
     if (view.lanes.push.isOpen) this.#decisions.push({ kind: "cancel", keeper: view.keeper.id, lane: "push" });
     view.lanes.push.isOpen = false;
     view.holdBack.ended();
@@ -475,8 +495,8 @@ export class TopicCore {
     view.lastReported = view.has.seen;
     view.knowsAll ||= lane !== "push";
     if (view.lanes.push.failures > 0 && !this.#mayLackEvents(view)) view.lanes.push.failures = 0;
-    // Delete events only if this report answers a query that was sent after the log became full. An older answer could
-    // list events that the keeper has lost since.
+    // Free space by deleting the events that the keeper reports, but only if this report answers a query that was sent
+    // after the log became full. An older answer could list events that the keeper has lost since.
     if (lane === "query" && this.#fullAtMs <= view.queriedAtMs) this.#trim(view, has);
   }
 
@@ -559,7 +579,8 @@ export class TopicCore {
       : holdBack.decide(view.lastReported!, others, needs, nowMs);
     this.#isDue(untilMs, nowMs);
     if (!wasHolding || holdBack.isHolding) return;
-    // The keeper has pulled events in the meantime, so restart the push from what the keeper has now.
+    // While this node held its events back, the keeper pulled events from other keepers. Restart the push, so that it
+    // sends only the events that the keeper still lacks.
     this.#cancelPush(view);
     this.#decide(view, nowMs);
   }
@@ -625,7 +646,8 @@ export class TopicCore {
     const { keeps, log, self } = this.#options;
     if (keeps && !this.#isClosing) return false;
     const hasOthers = (events: Position) => events.writerCount > (events.endsOf(self).length > 0 ? 1 : 0);
-    // Fast path: nearly all writers have only their own events, so `log.held` need not be computed.
+    // Check `log.seen` first, because `log.held` has to be computed. Nearly all writers have seen only their own
+    // events, and so skip that computation.
     return hasOthers(log.seen) && hasOthers(log.held);
   }
 

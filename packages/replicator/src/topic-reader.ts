@@ -62,8 +62,8 @@ export interface Reading extends Pacing {
   /** The events that the program already has. The position grows with each event that is read. */
   readonly position: Position;
   /**
-   * Where the read begins. `last` applies only until the first keeper or the local log has answered. `sinceMs` applies
-   * to the whole read.
+   * Where the read begins. The option `last` is used only until a keeper or the local log has first answered; a retry
+   * then continues from `position`. The option `sinceMs` applies to the whole read.
    */
   readonly beginning: Beginning | undefined;
   readonly live: boolean;
@@ -73,7 +73,7 @@ export interface Reading extends Pacing {
   /** When the program called `read`, by the replicator's clock. */
   readonly askedAtMs: number;
   /**
-   * The events that this node and its programs had at the time of the call. This is set only for a live read with
+   * The events that this node and its programs had when `read` was called. This is set only for a live read with
    * `last`.
    */
   readonly seenBefore: Position | undefined;
@@ -99,7 +99,10 @@ export interface Reading extends Pacing {
 export interface TopicReaderOptions<T> {
   readonly replicator: Replicator;
   readonly server: TopicServer;
-  /** Adds the batches to the program's position. Returns the events that the program lacked and wants. */
+  /**
+   * Adds the batches to the program's position. Returns those of their events that were not in the position before and
+   * that the read's options select.
+   */
   readonly eventsOf: (batches: readonly Batch[], reading: Reading) => readonly T[];
   /** Returns the time at which the event was appended, in ms. */
   readonly timeOf: (event: T) => number;
@@ -109,7 +112,7 @@ export interface TopicReaderOptions<T> {
   readonly prove: (keeper: string, batches: readonly Batch[]) => Promise<readonly Batch[]>;
   /** Tells whether this node knows the members of the mesh, and whether it is the only member. */
   readonly mesh: () => { readonly isKnown: boolean; readonly isAlone: boolean };
-  /** Called while a live reader has waited for longer than `NO_KEEPER_MS` and there is no keeper. */
+  /** Called repeatedly while the topic has no keeper, once a live reader has waited for longer than `NO_KEEPER_MS`. */
   readonly onNoKeeper: () => void;
   /** Returns the reason if this node may no longer read the topic in a linked mesh. */
   readonly refusal?: () => MeshError | undefined;
@@ -189,8 +192,8 @@ export class TopicReader<T> {
   }
 
   /**
-   * Whether this node's log is enough for the read. A keeper with limits may have deleted events that other keepers
-   * still have.
+   * Whether this keeper's own log has enough events for the read. Its retention may have deleted events that other
+   * keepers still have.
    */
   #hasEnough(last = Number.POSITIVE_INFINITY): boolean {
     return this.#log.gone.count === 0 || this.#log.readable.count >= last;
@@ -217,8 +220,8 @@ export class TopicReader<T> {
   async *#readComplete(reading: Reading): AsyncGenerator<readonly T[]> {
     const log = this.#log;
     for (;;) {
-      // Wait until the log has scanned its damaged files. Until then, the destroyed events are still in `seen`, and a
-      // pull would not request them.
+      // Wait until the log has scanned its damaged files. Until then, the log still counts the destroyed events as
+      // received, so a pull would not request them.
       const losses = await log.countLosses();
       await this.#pullAll(reading);
       const wanted = log.held.copy();
@@ -228,8 +231,8 @@ export class TopicReader<T> {
       if (last !== undefined && reading.key !== undefined)
         return yield* this.#readLastOfKey(reading, last, (each) => this.readDisk(each));
       yield* atMost(reading, this.readDisk(reading));
-      // A read with `last` is not repeated after damage, because a second pass could return more events than the
-      // program asked for.
+      // The loop normally reads again if the disk turned out to be damaged. A read with `last` is not repeated, because
+      // a second pass could return more events than the program asked for.
       if (last !== undefined) return;
       const read = reading.position.rebasedOn(new Incarnations(log.seen.incarnations));
       const hasAll = read.contains(wanted);
@@ -358,7 +361,8 @@ export class TopicReader<T> {
     yield* this.#askEach(reading, (keeper, signal) => this.#readFrom(keeper, { ...reading, signal }));
     const { seen, readable, archive } = this.#log;
     const hasAll = reading.position.rebasedOn(new Incarnations(seen.incarnations)).contains(readable);
-    // With an archive, always read locally too, because only that read reports events that the archive has lost.
+    // Read the local log if it has events that the reader still lacks. With an archive, always read the local log,
+    // because only a local read reports events that the archive has lost.
     if (!hasAll || archive !== undefined) yield* this.readDisk(reading);
   }
 
@@ -433,7 +437,8 @@ export class TopicReader<T> {
     const asked = new Set<string>();
     const failed = new Map<string, unknown>();
     let leafPauses = 0;
-    // Remember archive errors, because the last attempt usually just times out, which would hide the real cause.
+    // Remember the errors that keepers report about their archive. The read's last attempt usually just times out, and
+    // reporting that timeout would hide the real cause.
     const archiveErrors = new Map<string | undefined, MeshError>();
     const unanswered = () => archiveErrors.get([...failed.keys()][0]) ?? this.#unanswered(timeoutMs, failed);
     for (let progress = 0; ; ) {
@@ -537,8 +542,8 @@ export class TopicReader<T> {
     if (signal.aborted) stop();
     if (live) this.#streams.set(channel, keeper);
     try {
-      // Stop reading from this peer if it is no longer a keeper. A new rule may have removed it while the stream was
-      // opening.
+      // Stop reading from this peer if it is no longer a keeper. While the stream was opening, a new rule may have
+      // forbidden the peer to keep the topic.
       if (live && !this.#replicator.keepers.some(({ id }) => id === keeper)) return;
       if (!live) channel.end();
       const { last } = reading.beginning ?? {};
@@ -552,7 +557,8 @@ export class TopicReader<T> {
       // the call, even if they have reached the keeper only since then.
       if (last === 0 && live && reading.seenBefore !== undefined)
         position.merge(reading.seenBefore.rebasedOn(new Incarnations()));
-      // Apply `skipped` only if the reader asked to skip events. Otherwise a malicious keeper could hide everything.
+      // The keeper lists in `skipped` the events before the read's starting point. Count them as read only if the
+      // reader asked for a starting point. Otherwise a malicious keeper could use this list to hide all events.
       if (skipped !== undefined && reading.beginning !== undefined) position.merge(skipped);
       onAnswer(seen);
       let delivered = 0;
@@ -692,9 +698,9 @@ class IdleTimeout {
   }
 
   /**
-   * Returns a signal that aborts when the remaining time is up, or when the program's signal aborts. The time that the
-   * program spends processing events must not count. The caller therefore pauses the timer with `stop`, and restarts it
-   * with `renew`.
+   * Returns a signal that aborts when the read's idle timeout expires, or when the program's signal aborts. The time
+   * that the program spends processing events must not count towards the timeout. The caller therefore stops the timer
+   * with `stop`, and restarts it with `renew`.
    */
   limit() {
     const { after } = this.#replicator.options.clock;

@@ -51,7 +51,10 @@ import { digestOf, type Receiver, type Replicator } from "./replicator.js";
 
 /** While this keeper has no live reader, it allows writers to buffer their events for this long. */
 const MAY_WAIT_MS = 250;
-/** A chunk of at least this size is written to disk without delay, so that copying many events is quick. */
+/**
+ * If at least this many bytes arrive from a writer at once, the keeper writes them to disk without delay. This speeds
+ * up large pushes.
+ */
 const BULK_BYTES = 16 * 1024;
 /**
  * For a reader with a key filter, the keeper filters and sends this many batches at a time. If the stream is full after
@@ -64,7 +67,10 @@ const SLICE_BATCHES = 200;
  * than the matching events.
  */
 const LEFT_OUT_BYTES_OF_WRITER = 16 * 1024;
-/** The keeper reports left-out events after this many bytes at the latest, so that the reader sees progress. */
+/**
+ * For a read with a key filter, the keeper reports which events it has left out. It sends a report at the latest when
+ * these events amount to this many bytes, so that the reader sees progress.
+ */
 const LEFT_OUT_BYTES = 4 * 1024 * 1024;
 /** A live reader reports at this interval how many events its program has consumed, if that number has changed. */
 const TAKEN_EVERY_MS = 2_000;
@@ -83,7 +89,10 @@ const READER_LEFT = new MeshError("MESH_E_CANCELLED", "the reader has left");
 
 /** These hooks report what a reader is sent, so that its progress can be shown. */
 export interface ReaderHooks {
-  /** Receives the reader's position, which then grows with each event that the reader is sent. */
+  /**
+   * Called with the reader's position when the read starts. Each event that is sent to the reader is then added to this
+   * same object.
+   */
   readonly onStart?: (position: Position) => void;
   readonly onFile?: (name: string) => void;
   readonly onSent?: (batches: readonly Batch[]) => void;
@@ -102,7 +111,10 @@ export interface TopicServerOptions {
 }
 
 interface PushOptions {
-  /** True if the keeper agrees to compressed frames. The channel must then decompress them (`expandedPush`). */
+  /**
+   * True if the keeper lets the writer send compressed frames. The channel must then be wrapped with `expandedPush`,
+   * which decompresses the frames.
+   */
   readonly isFramed?: boolean;
   /** True if the writer is a leaf. A leaf is not notified of new live readers, because its uplink is metered. */
   readonly isLeaf?: boolean | undefined;
@@ -113,8 +125,8 @@ interface PushStream {
   readonly hurry: () => void;
   /**
    * Stores the events that have arrived, confirms them, and ends the keeper's half of the stream. Resolves when the
-   * writer has received the confirmation, or when the stream has failed. A channel without `finish` stays open. The
-   * promise never rejects.
+   * writer has received the confirmation, or when the stream has failed. The stream stays open if its `Channel` lacks
+   * the optional method `finish`. The promise never rejects.
    */
   readonly finish: () => Promise<void>;
 }
@@ -148,8 +160,8 @@ export class TopicServer {
   }
 
   /**
-   * Registers a live reader. Programs on this node must be registered, too. Returns a function that unregisters the
-   * reader.
+   * Registers a live reader. Also call this for a program on this node that reads live from the local log. Returns a
+   * function that unregisters the reader.
    */
   readLive(): () => void {
     this.#liveReaders++;
@@ -163,9 +175,10 @@ export class TopicServer {
   }
 
   /**
-   * A keeper calls this before it leaves. It confirms what each writer has sent, and ends the writer's stream. On
-   * streams that open later, the keeper confirms each event without being asked. Resolves when all writers have
-   * received their confirmations. Returns undefined if no writer is connected.
+   * Confirms the events that each writer has sent, and ends each writer's stream. A keeper calls this before it leaves.
+   * On streams that open later, the keeper confirms each event without waiting for the writer to request a
+   * confirmation. Resolves when all writers have received their confirmations. Returns undefined if no writer is
+   * connected.
    */
   confirmAll(): Promise<unknown> | undefined {
     this.#isClosing = true;
@@ -210,12 +223,12 @@ export class TopicServer {
       if (hasFinished) return undefined;
       const before = mayWaitMs;
       mayWaitMs = this.#liveReaders > 0 || this.#isClosing ? 0 : MAY_WAIT_MS;
-      // While writers may buffer their events, nobody here is waiting for them, so the transport may delay their
-      // delivery too. Only a confirmation request (`QUESTION`) must wake this node at once.
+      // If `mayWaitMs` is above 0, no live reader is waiting for events, so the transport may deliver incoming events
+      // late. Only a writer's request for a confirmation (`QUESTION`) must wake this node at once.
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
       const { position, deleted } = encodeHas(log, writer, writerHas);
       const seen = deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs };
-      // Announce compression only in the first answer, which is the only call with `writerHas`.
+      // Tell the writer only in the first answer that it may compress. `writerHas` is set only for that answer.
       if (isFramed && writerHas !== undefined) Object.assign(seen, { isFramed });
       return sendSeen(channel, isCatchingUp ? { ...seen, isCatchingUp } : seen);
     };
@@ -241,7 +254,8 @@ export class TopicServer {
         hasFinished = channel.finish !== undefined;
         return channel.finish?.();
       });
-      // Ignore the error here. It is thrown where the stream awaits `storing`.
+      // Ignore the error here. If storing the events has failed, the code below that reads the stream throws that
+      // error.
       return finishing.catch(() => {});
     };
     const stream = { hurry: isLeaf ? () => {} : hurry, finish };
@@ -251,8 +265,8 @@ export class TopicServer {
       await confirm(theirs);
       let refusal: unknown;
       /**
-       * `accepted` and `stored` count only the chunks that contain batches. These chunks are stored one after the
-       * other.
+       * `accepted` counts the received chunks that contain batches, and `stored` counts how many of them are on disk.
+       * These chunks are stored one after the other.
        */
       let accepted = 0;
       let stored = 0;
@@ -305,8 +319,9 @@ export class TopicServer {
   }
 
   /**
-   * Decides whether to accept a batch that is pushed by a node other than its writer. A known writer is always
-   * accepted. A new writer is accepted only if it would not use one of the reserved writer slots (`OWN_PLACES`).
+   * Decides whether to accept a batch that is pushed by a node other than its writer. A writer that is already in this
+   * keeper's log is always accepted. A new writer is accepted only if the topic has more than `OWN_PLACES` free writer
+   * slots.
    */
   #hasSlotFor({ writer }: Batch): boolean {
     const { seen } = this.#replicator.options.log;
@@ -405,11 +420,13 @@ export class TopicServer {
       }
     };
     const onSkipped = (events: readonly Span[], bytes: number) => leftOut.add(events, bytes);
-    // With a key filter, the keeper parses the batches itself, and so has to check their hashes.
+    // A reader can tell the keeper to skip checking the batches' hashes. With a key filter, the keeper checks them
+    // anyway, because it has to parse the batches itself.
     const unchecked = isUnchecked === true && key === undefined;
     const options = { live, signal, clarify, onFile, share, key, onSkipped, unchecked, beginning };
-    // Requests with `isKeeper` do not read the archive. Both a keeper's pulls and a writer's queries set that flag, and
-    // each query would otherwise download an archived object.
+    // A read normally includes archived events, but a request with `isKeeper` does not. Keepers set that flag when they
+    // pull, and writers set it when they query this keeper. Each such query would otherwise download an archived
+    // object.
     for await (const found of isKeeper ? log.read(position, options) : log.readHistory(position, options)) {
       if (isWanted !== undefined) await sendWanted(found, isWanted);
       else if (found.length > 0) {
@@ -418,8 +435,8 @@ export class TopicServer {
       }
     }
     if (leftOut.bytes > 0) await send([leftOut.take()]);
-    // Fail a leaf's read if pulls have skipped events that could not be proven authentic. The leaf asks no other
-    // keeper, so it would not notice that events are missing.
+    // Fail a leaf's read if this keeper, while pulling, has skipped events that could not be proven authentic. The leaf
+    // asks no other keeper, so it would not notice that events are missing.
     if (request.isLeaf && !live && last !== 0) this.#replicator.checkPulls(position);
   }
 
@@ -440,8 +457,8 @@ export class TopicServer {
 }
 
 /**
- * Returns how often a reader should report its progress. A leaf reports rarely, and not at all if it only inspects the
- * topic.
+ * Returns how often a reader should report its progress. A leaf reports rarely. It does not report at all if its read
+ * has `looks`, which means that keepers do not record the read's progress.
  */
 function reportsWantedOf({ live, isKeeper, isLeaf, looks }: TopicRead): { takenEveryMs?: number } {
   if (!live || isKeeper || (isLeaf && looks)) return {};
@@ -464,7 +481,9 @@ function wantedBy(key: string | undefined): ((event: Uint8Array) => boolean) | u
  */
 class LeftOut {
   bytes = 0;
-  /** The reader's initial position, plus the left-out events that were already reported to the reader. */
+  /**
+   * The reader's initial position, plus the events that the keeper has already reported as left out by the key filter.
+   */
   readonly #told: Position;
   #events: Position;
 

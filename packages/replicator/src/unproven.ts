@@ -15,9 +15,12 @@ import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
 const CODE = "MESH_E_UNPROVEN_EVENTS";
 
 export interface UnprovenOptions {
-  /** The name of the topic that people see. */
+  /** The topic's name as it appears in error messages. */
   readonly name: string;
-  /** Says which proof a refused batch lacks. Returns undefined if the batch is left out on purpose. */
+  /**
+   * Returns what a refused batch lacks: its writer's pass or a valid signature. Returns undefined if the batch was
+   * refused on purpose, for example because its writer is revoked.
+   */
   readonly lackingProofOf?: ((batch: Batch) => string | undefined) | undefined;
 }
 
@@ -29,7 +32,10 @@ interface Entry extends Pick<Batch, "id" | "writer" | "incarnation" | "first" | 
 export class Unproven {
   readonly #options: UnprovenOptions;
   readonly #entries = new Map<string, Entry>();
-  /** An unproven batch that did not fit into `#entries`. If this is set, the read always fails. */
+  /**
+   * A batch that could not be proven authentic, and that did not fit into the map of such batches. If this is set, the
+   * read always fails.
+   */
   #overflow: Entry | undefined;
 
   constructor(options: UnprovenOptions) {
@@ -45,7 +51,10 @@ export class Unproven {
     return [...this.#entries.values()].flatMap(({ id, lacks }) => (lacks === "pass" ? id : []));
   }
 
-  /** Records the batches that are not in `proven`. `keeper` is the name of the keeper that has sent them. */
+  /**
+   * Records the batches that could not be proven authentic, which are those missing from `proven`. `keeper` is the name
+   * of the keeper that has sent them.
+   */
   add(keeper: string, batches: readonly Batch[], proven: readonly Batch[]): void {
     const isProven = new Set(proven);
     for (const batch of batches) {
@@ -60,7 +69,10 @@ export class Unproven {
     }
   }
 
-  /** Throws if a recorded batch is in none of the positions. */
+  /**
+   * Throws if a batch that could not be proven authentic is still missing, that is, if none of `positions` includes its
+   * events.
+   */
   check(...positions: readonly Position[]): void {
     const lacking = [...this.#entries.values()].filter(({ writer, incarnation, first, last }) =>
       positions.every((each) => each.missing(writer, incarnation, first, last).length > 0),
@@ -73,7 +85,10 @@ export class Unproven {
   }
 }
 
-/** Returns the error of `check` if a keeper has ended a leaf's read with it, and undefined for any other error. */
+/**
+ * A keeper can end a leaf's read with MESH_E_UNPROVEN_EVENTS, which arrives wrapped in the error of the call. Returns
+ * the unwrapped error in that case, and undefined for any other error.
+ */
 export function unprovenIn(error: unknown): MeshError | undefined {
   const { handlerCode, detail = "" } = (error ?? {}) as Partial<MeshError>;
   return handlerCode === CODE ? new MeshError(CODE, detail.split(`${MESH_ERRORS[CODE].what}: `).at(-1)!) : undefined;

@@ -23,7 +23,9 @@ export interface Link {
 export class ChannelEnd implements Channel {
   readonly life: Life;
   onFail: ((error: Error) => void) | undefined;
-  /** Turns the error of a reset at this end into the error that the other end gets. */
+  /**
+   * When this end resets the stream with an error, this function converts it into the error that the other end gets.
+   */
   onWire = (error: Error): Error => error;
   readonly #clock: VirtualClock;
   readonly #link: Link;
