@@ -12,8 +12,8 @@ const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 500 : 30;
  */
 const GROUP = 10;
 /**
- * Maps each deliberately planted bug to a seed whose schedule is known to expose the bug. A change of the code can
- * alter that schedule, so the test also tries the following seeds.
+ * Maps each deliberately planted bug to a random seed whose schedule of faults has exposed the bug. A change of the
+ * code can alter that schedule, so the test also tries the next higher seeds.
  */
 const FIRST_SEEDS: Record<ArchiveFault, number> = {
   "follow-named-twin": 43,

@@ -34,7 +34,9 @@ const MAX_FILES = 5;
 
 export interface ArchiveOptions {
   readonly seed: number;
-  /** Plants a bug by disabling one safeguard of the real code, to prove that some schedule then fails. */
+  /**
+   * Plants a bug by disabling one safeguard of the real code, to prove that the simulation then fails for some seed.
+   */
   readonly omit?: ArchiveFault | undefined;
   /**
    * If this is set to any string, the result includes a trace of everything that the programs, the faults and the
@@ -166,8 +168,8 @@ async function judgeRecovery(world: World, live: Reader): Promise<void> {
     }
     if (!(await recovers(world, isSmall))) world.find("disk", `${name} has ${await files()} files`);
   }
-  // Only 30 % of the schedules with expiry wait for the objects to expire. The other schedules return here, so that the
-  // final check can verify that recent events still exist.
+  // Of the simulation runs that test expiry, only 30 % wait for the objects to expire. The other runs return here, so
+  // that the final check can verify that recent events still exist.
   if (plan.loss !== "expiry" || mesh.random.chance(0.7)) return;
   if (!(await recovers(world, () => settled().length <= 1))) world.find("not-expired", `the bucket has ${numbers()}`);
 }

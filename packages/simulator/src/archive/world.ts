@@ -11,7 +11,7 @@ const EVENT_BYTES = 400;
 const FILE_BYTES = 1_024;
 /** The interval between a keeper's uploads. A real keeper uses one hour. */
 const ARCHIVE_EVERY_MS = 5_000;
-/** The retention time (`days`) in schedules with expiry. */
+/** The topic's retention time in those simulation runs in which events expire. It corresponds to the option `days`. */
 export const MAX_AGE_MS = 60_000;
 
 const FAULTS = [
@@ -59,7 +59,8 @@ export class World {
   /** A keeper has confirmed these events. */
   readonly confirmed: Sale[] = [];
   /**
-   * The tags of the events that are allowed to be lost, because a fault has destroyed their last copy on any keeper.
+   * The events that are allowed to be lost, because a fault has destroyed the last copy that any keeper had. Each event
+   * is identified by the text in its body, such as `<sale 7>`.
    */
   readonly destroyed = new Set<string>();
   readonly findings: string[] = [];

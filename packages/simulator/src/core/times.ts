@@ -3,7 +3,7 @@
  * scenario.
  */
 
-/** The time from the last boot until all nodes have joined. */
+/** The time from the last node's start until all nodes have joined. */
 export const JOIN_MS = 10_000;
 /**
  * The time from the last node's start until the mesh is quiet. By then, the nodes have replaced the first records that

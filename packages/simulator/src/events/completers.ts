@@ -46,7 +46,8 @@ export class Completers implements Workload {
         node.events.sites.expectType(random.pick(mesh.machines).name, { writes: [TOPICS.events] });
       void world.run(node, () => world.call(node, "expectType", declaring()));
     }
-    // Most completeness queries run while the appends of this step are still being written.
+    // Usually ask whether the topic is complete up to 1 ms ago, while the appends of this simulation step are still
+    // being written.
     if (random.chance(0.5)) void world.run(node, () => this.#ask(node, random.pick([1, 1, 1, 500, 20_000])));
   }
 
@@ -86,7 +87,7 @@ export class Completers implements Workload {
       const epochMs = node.host.clock.wallMs() - world.mesh.machine(node.name).clockErrorMs - world.nowMs;
       for await (const { from, time, json } of node.read<Sale>(TOPICS.events, { after, live: false, looks: true })) {
         const { serial, storedAtMs } = this.#writers.offered[json().serial]!;
-        // Skip the events that the completeness answer does not cover. That includes an event without `storedAtMs`. Its
+        // Skip the events for which "complete" promises nothing. One example is an event without `storedAtMs`: its
         // writer sent it to a keeper, but crashed before storing it on the writer's own disk.
         if (storedAtMs === undefined || !writers.has(writerOf(from.id)) || this.#setBack.has(from.id)) continue;
         if (time <= untilMs || (!this.#wasKeeperAhead && epochMs + storedAtMs < untilMs)) return serial;

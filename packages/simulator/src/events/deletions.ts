@@ -116,7 +116,8 @@ export class Deletions implements Workload {
     for (const { name, drive } of this.#world.mesh.machines)
       for (const file of [...drive.foldersAt("topics/shop"), ...drive.textsAt("tables/shop").keys()]) {
         if (!file.includes(TOPIC) || file === LOOKALIKE) continue;
-        // An empty `.failed` folder may stay, because the node cannot tell whether a group or a program created it.
+        // The empty folder of a `.failed` topic may stay. The node cannot tell whether it is a group's dead-letter
+        // topic or a separate topic that a program created.
         const mayStay = file.endsWith(".failed") && (await heldOn(drive.diskAt(`topics/shop/${file}`))).count === 0;
         if (!mayStay) left.push(`${name} still has ${file}`);
       }

@@ -14,7 +14,7 @@ export class Derivers implements Workload {
   readonly #world: World;
   readonly #source: string;
   readonly #homes: readonly string[];
-  /** Whether results get a key that is computed from the event. */
+  /** Whether each derived event gets a key that is computed from its source event. */
   readonly #hasLabels: boolean;
   /** The derived topic of each node. The value is undefined while the node's call of `derive` or `close` is pending. */
   readonly #running = new Map<VirtualNode, DerivedTopic | undefined>();
@@ -90,8 +90,8 @@ export class Derivers implements Workload {
   }
 
   /**
-   * Whether a duplicate result is allowed. The manual allows it if the deriving node could not reach any keeper that
-   * has the first result.
+   * Whether the derived topic may have two events for the same source event. The manual allows that if the node that
+   * runs `derive` could not reach any keeper that has the first of the two.
    */
   #mayRepeat(serial: number): boolean {
     const keepers = this.#world.keepers.map(({ name }) => name);

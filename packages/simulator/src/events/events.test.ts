@@ -1,6 +1,6 @@
 /**
- * Runs simulated programs against the real code of `@meshwork/events` under random faults. Each seed yields one
- * schedule, and `npm run sim -- events` runs more schedules.
+ * Runs simulated programs against the real code of `@meshwork/events` under random faults. Each random seed determines
+ * one sequence of actions and faults, called a schedule. `npm run sim -- events` runs more schedules.
  */
 import type { PlantedFault } from "@meshwork/events/testing";
 import { expect, test } from "vitest";
@@ -83,8 +83,8 @@ const WITH_FLOOD: Rule = [
 ];
 
 /**
- * Each case plants a bug, and specifies a seed whose schedule then fails. If a change of the code makes that seed pass,
- * the test tries the following seeds.
+ * Each case injects a bug, and specifies a random seed with which the simulation detects that bug. If that seed no
+ * longer reveals the bug after a code change, the test tries the following seeds.
  */
 test.each<Rule>([
   ["hand-out-every-job", "handled/never-ended", 1, workers],

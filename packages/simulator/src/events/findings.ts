@@ -24,7 +24,7 @@ export const JUDGES = {
   cursors: ["skipped", "moved-back", "loop-failed"],
   /** Readers of a derived topic see each result exactly once. */
   derive: ["result-twice", "result-missing"],
-  /** Calls, errors and the status report correctly which events were stored. */
+  /** The results and errors of appends, and the topic's status, tell the truth about which events were stored. */
   counts: ["lost", "duplicated", "refused-but-stored", "held-back", "keeper-lacks", "wrong-status"],
   /**
    * The retention (`days`) is enforced on every disk. It removes neither younger events nor events that no keeper has
@@ -42,8 +42,8 @@ export const JUDGES = {
    */
   replacement: ["uploaded-again", "deleted-returned", "newest-lost"],
   /**
-   * Once a topic is reported complete up to a time, no earlier event arrives. In a healed mesh, each site is listed and
-   * the topic becomes complete.
+   * Once a topic is reported complete up to a time, no earlier event arrives. After all faults have ended, the roster
+   * lists every site and the topic becomes complete.
    */
   complete: ["late-event", "never", "site-unlisted"],
   /**

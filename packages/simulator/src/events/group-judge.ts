@@ -37,7 +37,7 @@ interface KeyState {
   readonly waiting: Set<Offered>;
   /** The ids of the events that a worker has started but not completed. */
   readonly open: Set<string>;
-  /** The last time at which an event of the key was done. */
+  /** The last time at which a worker completed an event with this key. */
   doneAtMs: number;
   last: Run | undefined;
   /** For each writer, its latest event that a worker has started. */
@@ -128,8 +128,8 @@ export class GroupJudge {
 
   /**
    * Whether a fault since the start of this job allows the group to run the job again. A repeat is allowed if the fault
-   * may have kept the leader from learning the job's result. A single disturbance of these kinds normally excuses no
-   * repeat:
+   * may have kept the leader from learning the job's result. A repeat is normally not allowed if there was only one
+   * fault, and it was one of these:
    *
    * - A keeper starts, stops or crashes.
    * - A connection breaks.

@@ -1,7 +1,7 @@
 /**
- * Lists the known bugs that random schedules find in the current code. A violation that matches an entry's `verdicts`
- * does not fail a schedule. Remove an entry when you fix its bug. `seed` identifies a schedule that showed the bug when
- * the entry was added.
+ * Lists the unfixed bugs that the simulator's random runs find. If a run finds a violation whose kind is listed in an
+ * entry's `verdicts`, the run still passes. Remove an entry when you fix its bug. `seed` is the random seed of a run
+ * that showed the bug when the entry was added.
  */
 import type { Finding, Verdict } from "./findings.js";
 import type { Plan } from "./plan.js";
@@ -10,7 +10,7 @@ interface KnownFailure {
   readonly fault: string;
   readonly seed: number;
   readonly verdicts: readonly Verdict[];
-  /** Returns whether a schedule with this plan can trigger the bug. */
+  /** Returns whether a simulator run with these settings (`plan`) can trigger the bug. */
   readonly needs?: (plan: Plan) => boolean;
 }
 

@@ -8,7 +8,7 @@ import type { Random } from "@meshwork/protocol/testing";
 const FAULTS = ["crash", "power", "stop", "split", "freeze", "disconnect", "full-disk", "lost-file", "clock"] as const;
 export type Fault = (typeof FAULTS)[number];
 
-/** The chance that a schedule has each kind of program. */
+/** For each kind of program, the probability that a simulation run includes it. */
 const PROGRAMS = { workers: 0.6, readers: 0.3, tables: 0.35, derive: 0.3, streams: 0.25, forger: 0.1 };
 export type Program = keyof typeof PROGRAMS;
 
@@ -26,16 +26,20 @@ export interface Plan {
   /** Whether the machines start one after the other, while programs already run. */
   readonly isStaggered: boolean;
   /**
-   * Whether the authority signs rules that set the retention of additional topics, delete them, and allow them again.
+   * Whether the run tests signed rules on some extra topics. The authority then signs rules that set a topic's
+   * retention, delete a topic, and allow a deleted topic to be used again.
    */
   readonly hasRules: boolean;
-  /** Who keeps the roster. With `apart`, it is a node that does not keep the topics. */
+  /**
+   * Which nodes keep the roster: no node, the keepers of the topics, or a separate node that does not keep the topics
+   * (`apart`).
+   */
   readonly roster: "none" | "keepers" | "apart";
   readonly fileBytes: number;
-  /** The keepers' limits for the topic of the table. */
+  /** The keepers' retention limits for the topic that the simulated programs open as a table. */
   readonly tableLimits: KeepLimits;
   /**
-   * The shares of events that have a key (`keyShare`), use the single hot key (`hotShare`), or are large
+   * The fractions of events that have a key (`keyShare`), all use the same key (`hotShare`), or are large
    * (`largeShare`).
    */
   readonly keyShare: number;

@@ -9,9 +9,9 @@ const READER = "billing";
 
 export class Readers implements Workload {
   readonly #world: World;
-  /** The program has called `done` for these events, or for later ones. */
+  /** The events that the reader has confirmed, by calling `done` on the event itself or on a later event. */
   readonly #handled = new Set<number>();
-  /** Holds the time at which `done` has resolved for each event. */
+  /** For each event, the time at which the reader's confirmation (`event.done()`) resolved. */
   readonly #confirmedAtMs = new Map<number, number>();
   /** The program that currently reads under the reader's name. Only one such program runs at a time. */
   #running: { readonly node: VirtualNode; readonly stop: AbortController } | undefined;
@@ -34,8 +34,8 @@ export class Readers implements Workload {
     this.#running = running;
     world.log(`${node.name} reads up to ${most} events`);
     const reading = this.#read(node, most, running.stop.signal).catch((error: MeshError) => {
-      // Ignore the error if this workload has aborted the read itself. The abort makes a pending call of `done` reject
-      // with the signal's reason.
+      // Ignore the error if the simulation has aborted the read on purpose. The abort makes a pending confirmation
+      // (`event.done()`) reject with the signal's reason.
       if (error === running.stop.signal.reason) return;
       // A named reader's read may fail if a disk is full or the reader's own node is ending. Any other failure violates
       // a guarantee.
@@ -75,8 +75,8 @@ export class Readers implements Workload {
   }
 
   /**
-   * Reports an event that is delivered again after `done`. If there are several keepers, a recent fault excuses the
-   * repeat, because the keeper with the newest cursor may be unreachable.
+   * Reports an event that is delivered again after the reader has confirmed it. If there are several keepers, a recent
+   * fault excuses the repeat, because the keeper with the newest cursor may be unreachable.
    */
   #judgeRepeat(node: VirtualNode, serial: number): void {
     const { history, keepers } = this.#world;

@@ -50,7 +50,7 @@ export interface EventsOptions {
 }
 
 export interface EventsResult {
-  /** Describes the first finding that is not a known failure. */
+  /** Describes the first problem that the checks found, ignoring the problems listed in known-failures.ts. */
   readonly failure: string | undefined;
   readonly findings: readonly Finding[];
   readonly events: number;
@@ -127,7 +127,7 @@ async function play(world: World, faults: Faults): Promise<void> {
   const faultChance = random.pick([0.05, 0.15, 0.4]);
   for (let step = 0; step < STEPS; step++) {
     for (const workload of workloads) workload.step();
-    // Sleep only briefly, so that faults and further steps often hit the programs while they are busy.
+    // Sleep only briefly, so that the programs are often still busy when the next fault or operation begins.
     await mesh.sleep(random.length(300));
     if (random.chance(faultChance)) faults.step();
     await mesh.sleep(random.int(random.pick([1, 1, 100, 1_000, 3_000, 12_000])));

@@ -57,8 +57,8 @@ export class Tables implements Workload {
   async #open(node: VirtualNode, verdict: Verdict): Promise<Handle> {
     const world = this.#world;
     const calledAtMs = world.nowMs;
-    // If the table is already open on this node, `table` returns that copy without catching up. The copy may then lack
-    // the latest changes, so the check allows it to be `behindMs` behind.
+    // If the table is already open on this node, `node.table` returns that copy without catching up. The check below
+    // therefore allows such a copy to lack the changes of the last few seconds.
     const isShared = this.#handles.some((handle) => handle.node === node) || node.events.sizes().topicTables! > 0;
     world.log(`${node.name} opens the table`);
     const handle = { node, table: await world.call(node, "table", node.table<Price>(TOPICS.table)) };

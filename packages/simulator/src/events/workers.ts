@@ -26,7 +26,10 @@ export class Workers implements Workload {
   #judge: GroupJudge;
   #isRepaired = false;
   #isForgetting = false;
-  /** The events that the group had completed before a call of `forget` that may or may not have succeeded. */
+  /**
+   * The ids of the events that the group had completed before an operator tried to delete its progress. The set is
+   * filled only if it is uncertain whether that deletion succeeded.
+   */
   #doneBefore = new Set<string>();
   runs = 0;
 
@@ -34,7 +37,8 @@ export class Workers implements Workload {
     const { random, mesh } = world;
     const from =
       topic === TOPICS.events && !world.plan.faults.includes("clock") && random.chance(0.25) ? "now" : undefined;
-    // The manual tells programs to set `graceMs` if their handlers block the process.
+    // If the handlers of this run may block their process, set a long `graceMs`, as the manual advises for such
+    // programs.
     const graceMs = world.plan.computingShare > 0 ? 120_000 : undefined;
     this.#world = world;
     this.#writers = writers;
@@ -105,7 +109,7 @@ export class Workers implements Workload {
     const { node } = member;
     const { serial } = json();
     const is = (trait: number, share: number) => !this.#isRepaired && hashedUnit(this.#salt, serial, trait) < share;
-    // In a schedule with a burst of events, far fewer jobs are slow or faulty.
+    // If this simulation includes a burst of events, make a much smaller fraction of the jobs slow or faulty.
     const scale = plan.flood > 0 ? 0.02 : 1;
     if (!node.life.isAlive) return;
     this.runs++;
@@ -176,9 +180,10 @@ export class Workers implements Workload {
       this.#judge.judgeWaiting();
       const failed = new Set((await world.readAll(failedTopicOf(this.#topic, group))).map(failedIdOf));
       open = undone().filter(({ id }) => !failed.has(id));
-      // `settle` gives up if the returned number stops falling. After `forget`, the group may spend a long time on old
-      // events that are not in `open`. To count that work as progress, add the number of all events that are not done
-      // yet.
+      // Return the amount of remaining work, because `settle` gives up if that number stops falling. `open` holds the
+      // events that the group is still required to process. If the group's progress was deleted, the group may first
+      // spend a long time on old events that are not in `open`. To make the number fall during that time, add the count
+      // of all events that are not done yet.
       return open.length === 0 ? 0 : open.length + all.length - this.#judge.done.size;
     }, 150_000);
     // Simulate that the handler's bug is fixed, and that an operator then retries the failed events.

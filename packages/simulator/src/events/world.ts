@@ -167,7 +167,10 @@ export class World {
     );
   }
 
-  /** Runs a check's `work` on a node, and retries if that node ends or the work fails. */
+  /**
+   * Runs `work` on the node of `machine`, or on any node if no machine is given. Retries if that node ends or `work`
+   * fails. The simulation's checks use this method.
+   */
   async onNode<T>(work: (node: VirtualNode) => Promise<T>, machine?: VirtualMachine): Promise<T> {
     let failure: unknown;
     for (let attempt = 0; attempt < JUDGE_ATTEMPTS; attempt++) {

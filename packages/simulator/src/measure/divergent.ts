@@ -8,7 +8,10 @@ export function isWhole(cluster: Cluster): boolean {
   return components(overlayOf(cluster)).length === 1 && countDivergentDirectories(cluster) === 0;
 }
 
-/** Returns how long it takes until `isWhole` holds, or undefined if that takes longer than `limitMs`. */
+/**
+ * Runs the simulation until gossip connects all nodes and every directory is correct. Returns how long that took, or
+ * undefined if it takes longer than `limitMs`.
+ */
 export function untilWhole(cluster: Cluster, limitMs: number): number | undefined {
   return stepUntil(cluster.world, () => isWhole(cluster), { limitMs });
 }

@@ -52,7 +52,10 @@ export class MembershipWatch {
   readonly absencesMs = new Histogram();
   readonly #absentSinceMs = new Map<string, number>();
   readonly #mistakes = new Set<string>();
-  /** The issuers of obituaries, by victim, generation and sequence. */
+  /**
+   * The nodes that have issued an obituary. The key consists of the accused node, and of the generation and sequence
+   * number of its record.
+   */
   readonly #floods = new Map<string, Set<number>>();
   readonly #deaths = new Map<string, Death>();
   readonly #cluster: Cluster;
@@ -101,7 +104,10 @@ export class MembershipWatch {
     return histogram;
   }
 
-  /** Like `detections`, but returns the individual times. Infinity means that a survivor never learned of the death. */
+  /**
+   * Returns the times from each death until each survivor learned of it. Infinity means that a survivor never learned
+   * of the death.
+   */
   detectionsMs(): number[] {
     return [...this.#deaths.values()].flatMap((death) => this.#detectionsMs(death));
   }
@@ -173,7 +179,7 @@ export class MembershipWatch {
     const sinceMs = world.nowMs - forMs;
     if (bootNonceOf(world.hosts[accused]!.life) !== bootNonce || !this.#ranSince(accused, sinceMs)) return false;
     if (!network.paths.wasFaultySince(sinceMs)) return true;
-    // An indirect path cannot lead through an observer.
+    // The accused node also counts as reachable if a third node can reach it. That third node must not be an observer.
     const mayHelp = (index: number) => !this.#cluster.observes(index) && this.#ranSince(index, sinceMs);
     const others = () => world.hosts.map(({ index }) => index).filter(mayHelp);
     return network.paths.wasReachableSince(node, accused, others, sinceMs);

@@ -29,8 +29,9 @@ export class HelloExchange {
   }
 
   /**
-   * Called when the peer's hello is due at `host`. Returns whether the peer is admitted. No hello arrives if the peer
-   * has refused this node, has stopped or is frozen.
+   * Called at the time when the peer's handshake message (`hello`) should arrive at `host`. Returns whether `host`
+   * admits the peer. The result is false if the peer sent no hello, because it has refused `host`, has stopped or is
+   * frozen.
    */
   arrived(host: Host, peer: number, gate: Gate): boolean {
     const isDialler = host === this.#dialler;

@@ -29,8 +29,8 @@ import type { LossReason, Program, Traffic } from "./program.js";
 const DIAL_QUEUE_FRAMES = 256;
 const SCAN_INTERVAL_MS = 1_000;
 /**
- * How long connections are scanned for silence after a fault has begun or ended. The value is twice the idle timeout
- * plus a margin, by which time all affected connections have timed out.
+ * After a fault has begun or ended, the network keeps checking its connections for idle timeouts for this long. The
+ * value is twice the idle timeout plus a margin, by which time all affected connections have timed out.
  */
 const SCAN_AFTER_MS = 75_000;
 const SWEEP_INTERVAL_MS = 10_000;
@@ -192,7 +192,7 @@ export class Network {
   }
 
   /**
-   * Returns how many packets of `nudge`, and acknowledgements of such packets, the host has received from the peer.
+   * Counts the QUIC-level probes (see `nudge`) and probe acknowledgements that the host has received from the peer.
    * Frames that programs send are not included.
    */
   receivedPackets(index: number, peer: number): number {
@@ -460,8 +460,8 @@ export class Network {
   }
 
   /**
-   * Starts to scan all connections periodically for idle timeouts. To save time, the scans stop after `SCAN_AFTER_MS`,
-   * when every connection that the fault affected has timed out.
+   * Starts to scan all connections periodically for idle timeouts. To save time, the scans stop once `SCAN_AFTER_MS`
+   * has passed and no network fault is active. By then, every connection that a fault affected has timed out.
    */
   #watchForSilence(): void {
     this.#scanUntilMs = this.world.nowMs + SCAN_AFTER_MS;

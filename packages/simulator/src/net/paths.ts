@@ -11,7 +11,7 @@ import type { NetProfile } from "./profile.js";
 /** The initial probe timeout, used before a round trip was measured (RFC 9002): 3 × 333 ms. */
 export const INITIAL_PTO_MS = 1_000;
 const MAX_ACK_DELAY_MS = 25;
-/** How often one frame can be lost in a row. */
+/** The maximum number of times that the same frame is lost before a retransmission gets through. */
 const MAX_LOSSES = 8;
 const PAIR_FACTOR = 0x10_0000;
 
@@ -46,7 +46,10 @@ export class Paths {
   /** The number of `healAll` calls. A flapping path stops flapping when this number changes. */
   #heals = 0;
   readonly #onChange: () => void;
-  /** Earlier faults in order of time. Entries older than `historyMs` are removed at the next change. */
+  /**
+   * The network's past faults, oldest first. Whenever the current faults change, entries that ended more than
+   * `historyMs` ago are removed.
+   */
   #past: { readonly faults: Broken; readonly untilMs: number }[] = [];
 
   constructor(world: World, profile: NetProfile, onChange: () => void) {

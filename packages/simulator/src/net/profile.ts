@@ -14,16 +14,19 @@ export const QUIC = {
   jitterMs: 5,
   /** The fraction of packets that are lost. Streams retransmit lost packets, but datagrams are not retransmitted. */
   loss: 0,
-  /** The share of datagrams that arrive twice. */
+  /** The fraction of datagrams that arrive twice. */
   duplication: 0,
   /**
-   * The number of round trips before the dialling host can send. They cover QUIC's handshake and the exchange of
-   * hellos.
+   * The number of round trips before the dialling host can send. They cover QUIC's handshake, and the hello messages
+   * with which the two nodes introduce themselves.
    */
   handshakeRoundTrips: 2,
   /** The timeout of a dial that gets no answer. */
   dialTimeoutMs: 5_000,
-  /** The timeout of a dial that an overloaded host answers late. */
+  /**
+   * An overloaded host may be slow to process the answer to its own dial. The dial fails if it began at least this long
+   * ago by then.
+   */
   lateDialTimeoutMs: 20_000,
   /** How long a peer may be silent until QUIC ends the connection. */
   idleTimeoutMs: 30_000,

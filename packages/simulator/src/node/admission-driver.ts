@@ -45,7 +45,7 @@ export class AdmissionDriver implements Gate {
     return this.#stored.pass;
   }
 
-  /** The serial of the node's charter, or undefined if the node is not configured with an authority. */
+  /** The version number of the node's charter, or undefined if the node is not configured with an authority. */
   get serial(): number | undefined {
     return this.admission.root === undefined ? undefined : this.admission.serial;
   }

@@ -18,7 +18,10 @@ export interface ClusterOptions {
   readonly admission?: (index: number) => StoredMembership;
   /** The type and tags of each member. By default all have the same type. */
   readonly labels?: (index: number) => Pick<NodeRecord, "type" | "tags">;
-  /** Pass the same object to several clusters of one run, so that they share their hashes and signature checks. */
+  /**
+   * Pass the same object to several clusters of one run, so that they reuse each other's computed hashes and results of
+   * signature checks.
+   */
   readonly crypto?: SharedCrypto;
   /**
    * If true, nodes with the same charter share the passes that they have verified. This speeds up large closed meshes.
@@ -38,7 +41,10 @@ export interface ClusterOptions {
    * of QUIC's 30 s.
    */
   readonly probeLinks?: boolean;
-  /** Uses public keys as ids even without `membership`, so that a scenario can sign for the hosts. */
+  /**
+   * If true, each host's id is a real public key, so that a scenario can create signatures on behalf of the hosts.
+   * Otherwise, ids are public keys only if the option `membership` is set.
+   */
   readonly keys?: boolean;
 }
 
@@ -47,14 +53,15 @@ export interface SimMembershipOptions {
   readonly gossipIntervalMs?: number;
   readonly stalenessMs?: number;
   /**
-   * `linkSerials` returns the serials of a node's link documents (`MeshLinks.serials`). `onLinkSerials` is called with
-   * the serials that a peer reports in a sync.
+   * `linkSerials` returns the version numbers of a node's signed documents about linked meshes (`MeshLinks.serials`).
+   * `onLinkSerials` is called with the version numbers that a peer reports during a directory sync.
    */
   readonly linkSerials?: (node: number) => readonly number[];
   readonly onLinkSerials?: (node: number, serials: readonly number[], peer: number) => void;
   /**
    * Plants a bug, to test that the scenario's checks notice it. If `event` returns false, the node ignores that
-   * membership event. If `output` returns false, the node does not act on that output.
+   * membership event. If `output` returns false, the node skips that action, which the membership protocol has
+   * requested.
    */
   readonly spoil?: {
     readonly event?: (event: MembershipEvent, self: string) => boolean;

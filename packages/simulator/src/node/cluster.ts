@@ -36,7 +36,10 @@ export class Cluster implements ClusterContext {
   readonly network: Network;
   readonly crypto: SharedCrypto;
   readonly records = new RecordCache();
-  /** The `Admission` that nodes share for each charter, if `sharesJudgements` is set. */
+  /**
+   * Holds one `Admission` for each charter if the option `sharesJudgements` is set. Through it, nodes with the same
+   * charter share the passes that they have verified.
+   */
   readonly judgements = new Map<string, Admission>();
   readonly topic: string;
   /** The running node of each host. Undefined if the host is down. */
@@ -86,7 +89,7 @@ export class Cluster implements ClusterContext {
     return this.options.observes?.(index) === true;
   }
 
-  /** The role that the host announces in its hello. */
+  /** The role that the host announces to a peer when they connect. */
   roleOf(index: number): NeighborRole {
     if (this.observes(index)) return "observer";
     return this.options.isMember?.(index) === false ? "foreign" : "member";
@@ -201,7 +204,7 @@ export class Cluster implements ClusterContext {
     return this.nodes.filter((node) => node !== undefined);
   }
 
-  /** The running nodes that every complete directory lists. */
+  /** Returns the running members, without observers. These are the nodes that every directory should list. */
   members(): SimNode[] {
     return this.running().filter(({ index }) => this.isMember(index) && !this.observes(index));
   }
@@ -286,7 +289,10 @@ class DirectoryCopier {
     for (const { signed, atMs } of this.#held.values()) this.#apply(node, signed, nowMs - atMs);
   }
 
-  /** Copies a record that its node is about to broadcast. Returns false for other broadcasts, which the caller must send as usual. */
+  /**
+   * If the broadcast is a node record, copies the record directly into the directories of all other members. Returns
+   * false for other broadcasts, which the caller must send as usual.
+   */
   record(from: NodeContext, content: Uint8Array): boolean {
     const broadcast = this.#cluster.records.decode(content);
     if (broadcast.kind !== "record") return false;
@@ -296,7 +302,7 @@ class DirectoryCopier {
     return true;
   }
 
-  /** Schedules the next publication of each node at a random time within the refresh period. */
+  /** Makes each node republish its record at a random time within the refresh interval. */
   spreadRefreshes(): void {
     const { world } = this.#cluster;
     const periodMs = refreshIntervalMs(this.#members.length);

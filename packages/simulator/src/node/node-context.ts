@@ -20,14 +20,17 @@ import type { TrafficKind } from "./packets.js";
 import type { RecordCache } from "./record-cache.js";
 import type { KeyPair, SharedCrypto } from "./shared-crypto.js";
 
-/** Callbacks for scenarios. Nodes are identified by host index. */
+/**
+ * The callbacks through which a scenario watches the cluster. Each node is identified by the index of its simulated
+ * host.
+ */
 export interface ClusterWatch {
   change?(node: number, change: DirectoryChange): void;
-  /** Called before the issuer broadcasts an obituary. */
+  /** Called before the node `issuer` broadcasts an obituary that it has created. */
   obituary?(issuer: number, obituary: Obituary): void;
   /**
-   * Called when a node has checked a peer, after its hello or after a new charter. This requires the option
-   * `admission`.
+   * Called when a node has checked whether to admit a peer. A node does so after the peer's handshake and after a new
+   * charter. This callback requires the cluster option `admission`.
    */
   judged?(node: number, peer: number, standing: Standing): void;
   /**

@@ -1,6 +1,6 @@
 /**
- * Defines the packets that simulated nodes send besides gossip, and their sizes on the wire. Syncs and indirect probes
- * use their own streams, and pings are normally datagrams.
+ * Defines the packets that simulated nodes send besides gossip, and their sizes on the wire. Pings are normally
+ * datagrams. Directory syncs use their own streams, and so do indirect probes, which ask one node to ping another.
  */
 import { encodeProbeFrame, type LaneFrame, type TopicMessage } from "@meshwork/protocol";
 
@@ -22,7 +22,10 @@ export const PONG: ProbePacket = { ping: false, asNeighbor: false };
 /** The categories under which the traffic statistics count packets other than gossip messages. */
 export type PacketKind = "ping" | "pong" | "sync" | "ask" | "answer" | "tell";
 
-/** The kinds by which sent bytes are counted: gossip messages, the content of broadcasts, and other packets. */
+/**
+ * The categories under which sent bytes are counted. There is one for each kind of gossip message, of broadcast
+ * content, and of other packet.
+ */
 export type TrafficKind = TopicMessage["kind"] | "record" | "charter" | "obituary" | "merged" | PacketKind;
 
 export function packetBytes(packet: LaneFrame): number {

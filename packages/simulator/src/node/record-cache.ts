@@ -24,7 +24,10 @@ export class RecordCache {
     return broadcast;
   };
 
-  /** The shared object for this record. */
+  /**
+   * Returns the cached record with the same bytes, so that all nodes share one object. Returns `signed` itself if there
+   * is none.
+   */
   same(signed: SignedRecord): SignedRecord {
     const { id, generation, sequence } = signed.record;
     const key = `${id}${generation}.${sequence}`;

@@ -42,11 +42,14 @@ export class SimNode implements Program, NodeContext {
   readonly membership: MeshPeer | undefined;
   readonly links: LinkDetector | undefined;
   /**
-   * The `Host.life` of each connected peer, which changes when the peer restarts. An entry is removed when the peer is
-   * lost.
+   * Maps each connected peer to the number that identifies its process (`Host.life`). A restarted peer has a different
+   * number. An entry is removed when the connection to the peer is lost.
    */
   readonly #lives = new Map<number, number>();
-  /** Signs of life of each connected peer, in the host's own time. The map is keyed by node id, because every probe looks up an id. */
+  /**
+   * Tracks when this node last heard from each connected peer, by the clock of this node's simulated host. The keys are
+   * node ids and not host indexes, because the failure detector looks peers up by id.
+   */
   readonly #signs = new Map<string, { readonly peer: number; readonly life: LifeSigns }>();
   readonly #toPing = new Map<number, boolean>();
   readonly #listens: boolean;
@@ -152,7 +155,10 @@ export class SimNode implements Program, NodeContext {
     }
   }
 
-  /** Returns the `Host.life` of the peer's process to which this node is connected. */
+  /**
+   * Returns the number that identifies the connected peer's process (`Host.life`). A restarted peer has a different
+   * number.
+   */
   lifeOf(peer: number): number | undefined {
     return this.#lives.get(peer);
   }
@@ -302,9 +308,9 @@ export class SimNode implements Program, NodeContext {
 }
 
 /**
- * Detects dead neighbours for a node that has no directory, because QUIC alone would notice a dead peer only after 30
- * s. It runs the `Membership` state machine as an observer that knows no members, and executes only the outputs that
- * concern neighbours.
+ * Detects dead neighbours for a simulated node that does not run the whole membership protocol. QUIC alone would notice
+ * a dead peer only after 30 s. The detector runs the `Membership` state machine as an observer that knows no members,
+ * and acts only on the machine's outputs that concern neighbours.
  *
  * `SimNode` owns the detector, which monitors exactly the peers in the node's active view.
  */

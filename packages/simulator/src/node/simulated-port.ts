@@ -25,7 +25,10 @@ import { packetBytes, packetKind } from "./packets.js";
 
 const VERSION = "0.1.0";
 
-/** Returns the boot nonce for one run of a host. Each run stands for a new process, so it has its own nonce. */
+/**
+ * Returns the boot nonce for one run of a host. A boot nonce is a number that changes each time a node's process
+ * starts. `life` counts the host's starts.
+ */
 export const bootNonceOf = (life: number): string => life.toString(16).padStart(16, "0");
 
 /**
@@ -91,8 +94,8 @@ export class SimulatedPort implements PeerPort {
   }
 
   /**
-   * Always returns false, because a simulated node already calls `MeshPeer.heard` for every frame and datagram that
-   * arrives.
+   * A `MeshPeer` calls this to learn about signs of life that were not reported to it. There are none in a simulation,
+   * because a simulated node reports every frame and datagram that arrives.
    */
   wasHeardSince(): boolean {
     return false;
@@ -138,7 +141,8 @@ export class SimulatedPort implements PeerPort {
 
   /**
    * Intercepts an output of the membership state machine, and returns false to suppress it. Obituaries are reported to
-   * the scenario. While a `DirectoryCopier` is active, it replaces record broadcasts and directory syncs.
+   * the scenario. While the cluster boots, a `DirectoryCopier` may copy each record straight into every directory.
+   * Broadcasts of records and comparisons of directories are then suppressed.
    */
   #onOutput(output: MembershipOutput): boolean {
     const { cluster, index, id } = this.#node;

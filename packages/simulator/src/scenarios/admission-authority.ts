@@ -22,7 +22,7 @@ export class SimAuthority {
   readonly #keys: KeyPair;
   /** All charters that this authority has signed, oldest first. */
   readonly charters: SignedCharter[] = [];
-  /** The key that signed the pass of each holder. */
+  /** Maps the id of each node that has a pass to the public key of the pass's issuer. */
   readonly #issuers = new Map<string, string>();
   /**
    * The ids of all nodes that present a pass of this authority, including nodes that have copied another node's pass.
@@ -73,8 +73,8 @@ export class SimAuthority {
   }
 
   /**
-   * Returns the signed links of this mesh. They consist of one link with the backbone, which covers all meshes of that
-   * backbone.
+   * Returns the signed list of this mesh's links. The only entry is a link with `backbone`. That link also applies to
+   * all meshes for which the backbone vouches.
    */
   linkWith(backbone: SimAuthority, offers: readonly string[]): SignedLinks {
     const { mesh, root } = backbone;

@@ -122,8 +122,8 @@ export class AdmissionJudge {
 
   /**
    * Checks invariant 3: once a node is connected to a peer that knows of a revocation, the node soon stops listing the
-   * revoked id. Only nodes with an outdated charter need this check. For a node whose own charter revokes the id,
-   * invariant 1 already applies.
+   * revoked id. Only nodes with an outdated charter need this check. A node whose own charter revokes the id is covered
+   * by invariant 1, which forbids listing an id without a valid pass.
    */
   #checkRevoked(): void {
     const before = this.#listedSinceMs;

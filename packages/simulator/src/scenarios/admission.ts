@@ -54,7 +54,10 @@ class Scenario {
   readonly #stored: StoredMembership[] = [];
   /** Hosts that hold a pass of the authority. */
   readonly #members: number[] = [];
-  /** Hosts without a pass, and hosts of the other authority. */
+  /**
+   * The hosts that do not belong to the mesh. They have no pass, or belong to another authority's mesh of the same
+   * name.
+   */
   readonly #strangers: number[] = [];
 
   constructor({ seed, spoil }: AdmissionOptions) {

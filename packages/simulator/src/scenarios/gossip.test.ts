@@ -10,8 +10,8 @@ import { Cluster } from "../node/cluster.js";
 const MINUTE_MS = 60_000;
 
 /**
- * Boots host 0, and then all other hosts with host 0 as their seed, `spacingMs` apart. Without `probeLinks`, some nodes
- * would keep a neighbour that does not list them in return.
+ * Boots host 0, and then all other hosts with host 0 as their seed, `spacingMs` apart. `probeLinks` makes the nodes
+ * probe their neighbours. Without these probes, some nodes would keep a neighbour that does not list them in return.
  */
 function swarm(seed: number, count: number, spacingMs = 0, probeLinks = true): Cluster {
   const cluster = new Cluster({ seed, probeLinks });

@@ -102,7 +102,10 @@ export function runLoadedLoss(options: LoadedMachineOptions) {
     cluster.running().every(({ membership }) => dead.every((id) => membership?.directory.versionOf(id) === undefined));
   const goneAfterMs = stepUntil(world, areGone, { stepMs: STEP_MS, limitMs });
   return {
-    /** The time from the kills until no directory lists a dead node. Undefined if that exceeded the limit. */
+    /**
+     * The time from killing the nodes until no directory lists any of them. Undefined if that took longer than
+     * `limitMs`.
+     */
     goneAfterMs,
     falseDeaths: watch.falseDeaths.length,
     longestBacklogMs: processor.longestBacklogMs,

@@ -7,8 +7,8 @@ import type { TrafficKind } from "../node/packets.js";
 
 const JOIN_SPACING_MS = 50;
 /**
- * The time between two node starts if the option `longUp` is set. It is so short that several nodes are joining at
- * once.
+ * The time between two node starts if the simulation shortens the mesh's boot (option `longUp`). This time is so short
+ * that several nodes are joining at once.
  */
 const LONG_UP_SPACING_MS = 20;
 /** The pause between two cases. */
@@ -20,11 +20,15 @@ const HOUR_MS = 3_600_000;
 export interface StageOptions {
   readonly seed: number;
   readonly nodes: number;
-  /** The number of additional observers, such as gateways of other meshes and consoles. Their directories must be correct, too. */
+  /**
+   * The number of observers that run in addition to the members. They stand for consoles, or for nodes of other meshes.
+   * The observers' directories must be correct, too.
+   */
   readonly observers?: number;
   /**
-   * If true, records are copied directly into the directories during the boot (see `DirectoryCopier`). Simulating the
-   * real boot of a large mesh would take longer than running all the scenario's cases.
+   * If true, the simulation shortens the boot by copying the members' records directly into each node's directory (see
+   * `DirectoryCopier`). Simulating the real boot of a large mesh would take longer than running all the scenario's
+   * cases.
    */
   readonly longUp?: boolean;
   /** How long the cases `ordinary-network` and `bad-network` last; an hour by default. */

@@ -42,8 +42,8 @@ function runCase(name: MembershipCase, stage: Stage) {
     marks: watch.marks,
     suspicions: watch.suspicions,
     /**
-     * The state at the end of the case. `divergent` is the number of directories that do not list exactly the running
-     * members, and the next fields describe the gossip overlay.
+     * These fields describe the mesh at the end of the case. `divergent` is the number of directories that do not list
+     * exactly the running members. The next fields describe the graph of gossip neighbours.
      */
     divergent: countDivergentDirectories(cluster),
     meanView: meanView(overlay),

@@ -1,6 +1,7 @@
 /**
- * Tests that a node does not contact a member after learning of the member's death. To send the dead member a
- * Disconnect, every node would have to dial it. If the member then returned, all these dials would succeed at once.
+ * Tests that a node does not contact a member after learning of the member's death. If nodes sent the dead member the
+ * gossip message `Disconnect`, every node would have to dial it. If the member then returned, it would get connections
+ * from all nodes at once.
  */
 import { expect, test } from "vitest";
 import { Cluster } from "../node/cluster.js";

@@ -14,8 +14,8 @@ test("seed 1: 100 nodes stay within upstream's limits", () => {
   const options = { seed: 1, nodes: 100, rounds: 10, latencyMaxMs: 100 } as const;
   const single = runRounds({ ...options, rounds: 30, senders: "single" });
   expect([single.ldh.mean < 15, single.rmr.mean < 0.2, single.missed]).toEqual([true, true, 0]);
-  // In the first round, every node forwards the payload to all its neighbours, so the redundancy must exceed 1. A lower
-  // value would mean that the statistics miss payloads.
+  // `rmr` is the number of redundant copies of a broadcast per receiver. In the first round, every node forwards the
+  // broadcast to all its neighbours, so `rmr` must exceed 1. A lower value would mean that some copies are not counted.
   expect(single.rmr.max).toBeGreaterThan(1);
   const random = runRounds({ ...options, senders: "random" });
   expect([random.ldh.mean < 18, random.rmr.mean < 1, random.missed]).toEqual([true, true, 0]);

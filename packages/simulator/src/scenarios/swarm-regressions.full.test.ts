@@ -1,4 +1,7 @@
-/** Like `swarm-regressions.test.ts`, with seeds that make larger swarms. */
+/**
+ * Replays random seeds with which the swarm simulation once found bugs. These seeds produce larger swarms than the
+ * seeds in `swarm-regressions.test.ts`.
+ */
 import { expect, test } from "vitest";
 import { runSwarm } from "./swarm.js";
 

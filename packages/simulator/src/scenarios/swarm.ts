@@ -48,7 +48,7 @@ export interface SwarmOptions {
   readonly seed: number;
   /** The kinds of faults to choose from. All by default. */
   readonly kinds?: readonly FaultKind[];
-  /** The number of additional observers. Faults affect them as well. */
+  /** The number of observers that run in addition to the members. Faults affect the observers as well. */
   readonly observers?: number;
   /** Breaks something on purpose after the mesh has settled and before the faults, to test that the checks notice it. */
   readonly spoil?: (cluster: Cluster) => void;
@@ -78,8 +78,8 @@ class Swarm {
    */
   readonly #seen = new Map<string, { generation: number; sequence: number }>();
   /**
-   * The restarted nodes whose own directory still held their record from before the restart at the last check. A node
-   * must replace that old record within two seconds.
+   * A restarted node may find its record from before the restart in its own directory, and must replace it within two
+   * seconds. This set holds the nodes that still had that old record at the last check.
    */
   #outdated = new Set<string>();
   readonly #splits: { readonly fromMs: number; readonly untilMs: number }[] = [];
@@ -174,8 +174,8 @@ class Swarm {
     const isSpare = cluster.observes(one) || cluster.members().length > Math.max(2, this.#nodes / 2);
     const durationMs = random.between(100, 20_000);
     this.#faults++;
-    // Limit a path's delay so that it ends with the fault phase. Healing the path at that point would not be enough,
-    // because frames in transit are already scheduled for their late arrival.
+    // A fault that delays a network path must end by the time the scenario stops injecting faults. Removing the delay
+    // at that time would not be enough, because frames in transit are already scheduled for their late arrival.
     const clogMs = Math.min(durationMs, Math.max(0, this.#faultyUntilMs - world.nowMs));
     injectFault(kind, { cluster, random, one, other, isSpare, durationMs, clogMs });
     if (kind === "partition" || kind === "one-way-partition")

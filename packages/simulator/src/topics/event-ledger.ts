@@ -28,16 +28,20 @@ export class EventLedger {
   readonly #world: TopicWorld;
   readonly #confirmed = new Set<string>();
   /**
-   * Events that are allowed to be missing, because all disks that had them were lost, or because a limit deleted them.
+   * Events that are allowed to be missing, because all disks that had them were lost, or because retention deleted
+   * them.
    */
   readonly #excused = new Set<string>();
-  /** Events that a keeper has deleted because of its limit. A reader that reads from this keeper may miss them. */
+  /**
+   * Events that a keeper has deleted because of its retention limit. A reader that reads from this keeper may miss
+   * them.
+   */
   readonly #expired = new Set<string>();
   /** For each event, the last time at which a disk fault destroyed a copy of it. */
   readonly #harmedAtMs = new Map<string, number>();
   /** Events of which a copy is corrupted. A log does not notice the corruption until it reads that part of the file. */
   readonly #damaged = new Set<string>();
-  /** The deletions that are still running, or that a crash has interrupted. */
+  /** The deletions of events from a machine's disk that are still running, or that a crash has interrupted. */
   readonly #deletions = new Set<Deletion>();
 
   constructor(world: TopicWorld) {
@@ -72,12 +76,18 @@ export class EventLedger {
       this.#world.fail(`${value} was confirmed, and no keeper had it`);
   }
 
-  /** Returns the confirmed events that a keeper without a limit should have, but that are missing from `values`. */
+  /**
+   * Returns the confirmed events that a keeper without a retention limit should have, but that are missing from
+   * `values`.
+   */
   missingFrom(values: ReadonlySet<string>): string[] {
     return [...this.#confirmed].filter((value) => !values.has(value) && !this.#excused.has(value));
   }
 
-  /** Like `missingFrom`, but for a reader, which may also miss events that a keeper's limit has deleted. */
+  /**
+   * Returns the confirmed events that a reader should have read, but that are missing from `values`. A reader is
+   * allowed to miss events that a keeper's retention has deleted.
+   */
   unreadBy(values: ReadonlySet<string>): string[] {
     return this.missingFrom(values).filter((value) => !this.#expired.has(value));
   }

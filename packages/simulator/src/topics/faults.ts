@@ -1,4 +1,7 @@
-/** The random steps of a schedule, which are appends and faults, with their relative frequencies. */
+/**
+ * Defines the steps that the simulation picks at random, and their relative frequencies. Each step is an append or a
+ * fault.
+ */
 import type { Random } from "@meshwork/protocol/testing";
 import type { Simulation } from "./simulation.js";
 import type { Disks, TopicMachine } from "./topic-machine.js";

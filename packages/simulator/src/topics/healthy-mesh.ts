@@ -53,8 +53,8 @@ async function checkWholeRead(world: TopicWorld, machine: TopicMachine, topic: s
 }
 
 /**
- * Makes each keeper read the topic and then refuse events. After a restart, the keepers must promptly get the events
- * that they refused.
+ * Makes each keeper read the topic and then refuse to store new events. The keepers are then restarted and accept
+ * events again. They must promptly get the event that they had refused.
  */
 async function checkRefusalByAll({ world, processes }: Simulation, topic: string): Promise<void> {
   const { keepers } = world;

@@ -10,7 +10,7 @@ import { nameOf } from "./trace.js";
 
 const HISTORY = 12;
 const PADDING = "x".repeat(250);
-/** With this limit, a keeper that gets `2 * HISTORY` events deletes the first half of them. */
+/** The retention limit. A keeper with this limit that gets `2 * HISTORY` events deletes the first half of them. */
 const MAX_BYTES = 8_000;
 /** The pause before each chunk of a slow pull. It makes the whole pull outlast every timeout of a writer. */
 const SLOW_PULL_MS = 12_000;
@@ -142,7 +142,7 @@ async function replaceLimitedKeeper(simulation: Simulation): Promise<void> {
 
 const STORIES = [addKeepers, needNewKeeper, loseOldKeeper, replaceLimitedKeeper];
 
-/** `simulation` must have no machines yet. */
+/** Runs the scenario that `seed` selects. `simulation` must have no machines yet. */
 export async function checkNewKeepers(simulation: Simulation, seed: number): Promise<void> {
   await STORIES[seed % STORIES.length]!(simulation);
   await simulation.world.pass(0);

@@ -74,7 +74,10 @@ export class Processes {
     }
   }
 
-  /** Simulates the search for keepers by a node of a linked mesh, whose directory does not list them. */
+  /**
+   * Simulates how a node of a linked mesh searches for keepers. Such a node has to search, because its directory does
+   * not list the keepers.
+   */
   async #search(machine: TopicMachine, life: Life): Promise<void> {
     const { random, clock, machines } = this.#world;
     await clock.sleep(random.intBetween(20, 2_000));

@@ -118,7 +118,7 @@ async function heal({ world, links, processes }: Simulation): Promise<void> {
  */
 async function findLosses(simulation: Simulation): Promise<void> {
   const { world, programs } = simulation;
-  // A node notices damage when it reads the file.
+  // Make each node read its log files, because a node notices a damaged file only when it reads that file.
   for (const { running } of world.machines)
     for (const { log } of running?.values() ?? []) await world.during(log.check());
   // Wipe a keeper's disk. The writers of its mesh must notice the loss and push their events again, even if they append

@@ -56,7 +56,10 @@ export interface MachineOptions {
   readonly address: string;
   readonly id: string;
   readonly role: Role;
-  /** True if the machine is in a linked mesh, and so has to search for keepers. */
+  /**
+   * True if the machine is in a linked mesh rather than in the keepers' mesh. It then gets no member list that names
+   * the keepers, and has to search for them.
+   */
   readonly isRemote: boolean;
   /** The size limit of a keeper's log. When the log grows beyond this size, the keeper deletes its oldest events. */
   readonly maxBytes?: number | undefined;
@@ -97,7 +100,8 @@ export class TopicMachine {
   /** The keepers that this machine's directory lists. */
   view = new Map<string, Keeper>();
   /**
-   * Whether the machine's process has received the whole directory. Announcements of single keepers can arrive earlier.
+   * Whether the machine's process has received the full list of members. The process may learn of individual keepers
+   * before that.
    */
   isIntroduced = false;
   boots = 0;

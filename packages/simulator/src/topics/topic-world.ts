@@ -6,7 +6,7 @@ import { Random } from "@meshwork/protocol/testing";
 import { type Disks, type MachineOptions, type Role, TopicMachine } from "./topic-machine.js";
 import { Trace } from "./trace.js";
 
-/** Thrown when a schedule violates an invariant. */
+/** Thrown when a simulation run violates an invariant. */
 export class Failure extends Error {}
 
 export class TopicWorld {
@@ -15,7 +15,10 @@ export class TopicWorld {
   readonly trace: Trace;
   readonly topics: readonly string[];
   readonly machines: TopicMachine[] = [];
-  /** When a cut connection or a full disk last recovered. Keepers cannot catch up with each other before this time. */
+  /**
+   * The most recent time at which a cut connection was restored or a full disk got space again. Keepers cannot catch up
+   * with each other before this time.
+   */
   healedAtMs = Number.NEGATIVE_INFINITY;
   #values = 0;
   #failure: Failure | undefined;
@@ -37,7 +40,7 @@ export class TopicWorld {
     return new Map(this.topics.map((topic) => [topic, new SimulatedDisk(this.random.fork())]));
   }
 
-  /** Returns a unique value with which a new event begins. */
+  /** Returns a unique string to put at the start of a new event's body. */
   newValue(): string {
     return `v${++this.#values}`;
   }
@@ -62,7 +65,10 @@ export class TopicWorld {
     return this.machines.filter(({ options }) => options.role === role);
   }
 
-  /** Records a failure. The next call of `pass` throws it, which ends the schedule. */
+  /**
+   * Records a failure. The next time that `pass` advances the virtual clock, it throws the failure and so ends the
+   * simulation run.
+   */
   fail(text: string): void {
     this.trace.add(`FAILURE ${text}`);
     this.#failure ??= new Failure(text);

@@ -24,9 +24,9 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
 );
 
 /**
- * This list has one seed for each invariant of `topic-core.ts` and docs/topic-logs.md. The seed's schedule fails if the
- * nodes violate that invariant. A change of the code can alter the schedule, so the test also tries the following
- * seeds.
+ * This list has one random seed for each invariant of `topic-core.ts` and docs/topic-logs.md. The simulation with that
+ * seed fails if the nodes violate the invariant. A change of the code can alter what happens in a simulation, so the
+ * test also tries seed + 1, seed + 2, and so on.
  */
 const NEEDED_BY = [8, 2, 1, 3, 1, 5, 4, 1, 1, 1, 105, 2, 112, 4, 1, 15, 5];
 const MOST_SEEDS = 50;

@@ -4,13 +4,14 @@
  * | part | model |
  * |---|---|
  * | backbone | It has two speakers for each mesh, which run the real gossip, membership and admission code. |
- * | home meshes | Each has four nodes that run the same code on a separate network. Only the backbone can split. |
- * | calls | They take no virtual time (calls.ts), and are checked by the real `MeshLinks`. |
- * | documents of other meshes | Nodes store them in `MeshLinks`, and spread them by broadcast and sync. |
+ * | the speakers' home meshes | Each has four nodes that run the same code on a separate network. Only the backbone can
+ * be partitioned. |
+ * | calls | They take no virtual time (calls.ts). The real `MeshLinks` class decides whether a call is allowed. |
+ * | vouchers and charters of other meshes | Nodes store them in `MeshLinks`, and spread them by broadcast and sync. |
  * | revocations | Speakers deliver the backbone's charter to their own mesh, and that mesh's charter to other meshes. |
  *
- * A speaker delivers a charter to one node of each mesh that it reaches. A speaker does not forward the vouchers and
- * charters that its callers present.
+ * A voucher names the authority key of a mesh for which the backbone vouches. A speaker delivers a charter to one node
+ * of each mesh that it reaches. A speaker does not forward the vouchers and charters that its callers present.
  *
  * `BackboneJudge` checks the invariants. A run also measures a speaker's traffic, and how long dead speakers stay in
  * directories.
@@ -108,15 +109,15 @@ class Scenario {
     const traces = [cluster, ...this.#homes.map((home) => home.cluster)].map(({ world }) => world.trace.digest());
     return {
       calls: this.#judge.calls,
-      /** The longest time that a caller waited for dead nodes. */
+      /** The longest time that a caller lost by trying to reach dead nodes. */
       longestWaitMs: this.#longestWaitMs,
       /** The application bytes that an average speaker sends and receives per second while no calls are made. */
       bytesPerSpeakerSecond,
       /** The time from the death of a speaker until the last directory had removed it. */
       speakerGoneAfterMs: this.#speakerGoneAfterMs,
       /**
-       * The time from the end of the split until all directories of the backbone were complete. Undefined if that
-       * exceeded the limit.
+       * The time from the end of the partition until all directories of the backbone were complete. Undefined if that
+       * took longer than `HEAL_LIMIT_MS`.
        */
       wholeAfterMs,
       /** How often a speaker was declared dead although it was reachable. */
@@ -151,8 +152,8 @@ class Scenario {
   }
 
   /**
-   * Measures the backbone's traffic in bytes per speaker and second. The home meshes are not simulated during this
-   * time.
+   * Measures the backbone's traffic in bytes per speaker and second. The meshes that the speakers represent are not
+   * simulated during this time.
    */
   #traffic(): number {
     const { network, world } = this.#speakers.cluster;

@@ -26,7 +26,10 @@ export class GuestGate {
     this.links = new MeshLinks(options);
   }
 
-  /** Offers a document to the node. Returns whether it was new, or undefined if it does not concern other meshes. */
+  /**
+   * Passes a signed document, such as another mesh's charter, to the node. Returns whether the document was new to the
+   * node, or undefined if the document does not concern other meshes.
+   */
   learn(content: Uint8Array): boolean | undefined {
     const outcome = LEADS.includes(content[0]) ? this.links.offer(content) : "foreign";
     return outcome === "foreign" ? undefined : outcome === "applied";

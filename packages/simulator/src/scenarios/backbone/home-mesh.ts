@@ -30,7 +30,9 @@ export class HomeMesh {
   readonly name: string;
   readonly cluster: Cluster;
   readonly authority: SimAuthority;
-  /** The gate of each node, by host index. */
+  /**
+   * Each node has a gate, which decides whether the node admits a guest. The array's index is the node's host index.
+   */
   readonly gates: readonly GuestGate[];
   readonly #stored: StoredMembership[] = [];
   readonly #onArrival: HomeMeshOptions["onArrival"];
@@ -115,13 +117,19 @@ export class HomeMesh {
     return entries.filter(({ type }) => type === TYPE).map(({ id }) => this.cluster.indexOf(id));
   }
 
-  /** Whether the node admits a guest that dials it. The node first applies the documents in the guest's hello. */
+  /**
+   * Whether the node admits a guest that dials it. The node first applies the signed documents that the guest presents
+   * in its handshake, such as the charter of the guest's mesh.
+   */
   admits(host: number, guest: GuestHello): boolean {
     for (const document of guest.documents) this.learn(host, document);
     return this.gates[host]!.admits(guest);
   }
 
-  /** Delivers a document from another mesh to a node. If the document is new to the node, the node broadcasts it. */
+  /**
+   * Delivers another mesh's signed document, such as its charter, to a node. If the document is new to the node, the
+   * node broadcasts it.
+   */
   learn(host: number, content: Uint8Array): void {
     if (this.#take(host, content) === true) this.cluster.nodes[host]!.broadcast(content);
   }
@@ -133,8 +141,9 @@ export class HomeMesh {
   }
 
   /**
-   * Called when a directory sync has reported the serial numbers of a peer's documents. The node fetches the documents
-   * that it lacks, as `DocumentExchange` does, but without any delay.
+   * Called when the node has synced its directory with a peer. `serials` are the serial numbers of the peer's signed
+   * documents about other meshes, such as their charters. The node fetches the documents that it lacks, as a real node
+   * does in `DocumentExchange`, but without any delay.
    */
   #compare(host: number, serials: readonly number[], peer: number): void {
     if (!this.gates[host]!.links.lacks(serials)) return;

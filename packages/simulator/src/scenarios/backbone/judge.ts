@@ -44,7 +44,7 @@ export class BackboneJudge {
    * <removed id>`.
    */
   readonly #removals = new Map<string, number>();
-  /** The hosts of removed nodes. They no longer pass documents on to the other nodes of their mesh. */
+  /** The hosts of revoked nodes. They no longer forward charters to the other nodes of their mesh. */
   readonly #removedHosts = new Set<string>();
   /** When each host last restarted. The host may have missed charters that reached its mesh before that time. */
   readonly #restarts = new Map<string, number>();

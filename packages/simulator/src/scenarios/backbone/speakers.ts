@@ -58,8 +58,9 @@ export class Speakers {
   }
 
   /**
-   * Simulates a guest that asks the backbone node `speaker` which nodes represent `mesh`. The answer comes from that
-   * node's directory, and consists of host indexes within `mesh`. Returns undefined if the guest is refused.
+   * Simulates a guest that asks the backbone node `speaker` which nodes represent `mesh`. Returns the speakers of
+   * `mesh` that are in that node's directory. Each is given as the index of its simulated host in its own mesh. Returns
+   * undefined if the guest is refused.
    */
   ask(speaker: number, guest: GuestHello, mesh: number): number[] | undefined {
     const { gate, membership } = this.cluster.nodes[speaker]!;
