@@ -13,7 +13,7 @@
  */
 export interface BootJob {
   readonly mesh: string;
-  /** The other meshes of which the node needs a seed. */
+  /** The other meshes that the node calls. The node needs a seed from each of them. */
   readonly needs: readonly string[];
 }
 

@@ -12,8 +12,8 @@ const OWN_SEEDS = 3;
 const OTHER_SEEDS = 2;
 
 /**
- * Returns up to `count` seeds of ready nodes in a mesh. `except` excludes the node that is being started, by its slot
- * id.
+ * Returns up to `count` seeds of ready nodes in a mesh. `except` excludes the node that is being started. Its value is
+ * a slot id, which is the supervisor's own identifier for a node.
  */
 export type PickSeeds = (mesh: string, count: number, except?: string) => string[];
 
@@ -41,7 +41,7 @@ export class ChildSettings {
 
   /**
    * Returns the options for starting a child process. `label` prefixes the child's output in the log. For a node, the
-   * label is its slot id.
+   * label is the supervisor's own identifier for that node (its slot id).
    */
   child(entry: string, env: Readonly<Record<string, string>>, label: string, dataDir?: string): ManagedChildOptions {
     const { log, placeFor } = this.#options;

@@ -34,7 +34,7 @@ export class CleanupList {
     else if (this.#entries.size < MAX_ENTRIES) this.#entries.set(key, line);
   }
 
-  /** Returns the lines that rebuild this list. */
+  /** Returns the entries of this list. Passing each of them to `apply` of an empty list rebuilds this list. */
   lines(): CleanupLine[] {
     return [...this.#entries.values()];
   }

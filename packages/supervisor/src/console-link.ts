@@ -1,7 +1,7 @@
 /**
- * Implements RPC between the console process and the supervisor. The messages use the same IPC channel as the child
- * protocol, with `kind: "rpc-…"`. Both ends can call, answer and announce events. If the channel breaks, all pending
- * calls fail at once. A new `Link` is created for a restarted console.
+ * Implements RPC between the console process and the supervisor. The RPC messages have `kind: "rpc-…"`, and share the
+ * IPC channel through which the supervisor controls its child process. Each end can make calls, answer calls, and send
+ * events. If the channel breaks, all pending calls fail at once. A new `Link` is created for a restarted console.
  *
  * Each end limits its pending outgoing calls, its running incoming calls, and its unsent events. Above these limits,
  * calls are rejected and events are dropped.
@@ -13,7 +13,10 @@ import { isRecord } from "./validate.js";
 const MAX_WAITING_CALLS = 256;
 const MAX_ANSWERING_CALLS = 256;
 const MAX_QUEUED_EVENTS = 1_024;
-/** This timeout exceeds the 15 s limit of a boot, so that the boot's own error arrives first. */
+/**
+ * This timeout exceeds the 15 s that a node may take to start. If a start hangs, the caller therefore gets the start's
+ * own error instead of this timeout.
+ */
 const CALL_TIMEOUT_MS = 20_000;
 
 /** Parameters and results by operation. Both must be JSON values. */
@@ -38,15 +41,16 @@ export type Handlers<Ops extends OperationTable> = {
 
 export interface Link<RemoteOps extends OperationTable> {
   /**
-   * Rejects with a RemoteError if the other side fails, and otherwise with
-   * MESH_E_LINK_TIMEOUT, MESH_E_LINK_BUSY, MESH_E_CONSOLE_GONE or MESH_E_NO_SUPERVISOR.
+   * Calls an operation in the other process. Rejects with a RemoteError if that process answers with an error. If the
+   * call cannot be sent or gets no answer, it rejects with MESH_E_LINK_TIMEOUT, MESH_E_LINK_BUSY, MESH_E_CONSOLE_GONE
+   * or MESH_E_NO_SUPERVISOR.
    */
   call<Op extends keyof RemoteOps & string>(
     operation: Op,
     params: RemoteOps[Op]["params"],
     options?: { readonly timeoutMs?: number },
   ): Promise<RemoteOps[Op]["result"]>;
-  /** Sends an event without an answer. It arrives at most once. */
+  /** Sends an event to the other process, and expects no answer. The event arrives at most once. */
   announce(event: string, data: unknown): void;
   onAnnounce(listener: (event: string, data: unknown) => void): () => void;
   close(): void;

@@ -21,7 +21,9 @@ export interface ConsoleOptions {
   readonly token: string;
   /** Additional environment variables. They come from the launcher, never from a request. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Calls that the console can make in addition to the supervisor's own operations. */
+  /**
+   * Handlers for additional operations that the console can call on the supervisor, besides the built-in operations.
+   */
   readonly handlers?: Handlers<OperationTable>;
   readonly nodeArgs?: readonly string[];
   /**

@@ -77,7 +77,7 @@ export interface ChildFailure {
   readonly hint: string;
 }
 
-/** An error with a code from the table. `child` is set if a node process reported the cause. */
+/** An error with a code from `SUPERVISOR_ERRORS`. `child` is set if a node process reported the cause. */
 export class SupervisorError extends Error {
   readonly code: SupervisorErrorCode;
   readonly hint: string;
@@ -109,7 +109,7 @@ export class RemoteError extends Error {
   }
 }
 
-/** Converts an error to the form in which it is sent to the other process. */
+/** Converts an error to a plain object that can be sent to another process. */
 export function failureOf(error: unknown): { code: string; message: string; hint: string } {
   const fields = typeof error === "object" && error !== null ? (error as Record<string, unknown>) : {};
   const code = typeof fields.code === "string" && /^[A-Z][A-Z0-9_]{0,63}$/.test(fields.code) ? fields.code : "";

@@ -23,7 +23,9 @@ const DRAIN_MS = 250;
 export interface ManagedChildOptions {
   readonly entry: string;
   readonly nodeArgs: readonly string[];
-  /** Arguments that are put before the command line (see `ProcessPlace`). */
+  /**
+   * A wrapper command with its arguments, such as `ip netns exec …`. It is put in front of the child's command line.
+   */
   readonly prefix?: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly watchdog: Pick<Watchdog, "watchProcess" | "forgetProcess">;
@@ -32,10 +34,13 @@ export interface ManagedChildOptions {
 
 export class ManagedChild {
   readonly pid: number | undefined;
-  /** Resolves after the last messages and lines have been read. Never rejects. If the process could not be started, code and signal are both null. */
+  /**
+   * Resolves when the child has exited, and its last IPC messages and lines of output have been read. Never rejects. If
+   * the process could not be started, the exit code and the signal are both null.
+   */
   readonly exited: Promise<ExitInfo>;
   readonly output: OutputTail;
-  /** Use this handle only for messages and for passing on connections. */
+  /** Use this handle only to exchange IPC messages with the child and to hand sockets to it. */
   readonly process: ChildProcess;
   spawnError: Error | undefined;
   #stopping: Promise<"graceful" | "forced"> | undefined;

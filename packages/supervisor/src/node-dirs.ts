@@ -37,8 +37,8 @@ export class NodeDirs {
   }
 
   /**
-   * Returns a data directory and a slot id for a new node. The slot id identifies the node even before it has a name.
-   * If an earlier node has left a directory with this name, that directory is reused.
+   * Returns a data directory and a slot id for a new node. The slot id identifies the node even before it has a node
+   * name. The directory is called `<name>.<number>`. If an earlier node has left such a directory, it is reused.
    */
   take(name: string, lasts: boolean): { readonly slot: string; readonly dataDir: string } {
     const pathOf = (number: number) => join(this.root, `${name}.${number}`);

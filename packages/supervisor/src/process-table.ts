@@ -18,7 +18,7 @@ import { isSlot } from "./validate.js";
 export interface Entry {
   /** The name, the id and the other reported fields are kept during a restart, because the identity stays the same. */
   readonly node: { -readonly [Field in keyof ManagedNode]: ManagedNode[Field] };
-  /** Whether the directory outlives the cluster even without events. */
+  /** Whether the node's data directory is kept after the cluster stops, even if the directory holds no events. */
   readonly lasts: boolean;
   /** What the supervisor last asked the node to do. An exit is unexpected only if the intent is `run`. */
   intent: "run" | "restart" | "kill" | "stop";
@@ -35,7 +35,10 @@ export class ProcessTable {
     this.#maxNodes = maxNodes;
   }
 
-  /** Throws MESH_E_POOL_FULL if there is no room for `count` more nodes. Add them before the next `await`. */
+  /**
+   * Throws MESH_E_POOL_FULL if there is no room for `count` more nodes. The caller must add the nodes before its next
+   * `await`, or another call could take the room.
+   */
   checkRoom(count: number): void {
     const active = this.active;
     if (active + count > this.#maxNodes) {
@@ -77,8 +80,9 @@ export class ProcessTable {
   }
 
   /**
-   * Finds a node by its slot id or its name. Two nodes can have the same name, because a name contains only 24 bits of
-   * the id. The second node can then be found only by its slot id.
+   * Finds a node by its name or by its slot id, which the supervisor assigns to it. Two nodes can have the same name,
+   * because a name contains only 24 bits of the node's public key. The second node can then be found only by its slot
+   * id.
    */
   find(ref: string): Entry | undefined {
     return isSlot(ref) ? this.#bySlot.get(ref) : this.all().find(({ node }) => node.name === ref);
@@ -90,7 +94,10 @@ export class ProcessTable {
     return this.#bySlot.get(slot) === entry && this.#bySlot.delete(slot);
   }
 
-  /** Returns the ended entry to forget next, if more than `maxNodes` entries have ended. */
+  /**
+   * If the table holds more than `maxNodes` entries of nodes that have ended, returns the oldest of these entries for
+   * removal.
+   */
   surplusEnded(): Entry | undefined {
     const ended = this.all().filter(hasEnded);
     return ended.length > this.#maxNodes ? ended[0] : undefined;

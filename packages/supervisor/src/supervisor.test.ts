@@ -302,7 +302,8 @@ test("a stop interrupts a restart and a boot", async () => {
   const boot = supervisor.spawn({ mesh: "mesh1", type: "slow" }).catch((error) => error.code);
   await supervisor.stop((await spawned).node.slot);
   expect(["MESH_E_BAD_STATE", "MESH_E_SPAWN_FAILED"]).toContain(await boot);
-  // The interrupted node had no identity yet, so it leaves no entry and no directory.
+  // The node that was stopped during its start had no identity yet, so the supervisor neither lists it nor keeps its
+  // directory.
   expect(supervisor.list()).toHaveLength(1);
   expect(nodeDirs(supervisor.dataDir)).toHaveLength(1);
 });

@@ -1,14 +1,16 @@
 /**
  * The supervisor owns the node processes and the console of one `mesh up`. It starts, stops, kills, freezes and
- * restarts them. However the launcher ends, it leaves no process behind. Private keys remain only in directories that
- * are persistent (`directoryLasts`) or contain events.
+ * restarts them. No matter how the launcher ends, it leaves no process behind. Private keys remain only in directories
+ * that are persistent (`directoryLasts`) or contain events.
  *
  * Invariants:
  * 1. There are never more than `maxNodes` nodes that have not ended (ProcessTable).
- * 2. The watchdog knows each child process from its start until its exit.
- * 3. An exit changes an entry only if the process that exited is still the entry's current process.
- * 4. A data directory exists at least as long as its entry. Only `delete` removes a directory that is persistent or
- * contains events.
+ * 2. The watchdog, which cleans up if the launcher dies, knows each child process from the child's start until its
+ * exit.
+ * 3. An exit changes a node's entry in the process table only if the process that exited is still the node's current
+ * process.
+ * 4. A node's data directory exists at least as long as the node's entry. Only `delete` removes a directory that is
+ * persistent or contains events.
  */
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
@@ -43,7 +45,10 @@ const DEFAULT_STOP_GRACE_MS = 4_000;
  * the cleanup, and the half second that the launcher may need to notice that its parent process has died.
  */
 const MAX_CLOSE_GRACE_MS = 3_500;
-/** After this time, `close()` no longer waits for a process that survived SIGKILL. The watchdog keeps trying. */
+/**
+ * After this time, `close()` no longer waits for a process that survived SIGKILL. The watchdog process keeps trying to
+ * kill it.
+ */
 const DEFAULT_CLOSE_LIMIT_MS = 4_700;
 const CONSOLE_SLOT = "console";
 
@@ -61,7 +66,10 @@ export class Supervisor {
   #console: ConsoleProcess | undefined;
   #closing: Promise<void> | undefined;
 
-  /** Starts the watchdog and removes what crashed launchers left in the data directory. Throws MESH_E_NODES_DIR. */
+  /**
+   * Starts the watchdog, a process that cleans up if the launcher dies. Also removes the node directories that crashed
+   * launchers have left behind. Throws MESH_E_NODES_DIR.
+   */
   constructor(options: SupervisorOptions) {
     this.#options = options;
     this.#maxNodes = options.maxNodes ?? DEFAULT_MAX_NODES;
@@ -152,8 +160,9 @@ export class Supervisor {
   }
 
   /**
-   * Forgets a node that has ended and will not be started again. If its directory is persistent or contains events, the
-   * next node of its mesh and type reuses it. Otherwise the directory is deleted. Throws MESH_E_BAD_STATE.
+   * Forgets a node that has ended and will not be started again. The node's data directory is normally deleted. If the
+   * directory is persistent or contains events, it stays, and the next node with the same mesh and type reuses it.
+   * Throws MESH_E_BAD_STATE.
    */
   release(name: string): void {
     const entry = this.#findEnded(name);
@@ -208,7 +217,8 @@ export class Supervisor {
 
   /**
    * Returns up to `count` seeds of ready nodes in a mesh, including the console's node. The seeds are chosen at random,
-   * so that new nodes do not all join through the same node. `except` is the slot of the new node itself.
+   * so that new nodes do not all join through the same node. `except` leaves out the new node itself, by its id in the
+   * process table (`slot`).
    */
   readonly pickSeeds = (mesh: string, count: number, except?: string): string[] => {
     const ready = this.#table

@@ -9,7 +9,10 @@ export interface SupervisorOptions {
   readonly nodeEntry: string;
   /** JavaScript file that runs many nodes in one process. If it is set, all nodes share that process. */
   readonly inlineEntry?: string;
-  /** JavaScript file of the watchdog. Default is the file next to this module. Bundled programs have to set it. */
+  /**
+   * The JavaScript file of the watchdog, a process that cleans up if the launcher dies. The default is
+   * `watchdog-process.js` next to this module. Bundled programs have to set this option.
+   */
   readonly watchdogEntry?: string;
   /** Each node keeps its data in `<dataDir>/nodes`. */
   readonly dataDir: string;
@@ -19,8 +22,8 @@ export interface SupervisorOptions {
    */
   readonly directoryName?: (spec: NodeSpec) => string;
   /**
-   * Whether the directory, and with it the node's key, has to outlast the cluster. By default, only directories that
-   * contain events are kept.
+   * Whether a node's data directory, which holds the node's key, is kept after the cluster has stopped. By default,
+   * only directories that contain events are kept.
    */
   readonly directoryLasts?: (spec: NodeSpec) => boolean;
   /** The maximum number of nodes. The limit also holds for concurrent calls. Default 64. */
@@ -50,8 +53,8 @@ export interface SupervisorOptions {
   /** `close()` returns after this time, even if a process survived SIGKILL. Default 4,700. */
   readonly closeLimitMs?: number;
   /**
-   * Changes how a process is started, for example to run it in another network
-   * namespace. Called before each start, with the slot `console` for the console.
+   * Changes how a process is started, for example to run it in another network namespace. Called before each start.
+   * `slot` is the node's id in the process table, or `console` for the console's process.
    */
   readonly placeFor?: (slot: string, dataDir: string) => ProcessPlace;
   /** Records the spans `mesh.supervisor.spawned` and `mesh.supervisor.exited`. */

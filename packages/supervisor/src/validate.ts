@@ -28,7 +28,10 @@ export const isRecord = (value: unknown): value is Record<string, unknown> =>
 
 const SPAWN_KEYS = new Set(["mesh", "type", "cpuBudgetCores", "ramBudgetBytes"]);
 
-/** Throws MESH_E_BAD_REQUEST. Unknown fields are rejected, so that a misspelt field is not silently ignored. */
+/**
+ * Validates a request to start a node, and throws MESH_E_BAD_REQUEST if it is invalid. Unknown fields are rejected, so
+ * that a misspelt field is not silently ignored.
+ */
 export function validateSpawn(request: NodeSpec): NodeSpec {
   if (!isRecord(request)) throw bad("the request must be an object");
   for (const key of Object.keys(request)) if (!SPAWN_KEYS.has(key)) throw bad(`unknown field '${key.slice(0, 64)}'`);
@@ -52,7 +55,10 @@ export function validateCount(count: unknown, max: number): number {
   return count as number;
 }
 
-/** Accepts a node's full name, or its slot if it has no name yet. */
+/**
+ * Accepts a node's full name. For a node that has no name yet, it accepts the key that the supervisor gave the node
+ * (its slot), such as `n3-1a2b3c4d`.
+ */
 export function validateRef(ref: unknown): string {
   if (!isNodeName(ref) && !isSlot(ref)) throw bad("the name of a node must be <mesh>.<type>.<hex digits>");
   return ref;

@@ -1,7 +1,12 @@
 /**
  * Starts the watchdog process and tells it what to clean up if the launcher dies. If the watchdog dies, another one is
- * started. Node.js opens the pipe to it as close-on-exec, so no other child of the launcher keeps the pipe open. The
- * supervisor owns this class. Its `close()` sends a `goodbye` message, so that the watchdog exits without cleaning up.
+ * started.
+ *
+ * The watchdog notices the launcher's death when the pipe between them closes. Node.js opens this pipe as
+ * close-on-exec, so no other child of the launcher keeps it open.
+ *
+ * The supervisor owns the `Watchdog` object. `Watchdog.close()` sends a `goodbye` message, so that the watchdog exits
+ * without cleaning up.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { lstatSync } from "node:fs";
@@ -64,7 +69,10 @@ export class Watchdog {
     return this.#cleanupList.sizes();
   }
 
-  /** Removes the remaining directories and files, tells the watchdog process to exit, and waits until it has. */
+  /**
+   * Removes the directories and files that are still on the cleanup list. Then tells the watchdog process to exit, and
+   * waits for its exit.
+   */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
@@ -96,8 +104,8 @@ export class Watchdog {
 
   #start(): void {
     const startedAt = performance.now();
-    // Pass the existing entries as arguments, so that the watchdog knows them even if the launcher dies before writing
-    // to the pipe.
+    // Pass the entries of the cleanup list as arguments, so that the watchdog has them even if the launcher dies before
+    // writing to the watchdog's standard input.
     const known = this.#cleanupList.lines().map((line) => JSON.stringify(line));
     const child = spawn(process.execPath, ["--max-semi-space-size=1", this.#entry, ...known], {
       detached: true,
