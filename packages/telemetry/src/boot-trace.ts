@@ -49,7 +49,7 @@ export class BootTrace {
   readonly #options: BootTraceOptions;
   readonly #root: Span;
   readonly #context: Context;
-  /** Attributes of the root and of later steps. `setAttributes` adds to them. */
+  /** The attributes of the root span, which each new boot step also gets. `setAttributes` adds to them. */
   #attributes: Attributes;
   #lateRoot: Span | undefined;
   #over = false;

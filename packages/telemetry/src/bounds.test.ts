@@ -197,7 +197,8 @@ test("batches take the other route if the collector does not answer, but not if 
   await dead.flush(HANG_LIMIT_MS);
   expect(dead.stats()[0]).toMatchObject({ exportedSpans: 3, reroutedSpans: 3, droppedSpans: 0, failedExports: 1 });
   expect(decodeTraceRequest(offered[0]!).map(({ name }) => name)).toEqual(Array(3).fill(SPAN.messageSent));
-  // After a failure, the exporter uses only the fallback route for a while. Spans that this route drops are lost.
+  // After an export over HTTP has failed, the exporter uses only its fallback route over the mesh for a while. Spans
+  // that this route drops are lost.
   takes = false;
   await spans(dead, 2);
   await dead.shutdown(HANG_LIMIT_MS);

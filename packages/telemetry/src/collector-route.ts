@@ -42,15 +42,15 @@ export class CollectorRoute {
     this.#health = new ExportHealth({ sink: sink.name, signal, url, onReport });
   }
 
-  /** True while batches must use the fallback route instead of HTTP. */
+  /** True while telemetry must be sent to the collector through the mesh (`sink.route`) instead of over HTTP. */
   get isAway(): boolean {
     const { route, routeOnly } = this.#options.sink;
     return route !== undefined && (routeOnly === true || performance.now() < this.#awayUntilMs);
   }
 
   /**
-   * Posts a batch to the collector. Resolves with undefined if the batch has to take the fallback route (`sink.route`).
-   * `rejected` is the number of spans or points that the collector left out.
+   * Posts a batch to the collector over HTTP. Resolves with undefined if the batch has to be sent through the mesh
+   * instead (`sink.route`). `rejected` is the number of spans or metric data points that the collector did not accept.
    */
   async post(body: Uint8Array): Promise<(OtlpOutcome & { readonly rejected: number }) | undefined> {
     if (this.isAway) return undefined;
@@ -70,7 +70,7 @@ export class CollectorRoute {
     return { ...outcome, rejected: rejected.count };
   }
 
-  /** Sends a batch over the fallback route (`sink.route`). */
+  /** Sends a batch of telemetry to the collector through the mesh (`sink.route`) instead of over HTTP. */
   async offer(body: Uint8Array): Promise<RouteAnswer> {
     return this.#options.sink.route?.offer(this.#options.signal, body) ?? "lost";
   }

@@ -58,7 +58,7 @@ export const DEFAULT_SINK_LIMITS: SinkLimits = {
 
 const DEFAULT_METRICS_INTERVAL_MS = 60_000;
 
-/** Limits the size of one span, and thereby the memory of a full queue. */
+/** Limits the size of one span, and thereby the memory of the spans that are queued for export. */
 const SPAN_LIMITS = {
   attributeCountLimit: 64,
   attributeValueLengthLimit: 4_096,
@@ -179,7 +179,10 @@ export class Telemetry {
     await within(timeoutMs, [...this.#sinks.map((sink) => sink.spans.forceFlush()), this.#meters?.forceFlush()]);
   }
 
-  /** Flushes and closes. Takes at most `timeoutMs`, even if a collector hangs. Never rejects. */
+  /**
+   * Exports the remaining spans and metrics, and closes the exporters. Takes at most `timeoutMs`, even if a collector
+   * hangs. Never rejects.
+   */
   shutdown(timeoutMs: number): Promise<void> {
     this.#ended ??= this.#shutdown(timeoutMs);
     return this.#ended;
@@ -203,7 +206,8 @@ function isUnsampled(span: Span): boolean {
 
 /** Marks a span as failed and records the error with its stack as an event. Does not end the span. */
 export function markFailed(span: Span, error: unknown): void {
-  // Avoid `instanceof Error`, because under some test runners, Node's own errors come from another JavaScript realm.
+  // Avoid `instanceof Error`. Under some test runners, the errors of Node.js itself come from another JavaScript
+  // context, which has a different `Error` class.
   const { message, name, code } = (error ?? {}) as { readonly message?: string; name?: string; code?: unknown };
   const failure = typeof message === "string" ? (error as Error) : new Error(String(error));
   span.setAttribute(ATTR.errorType, typeof code === "string" ? code : (name ?? failure.name));

@@ -3,7 +3,8 @@
  *
  * A failed export is not retried. The metrics are cumulative, so the next export includes the missed counts. The SDK's
  * metric reader skips an interval while an export is still running, so it never holds more than one set of metrics.
- * `createTelemetry` creates one `MetricSink` for each collector. Exports end when its `CollectorRoute` is closed.
+ * `createTelemetry` creates one `MetricSink` for each collector. Exports end when the sink's `route`, which sends the
+ * metrics to the collector, is closed.
  */
 import { type ExportResult, ExportResultCode } from "@opentelemetry/core";
 import { ProtobufMetricsSerializer } from "@opentelemetry/otlp-transformer";
@@ -64,8 +65,8 @@ export class MetricSink {
     const body = ProtobufMetricsSerializer.serializeRequest(metrics);
     if (body === undefined || performance.now() < this.#notBeforeMs) return done;
     const outcome = await this.route.post(body);
-    // Do not wait for the fallback route. Counters are cumulative, so if this batch is lost, the next export includes
-    // its counts.
+    // If the batch could not be posted over HTTP, send it through the mesh, and do not wait for the result. Counters
+    // are cumulative, so if this batch is lost, the next export includes its counts.
     if (outcome === undefined) void this.route.offer(body);
     if (outcome === undefined || outcome.kind === "accepted") return done;
     if (outcome.kind === "unavailable") this.#notBeforeMs = performance.now() + (outcome.retryAfterMs ?? 0);

@@ -72,7 +72,7 @@ export class OtlpClient {
     }
   }
 
-  /** Ends all requests and connections. Later requests are `unavailable`. */
+  /** Ends all requests and connections. Later requests resolve with the outcome `unavailable`. */
   close(): void {
     this.#closed = true;
     for (const request of this.#requests) request.destroy(new Error("the sink is closed"));

@@ -28,7 +28,7 @@ const TRACEPARENT = /^(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{
 const VERSION_00_CHARS = 55;
 let installed = false;
 
-/** Installs the context manager once for each process. */
+/** Installs OpenTelemetry's context manager, unless the process already has one. */
 export function installContextManager(): void {
   if (installed) return;
   installed = true;

@@ -38,7 +38,10 @@ export function encodeSpans(spans: ReadableSpan[]): EncodedSpans | undefined {
   }
 }
 
-/** Joins one or more groups. The result uses the last group's resource, which is the newest description of the node. */
+/**
+ * Joins one or more groups of encoded spans. The result uses the last group's resource attributes, because they are the
+ * newest description of the node.
+ */
 export function joinSpans(groups: readonly EncodedSpans[]): EncodedSpans {
   const [last] = groups.slice(-1) as [EncodedSpans];
   if (groups.length === 1) return last;

@@ -31,8 +31,8 @@ const GROUP_SPANS = 8;
 /** The most spans in one export request. A request with 512 spans has about 130 kB. */
 export const REQUEST_SPANS = 512;
 /**
- * The pauses between retries. The first pause gives a new node time to learn of the other members. The fallback route
- * through the mesh works only after that.
+ * The pauses between retries. The first pause gives a new node time to learn of the other members. If HTTP fails, the
+ * node needs these members to reach the collector through the mesh.
  */
 const PAUSES_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000] as const;
 /**
@@ -270,8 +270,8 @@ export class SpanOutbox implements SpanProcessor {
 
   /**
    * The number of spans for which a flush no longer waits: exported spans, lost spans, and normally also spans that
-   * await a retry. So a flush does not wait for an unavailable collector. It does wait for retries while the fallback
-   * route is in use, and during a shutdown.
+   * await a retry. So a flush does not wait for an unavailable collector. It does wait for retries during a shutdown,
+   * and while spans are sent through the mesh because HTTP has failed.
    */
   get #settled(): number {
     const waits = this.#isEnding || this.route.isAway;

@@ -68,7 +68,10 @@ export interface SinkLimits {
   readonly exportDelayMs: number;
   /** A request without an answer within this time is aborted. Its spans are sent again later. */
   readonly exportTimeoutMs: number;
-  /** How long exports wait for `nodeName` and `nodeId`. A flush or a shutdown ends the wait. */
+  /**
+   * How long exports wait for the node's name and id, which are unknown until the node has loaded its identity. A flush
+   * or a shutdown ends the wait.
+   */
   readonly identityWaitMs: number;
 }
 
@@ -93,8 +96,9 @@ export interface TelemetrySink {
 }
 
 /**
- * The outcome of sending a batch over the fallback route. `taken` means that the collector has the batch. `lost` means
- * that the batch will never be accepted. With `later`, the exporter keeps the batch and tries again.
+ * The outcome of sending a batch of telemetry to a collector over the mesh instead of HTTP. `taken` means that the
+ * collector has the batch. `lost` means that the batch will never be accepted. With `later`, the exporter keeps the
+ * batch and tries again.
  */
 export type RouteAnswer = "taken" | "lost" | "later";
 
@@ -124,11 +128,14 @@ export interface SinkStats {
   readonly pausedSpans: number;
   /** The number of failed export requests, for both spans and metrics. */
   readonly failedExports: number;
-  /** Spans that were exported over the fallback route. */
+  /** The number of spans that were sent to the collector over the mesh instead of HTTP. */
   readonly reroutedSpans: number;
 }
 
-/** A span as decoded by the OTLP intake. Ids are hex digits, and times are in ms since the epoch, with fractions. */
+/**
+ * A span that the console has decoded from an OTLP request. Ids are hex digits, and times are in ms since the epoch,
+ * with fractions.
+ */
 export interface IntakeSpan {
   readonly traceId: string;
   readonly spanId: string;

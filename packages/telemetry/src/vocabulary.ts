@@ -34,7 +34,7 @@ export const SPAN = {
   stalenessPruned: "mesh.staleness.pruned",
   /** The sender's span of a message. */
   messageSent: "mesh.message.sent",
-  /** The receiver's span of the same message, in the same trace. */
+  /** The receiver's span of a message. It is in the same trace as the sender's span. */
   messageReceived: "mesh.message.received",
   /**
    * Like `messageSent`, for requests of the mesh itself such as `mesh.directory`. They are not application traffic, so
@@ -66,7 +66,7 @@ export const ATTR = {
   nodeType: "mesh.node.type",
   nodeState: "mesh.node.state",
   bindAddress: "mesh.bind.address",
-  /** The QUIC library: `native` or `npm`. */
+  /** Which build of the QUIC library the node uses: meshwork's own (`native`) or the one from npm (`npm`). */
   binding: "mesh.binding",
   alpn: "mesh.alpn",
   /** The path of a file, or the kind of a connection's path (`direct` or `relay`). */

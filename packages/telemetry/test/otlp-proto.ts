@@ -1,5 +1,6 @@
 /**
- * The part of opentelemetry-proto (v1, Apache-2.0) that the intake reads. protobufjs decodes requests with it, and the tests compare the results.
+ * The part of opentelemetry-proto (v1, Apache-2.0) that meshwork's telemetry receiver reads. The tests decode requests
+ * with protobufjs and this schema, and compare the results with those of our own decoder.
  * https://github.com/open-telemetry/opentelemetry-proto/tree/main/opentelemetry/proto
  */
 import protobuf from "protobufjs";

@@ -1,6 +1,7 @@
 /**
- * Limits for the content of one request; the HTTP layer limits the size of its body.
- * A small body can need much more memory once decoded: an empty message takes two bytes on the wire and about sixty in memory.
+ * Limits for the content of one OTLP request. The HTTP layer limits the size of the request's body, but a small body
+ * can need much more memory once decoded. An empty protobuf message takes two bytes on the wire and about sixty in
+ * memory.
  */
 
 /**

@@ -94,7 +94,9 @@ function readMetric(reader: BinaryReader, parentEnd: number, limits: IntakeLimit
   return { name, unit, data };
 }
 
-/** In each variant of the `data` oneof, field 1 holds the points. */
+/**
+ * Counts a metric's data points without decoding them. For every kind of metric, the points are in protobuf field 1.
+ */
 function countPoints(reader: BinaryReader, parentEnd: number): number {
   let count = 0;
   wire.readMessage(reader, parentEnd, (tag) => {
@@ -104,7 +106,10 @@ function countPoints(reader: BinaryReader, parentEnd: number): number {
   return count;
 }
 
-/** Reads one variant of the `data` oneof. As protobuf requires, the last kind wins, and two messages of the same kind are merged. */
+/**
+ * Reads a metric's `data`, a protobuf oneof that holds a gauge, a sum or a histogram. If the field occurs again,
+ * protobuf requires that data of the same kind is merged, and that data of another kind replaces the earlier data.
+ */
 function readData(
   reader: BinaryReader,
   parentEnd: number,

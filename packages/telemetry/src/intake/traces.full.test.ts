@@ -1,2 +1,2 @@
-/** Runs the property tests of the intake with twenty times as many requests. */
+/** Runs the property tests in traces.test.ts with twenty times as many generated requests. */
 import "./traces.test.js";

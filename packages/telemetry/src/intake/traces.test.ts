@@ -144,7 +144,7 @@ const request = fc.record({
   ),
 });
 
-/** The same request in OTLP/JSON. */
+/** Encodes a request as OTLP/JSON. */
 function json(message: Loose): string {
   return JSON.stringify(message, (name, value) => {
     if (name === "doubleValue" && !Number.isFinite(value)) return String(value);

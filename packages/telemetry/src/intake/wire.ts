@@ -1,9 +1,10 @@
 /**
  * Reads OTLP's protobuf messages field by field, directly into the form in which the console stores them.
  *
- * - It uses the wire reader of `@bufbuild/protobuf` without generated classes. That takes 4 µs per span instead of 16 µs.
+ * - It uses the wire reader of `@bufbuild/protobuf` without generated classes. That takes 4 µs per span instead of 16
+ *   µs.
  * - A known field with a wrong wire type is skipped like an unknown field, as protobuf requires.
- * - Groups are rejected, because OTLP has none.
+ * - Fields with protobuf's wire type "group" are rejected, because OTLP has none.
  * - A message must end exactly at its declared length.
  *
  * Attribute values become a primitive, or an array of primitives:
@@ -138,7 +139,10 @@ export function readAttribute(
   if (plain !== undefined) setOwn(record, key, plain);
 }
 
-/** Reads a message whose field 1 is a repeated `KeyValue` (Resource, KeyValueList). Its other fields are skipped. */
+/**
+ * Reads a protobuf message whose field 1 is a repeated `KeyValue`, such as OTLP's `Resource` or `KeyValueList`. The
+ * message's other fields are skipped.
+ */
 function readAttributes(reader: BinaryReader, parentEnd: number, record: AttributeRecord, limits: IntakeLimits): void {
   let count = 0;
   readMessage(reader, parentEnd, (tag, end) => {

@@ -56,7 +56,8 @@ test("a mark names this process, but no earlier or later one with its pid", () =
   expect(isRunning(mark)).toBe(true);
   expect(isRunning(parseMark(JSON.parse(JSON.stringify(mark))) ?? { pid: 1, start: "" })).toBe(true);
   expect(isRunning({ ...mark, start: "1@another boot" })).toBe(false);
-  // A process with the same pid and start tick, but from an earlier boot, must not count as running.
+  // A process from an earlier boot of the machine must not count as running, even if it had the same pid and started
+  // the same number of clock ticks after boot.
   const [ticks] = mark.start?.split("@") ?? [];
   if (process.platform === "linux") expect(isRunning({ ...mark, start: `${ticks}@another boot` })).toBe(false);
 });
