@@ -76,7 +76,7 @@ test("a loop that spins on a closed channel: every accept loop ends at the first
   await settle(10);
   expect(accepts.asked()).toBe(1);
   expect(gossip.asked()).toEqual([1, 1, 0]);
-  // The transport must try only once to accept the stream that carries the hello.
+  // The transport must try only once to accept the stream that carries the peer's handshake message (hello).
   expect(meshwork.asked()).toEqual([0, 1, 0]);
   gossip.link.close(0, "");
   await transport.close();

@@ -1,4 +1,7 @@
-/** Binds endpoints without discovery or DNS: all addresses and relays come from the caller. Afterwards it checks that only the planned sockets are open. */
+/**
+ * Binds iroh endpoints without discovery or DNS: all addresses and relays come from the caller. After binding, this
+ * module checks that iroh has opened only the requested sockets.
+ */
 import { MeshError } from "@meshwork/protocol";
 import {
   type BindPlan,
@@ -23,7 +26,8 @@ export async function bindIrohEndpoint(options: IrohEndpointOptions): Promise<Li
   }
   const plan = planBind(options.bind, localFamilies());
   const again = planAgain(plan, options.lastSockets ?? []);
-  // Try the ports of the last run first, and fall back in case another program now uses them.
+  // Try the ports of the node's last run first. If that fails, for example because another program now uses them, bind
+  // as the option `bind` says.
   if (again !== undefined) return bindPlan(options, again).catch(() => bindPlan(options, plan));
   return bindPlan(options, plan);
 }
@@ -55,8 +59,8 @@ async function bindPlan(options: IrohEndpointOptions, plan: BindPlan): Promise<L
 }
 
 /**
- * Chooses between the two implementations on iroh: the native library if it is built or installed, otherwise the npm package.
- * MESH_IROH_BINDING forces one of them.
+ * Chooses the iroh binding: the native library if it is built or installed, and otherwise iroh's npm package.
+ * MESH_IROH_BINDING overrides this choice.
  */
 function chooseBackend(name: string | undefined = bindingSetting()?.name): Backend {
   if (name === "npm") return npmBackend;

@@ -1,4 +1,7 @@
-/** Converts close codes to the fixed reason tokens that are sent to peers and used as counter names. */
+/**
+ * Converts the numeric codes with which connections are closed to fixed names, called tokens. A token is sent to the
+ * peer as the close reason, and is also used as the name of a counter.
+ */
 import type { LinkCloseReason } from "./link/link.js";
 import { CloseCode } from "./types.js";
 

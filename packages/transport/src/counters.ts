@@ -8,7 +8,10 @@ const KIND_BY_TAG = new Map<number, FrameKind>(
   Object.entries(StreamTag).map(([kind, tag]) => [tag, kind as FrameKind]),
 );
 
-/** Tags of extensions (0x80 and up) count as application streams. */
+/**
+ * Returns the kind of stream that a tag stands for. Tags from 0x80 up belong to protocol extensions, whose streams are
+ * counted as application streams (`stream`).
+ */
 export function kindOfTag(tag: number): FrameKind {
   return KIND_BY_TAG.get(tag) ?? "stream";
 }
@@ -22,23 +25,23 @@ function perKind(): FrameTotals {
 
 export class TransportCounters {
   /**
-   * The frames and bytes since the transport started, by kind. A frame is counted when the QUIC stream has accepted it,
-   * or when it was read.
+   * The frames and bytes since the transport started, by kind. A sent frame is counted when the QUIC stream has
+   * accepted it. A received frame is counted when it has been read.
    */
   readonly sent = perKind();
   readonly received = perKind();
   readonly connectionsOpened = { inbound: 0, outbound: 0 };
   /**
-   * The number of closed connections by reason. The only reasons are the names of `CloseCode`, `timeout`, `lost` and
-   * `peer`.
+   * The number of closed connections by reason. A reason is always `timeout`, `lost`, `peer`, or one of the keys of
+   * `CloseCode`.
    */
   readonly connectionsClosed: Record<string, number> = Object.fromEntries(
     [...Object.keys(CloseCode), "timeout", "lost", "peer"].map((token) => [token, 0]),
   );
   dialsFailed = 0;
   /**
-   * The number of pings that were still unanswered when the next ping was sent. Calls of `probe` are not counted,
-   * because they report their own failures.
+   * The number of pings that were still unanswered when the next ping was sent. Pings that a caller sends with
+   * `Transport.probe` are not counted, because that method reports a failure to its caller.
    */
   pingsUnanswered = 0;
   unknownTags = 0;

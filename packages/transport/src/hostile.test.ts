@@ -1,6 +1,6 @@
 /**
- * Tests peers that break the protocol, on every tag and both ALPNs. Nothing may crash, memory must stay bounded, and
- * violations must be counted.
+ * Tests peers that break the protocol, on every kind of stream (`StreamTag`) and on both the meshwork and the gossip
+ * ALPN. Nothing may crash, memory must stay bounded, and violations must be counted.
  */
 
 import { encodeFrame, encodeHello } from "@meshwork/protocol";
@@ -214,7 +214,8 @@ test("garbage on the gossip ALPN: an oversized frame ends the stream, a bad head
   expect(victim.peer(ATTACKER)).toBeDefined();
   await sendRaw(link, Buffer.concat([header, encodeFrame(Uint8Array.of(1))]));
   await eventually(() => events.of("gossip").length === 1);
-  // A future version may use a longer header, but never a shorter one.
+  // A stream header of 40 bytes is accepted, because a future version may extend today's 32 bytes. A shorter header
+  // violates the protocol.
   await sendRaw(link, Buffer.concat([encodeFrame(new Uint8Array(40)), encodeFrame(Uint8Array.of(2))]));
   await eventually(() => events.of("gossip").length === 2);
   await sendRaw(link, encodeFrame(new Uint8Array(31)));

@@ -1,8 +1,11 @@
 /**
- * Reads what a peer sends on a connection and routes streams and datagrams by their tag. There is one loop per kind, and each
- * stream is handled independently. A loop must stop at the first `null`: the connection is closed, and asking again would spin.
+ * Reads what a peer sends on a connection. It routes streams and datagrams by their tag, a byte that says what they
+ * carry. Unidirectional streams, bidirectional streams and datagrams each have their own loop, and each stream is
+ * handled independently. A loop must stop when it receives `null`: the connection is closed, and asking again would
+ * spin.
  *
- * `/iroh-gossip/1` has no tags. Every unidirectional stream is gossip, and a bidirectional one is a violation.
+ * Connections with the protocol `/iroh-gossip/1` use no tags. There, every unidirectional stream is gossip, and a
+ * bidirectional stream violates the protocol.
  */
 import { MeshError } from "@meshwork/protocol";
 import { withTimeout } from "./clock.js";
@@ -15,7 +18,7 @@ import { runHandler } from "./streams/stream-handler.js";
 import { ALPN_MESHWORK, CloseCode, StreamTag } from "./types.js";
 
 const FIRST_READ_BYTES = 16 * 1024;
-/** The objects of a stream take about this much memory. */
+/** The JavaScript objects that represent one stream take about this much memory. */
 const STREAM_BYTES = 8 * 1024;
 
 export interface InboundOptions extends ProbeStreamsOptions {
@@ -30,7 +33,7 @@ export class Inbound {
     this.#options = options;
   }
 
-  /** Starts the loops, which end with the connection. */
+  /** Starts the loops that receive the peer's streams and datagrams. The loops end when the connection closes. */
   serve(connection: PeerConnection): void {
     void this.#uniLoop(connection);
     void this.#biLoop(connection);

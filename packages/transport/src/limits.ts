@@ -1,15 +1,18 @@
 /** Every configurable limit of the transport, with its unit and reason. Tests and unusual deployments override some of them. */
 export const DEFAULT_LIMITS = {
-  /** Timeout of a dial while peers answer quickly. (The binding's own limit is 30 s.) */
+  /** The normal timeout of a dial. It grows when peers answer slowly. (The QUIC library itself gives up after 30 s.) */
   dialTimeoutMs: 5_000,
-  /** The timeout grows up to this value while peers answer slowly (`DialTimeout`). */
+  /** The timeout of a dial grows up to this value while peers answer slowly (see `DialTimeout`). */
   dialTimeoutMaxMs: 20_000,
-  /** The timeout for the exchange of both hellos. Each end needs several turns of its event loop, and may be busy. */
+  /**
+   * The timeout for the handshake, in which each end of a connection sends a hello message. It is generous, because
+   * each end needs several turns of its event loop, and may be busy.
+   */
   helloTimeoutMs: 15_000,
   helloMaxBytes: 4_096,
   /**
-   * The maximum number of accepted connections whose hello is in progress. At the limit, an unknown peer's connection
-   * is closed (`PendingHellos`).
+   * The maximum number of accepted connections that have not yet sent their hello, the handshake message. At the limit,
+   * `PendingHellos` makes room by closing the oldest such connection from a peer that this node does not know.
    */
   maxPendingHellos: 256,
   /** The maximum number of nodes that may redeem a ticket at the same time, and how long each of them may take. */
@@ -32,26 +35,29 @@ export const DEFAULT_LIMITS = {
   idleWithStreamsMs: 300_000,
   /** A connection is closed if one write makes no progress for this time. */
   stallMs: 5_000,
-  /** Bytes that may wait in one stream's queue. */
+  /** The maximum number of unsent bytes in one stream's send queue. */
   streamQueueBytes: 1 << 20,
   /** Largest frame on streams other than gossip. */
   maxFrameBytes: 4 << 20,
-  /** iroh-gossip's DEFAULT_MAX_MESSAGE_SIZE. The two ends do not negotiate it. */
+  /**
+   * The maximum size of a gossip frame. It equals iroh-gossip's DEFAULT_MAX_MESSAGE_SIZE, and the two ends of a
+   * connection do not negotiate it.
+   */
   maxGossipFrameBytes: 4_096,
-  /** Bytes of unfinished frames that we buffer for one peer, over all its streams. */
+  /** The maximum number of bytes of partly received frames that are buffered for one peer, over all its streams. */
   peerBufferBytes: 16 << 20,
-  /** Like `peerBufferBytes`, for all peers together. */
+  /** The maximum number of bytes of partly received frames that are buffered for all peers together. */
   totalBufferBytes: 64 << 20,
   /** A long frame must arrive completely within this time if other long frames are waiting for its buffer space. */
   longFrameMs: 60_000,
-  /** Gossip frames and bytes that may wait for one dial. */
+  /** The maximum number of gossip frames, and of their bytes, that are queued for a peer while it is being dialled. */
   dialQueueFrames: 256,
   dialQueueBytes: 256 << 10,
   /** The maximum number of open gossip streams per connection, in each direction. */
   maxGossipTopics: 256,
   /**
-   * The number of probe streams that a peer may have open on one connection. An honest node opens at most half as many
-   * to all its peers together.
+   * The number of probe streams that a peer may have open on one connection. Nodes use these streams to check whether a
+   * member is alive. An honest node opens at most half as many to all its peers together.
    */
   maxProbeStreams: 128,
   /**
@@ -60,15 +66,15 @@ export const DEFAULT_LIMITS = {
    */
   maxProbeFrames: 16,
   /**
-   * A probe stream is ended after this time. The value is twice the 4.5 s that an answer may take, plus time to open
-   * the stream.
+   * A probe stream, which checks whether a member is alive, is ended after this time. The value is twice the 4.5 s that
+   * an answer may take, plus time to open the stream.
    */
   probeStreamMs: 10_000,
   /** A stream's first frame (or first bytes) must arrive within this time. */
   headerTimeoutMs: 5_000,
-  /** How long to wait when the peer's stream limit is used up. */
+  /** How long opening a stream may wait if the peer allows no further open streams. */
   openTimeoutMs: 5_000,
-  /** A connection with more violations than this is closed. */
+  /** A connection is closed if its peer violates the protocol more often than this. */
   maxViolationsPerConnection: 100,
   /** How long, and for how many ids, we remember that a peer speaks only `/iroh-gossip/1`. */
   foreignMemoryMs: 600_000,

@@ -1,7 +1,7 @@
 /**
- * The transport manages the connections to peers on top of a `LinkEndpoint`. It combines the parts that accept, dial,
- * exchange hellos, route streams and gossip frames, and answer probes. The registry decides which connections stay
- * open.
+ * The transport manages the connections to peers on top of a `LinkEndpoint`. It combines the classes that accept and
+ * dial connections, exchange hello messages, route streams and gossip frames, and answer probes. The class `Registry`
+ * decides which connections stay open.
  *
  * The node owns the transport. `close()` takes at most 2 s and leaves no timer or handle behind.
  */
@@ -53,7 +53,10 @@ export interface TransportOptions {
   readonly shares?: Shares;
   /** Whether a peer that is in no directory may connect from this socket address. Default: every address is allowed. */
   readonly mayStrangerCall?: (address: string) => boolean;
-  /** Finds further addresses of a peer that does not answer at the `known` ones. Never rejects. */
+  /**
+   * Finds further addresses of a peer that does not answer at the addresses that the transport has stored. Never
+   * rejects.
+   */
   readonly lookUp?: LookUpPeer;
   /** If false, inbound connections wait in the endpoint until `start()`. Default true. */
   readonly accepting?: boolean;
@@ -66,8 +69,8 @@ const FLUSH_SETTLE_MS = 30;
 const FLUSH_LIMIT_MS = 500;
 
 /**
- * The fraction of `totalBufferBytes` that long frames may reserve. The rest is for frames that are read without a
- * reservation.
+ * A long incoming frame reserves buffer space before it is read. All reservations together may take this fraction of
+ * the limit `totalBufferBytes`. The rest is for frames that are read without a reservation.
  */
 const LONG_FRAMES_SHARE = 3 / 4;
 
@@ -183,7 +186,7 @@ export class Transport {
     void this.#setup.acceptLoop();
   }
 
-  /** Relays and public addresses. Undefined if the node uses none. */
+  /** This node's relays and public addresses. Undefined if the node uses none. */
   get network(): LinkNetwork | undefined {
     return this.#endpoint.network;
   }
@@ -197,7 +200,7 @@ export class Transport {
     if (peerId !== this.id) this.#addresses.learn(peerId, addresses);
   }
 
-  /** The peers that have remembered addresses. */
+  /** Returns the ids of the peers whose addresses this transport has stored. */
   knownPeers(): readonly string[] {
     return this.#addresses.peers();
   }
@@ -297,8 +300,8 @@ export class Transport {
   }
 
   /**
-   * Estimates from recent dials how long `connect` will take. Returns 0 if the peer is connected or too few dials are
-   * known.
+   * Estimates from recent dials how long `connect` will take. Returns 0 if the peer is connected, or if this node has
+   * measured too few dials.
    */
   connectMs(peerId: string): number {
     return this.isConnected(peerId) ? 0 : this.#dialer.recentMs;
@@ -327,7 +330,10 @@ export class Transport {
     return current && { ...current.link.stats(), unheardMs: current.lastUsedMs - current.lastHeardMs };
   }
 
-  /** Returns the bytes of all connections that a leaf has had. */
+  /**
+   * Returns the bytes that this node has sent and received on its connections. The totals include closed connections
+   * only if the node is a leaf.
+   */
   traffic(): Traffic {
     const open = [...this.#registry.peerIds()].flatMap((peerId) => this.#registry.connections(peerId));
     return open.reduce((sum, { link }) => withTrafficOf(sum, link), this.#setup.closedTraffic);
@@ -355,7 +361,7 @@ export class Transport {
   /**
    * Queues one gossip frame for a peer, and dials if necessary. `topic` is the id of the gossip swarm. Only a limited
    * number of frames can wait for the dial. If a peer's queue makes no progress for `stallMs`, its connection is
-   * closed. `final` marks a Disconnect: the stream ends after it.
+   * closed. Set `final` if the frame is gossip's Disconnect message. The stream then ends after this frame.
    */
   sendGossip(peerId: string, topic: Uint8Array, frame: Uint8Array, final: boolean): void {
     if (this.#closing !== undefined) {
@@ -366,9 +372,9 @@ export class Transport {
   }
 
   /**
-   * Opens a bidirectional stream. A stream with the probe tag carries one indirect probe or obituary (see
-   * `handleStreams`). A transport can also open streams to its own id, which reach its own handlers with the same
-   * limits.
+   * Opens a bidirectional stream. A stream with the probe tag carries one obituary, or one request to probe a third
+   * node (see `handleStreams`). A transport can also open streams to its own id. These streams reach its own handlers,
+   * and have the same limits as streams from peers.
    */
   openBi(peerId: string, tag: number): Promise<BiChannel> {
     return this.#open(peerId, tag, (connection): Promise<BiChannel> => {
@@ -403,13 +409,14 @@ export class Transport {
   }
 
   /**
-   * Sets the only handler for a tag. Streams with an unhandled tag are reset with `unknownTag` and counted. If a
-   * handler throws or rejects, both halves of its stream are ended. Failures of the stream itself (`LinkError`,
-   * `DecodeError`, `MeshError`) are expected, and are not reported. Any other error surfaces as an uncaught exception.
+   * Sets the only handler for the incoming streams with this tag. A tag is a byte that says what a stream carries.
+   * Streams with an unhandled tag are reset with the code `unknownTag` and counted. If a handler throws or rejects,
+   * both directions of its stream are ended. Failures of the stream itself (`LinkError`, `DecodeError`, `MeshError`)
+   * are expected, and are not reported. Any other error surfaces as an uncaught exception.
    *
-   * The probe tag is special: the handler gets only streams that begin with an indirect probe or an obituary (frame
-   * kind 2 or higher). Such a stream carries one question and one answer, in frames of at most MAX_PROBE_FRAME_BYTES.
-   * After 10 s it is ended with `stalled`, whichever side opened it.
+   * The probe tag is special: the handler gets only streams that begin with an obituary or with a request to probe a
+   * third node (frame kind 2 or higher). Such a stream carries one question and one answer, in frames of at most
+   * MAX_PROBE_FRAME_BYTES. After 10 s it is ended with the code `stalled`, whichever side opened it.
    */
   handleStreams(tag: number, handler: StreamHandler): void {
     if (tag === StreamTag.gossip || !Number.isInteger(tag) || tag < 0 || tag > 0xff) {
@@ -479,8 +486,8 @@ export class Transport {
   }
 
   /**
-   * Asks the gatekeeper about all peers again after a charter has changed. Closes the connections of peers that have
-   * lost access to a gossip swarm.
+   * Repeats the admission check for all connected peers after a charter has changed. Closes the connections of peers
+   * that have lost access to a gossip swarm.
    */
   judgeAgain(): void {
     for (const peerId of [...this.#registry.peerIds()]) {
@@ -489,7 +496,7 @@ export class Transport {
     }
   }
 
-  /** Sets the handler that answers nodes which connect without a pass to redeem a ticket. */
+  /** Sets the handler for nodes that have no pass yet, and that connect in order to exchange a ticket for a pass. */
   handleGuests(handler: GuestHandler): void {
     this.#guestHandler = handler;
   }
@@ -499,7 +506,7 @@ export class Transport {
     this.#endpoint.setAlpns(alpns);
   }
 
-  /** Sets the hello that new connections send. */
+  /** Sets the hello, the message with which this node introduces itself on each new connection. */
   setHello(hello: Hello): void {
     this.#hello = hello;
   }

@@ -43,7 +43,10 @@ export const CloseCode = {
   unknownTag: 9,
   disconnect: 10,
   stalled: 11,
-  /** With this code, the close reason is a `Refusal` instead of the code's name. */
+  /**
+   * With this code, the close reason is not the code's name. It says why the peer was refused, such as `no-pass` or
+   * `revoked`.
+   */
   notAdmitted: 12,
 } as const;
 
@@ -82,14 +85,16 @@ export type TransportEvent =
       readonly topic: Uint8Array;
       readonly frame: Uint8Array;
     }
-  /** A ping arrived, by datagram or stream, from a peer that watches us as its neighbour. */
+  /**
+   * A ping has arrived, by datagram or stream. Its sender treats this node as a neighbour, and checks that it is alive.
+   */
   | { readonly kind: "probed"; readonly peerId: string }
   /** The peer answered a ping of ours. */
   | { readonly kind: "pong"; readonly peerId: string; readonly rttMs: number }
   | { readonly kind: "dial-failed"; readonly peerId: string; readonly code: string }
   /**
-   * A node of a linked mesh has dialled this node and proven its mesh. That node is still refused if the link offers it
-   * nothing. `address` is the source of its connection, and is undefined without a direct path.
+   * A node of a linked mesh has dialled this node, and has proven that it belongs to that mesh. The caller is still
+   * refused if the link offers it nothing. `address` is the caller's address, and is undefined without a direct path.
    */
   | {
       readonly kind: "guest-called";
@@ -101,12 +106,18 @@ export type TransportEvent =
   | { readonly kind: "refused"; readonly peerId: string; readonly why: Refusal }
   | { readonly kind: "violation"; readonly peerId: string; readonly what: string };
 
-/** A stream that a peer opened with a tag that has a handler. Unidirectional streams have no `send`. */
+/**
+ * A stream that a peer has opened. The stream's first byte, its tag, selects the handler that receives it.
+ * Unidirectional streams have no `send`.
+ */
 export interface InboundStream {
   readonly peerId: string;
   /** Set if the peer is a node of a linked mesh. */
   readonly linkedMesh?: string | undefined;
-  /** The peer's share for this stream. It closes when both halves have ended. */
+  /**
+   * The share through which this stream's resources are charged to the peer. The share closes when both directions of
+   * the stream have ended.
+   */
   readonly share: Share;
   readonly recv: FramedReader;
   readonly send: FramedWriter | undefined;
@@ -129,11 +140,17 @@ export type OnFrame = (frame: Uint8Array) => Promise<void> | undefined;
 export interface FramedReader {
   /** The next frame, or `null` at the clean end. Rejects with a typed error if the stream is truncated, oversized, reset or lost. */
   next(): Promise<Uint8Array | null>;
-  /** Calls `onFrame` with each further frame. That takes less time than `next`. Resolves at the clean end, and rejects like `next`. */
+  /**
+   * Calls `onFrame` with each further frame. That is faster than calling `next` in a loop. Resolves when the stream
+   * ends normally, and rejects like `next`.
+   */
   each(onFrame: OnFrame): Promise<void>;
   /** From now on, `next` returns long frames in the pieces in which they arrive. */
   takePieces(): void;
-  /** See `LinkRecvStream.wakeOnlyFor`. */
+  /**
+   * Lets small amounts of data be delayed, unless they contain the four bytes of `mark`. See
+   * `LinkRecvStream.wakeOnlyFor`.
+   */
   wakeOnlyFor(mark: number | undefined): void;
   stop(code: number): void;
 }
@@ -150,7 +167,7 @@ export interface FramedWriter {
    * `onLost` is called with the reason.
    */
   tryWrite(frame: Uint8Array, onLost?: (error: Error) => void): boolean;
-  /** Resolves when no frame waits any more, or when the stream has ended. */
+  /** Resolves when the queue of unsent frames is empty, or when the stream has ended. */
   drained(): Promise<void>;
   readonly queuedBytes: number;
   /** True once nothing more can be written: the stream was finished or reset, or its connection has ended. */
@@ -175,9 +192,9 @@ export interface ConnectOptions {
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
   /**
-   * True if the peer belongs to another mesh, and this node only calls it. The hello then lists no gossip swarms, so
-   * the connection carries no gossip, even if both meshes have the same name. The peer needs no pass for this node's
-   * mesh.
+   * True if the peer belongs to another mesh, and this node only calls it. This node's handshake message then lists no
+   * gossip swarms, so the connection carries no gossip, even if both meshes have the same name. The peer needs no pass
+   * for this node's mesh.
    */
   readonly forCalls?: boolean;
 }

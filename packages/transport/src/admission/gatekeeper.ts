@@ -23,7 +23,7 @@ export interface Judgement {
 
 /** A node of a linked mesh, as described by its pass from that mesh's authority. */
 export interface LinkedPeer {
-  /** The local name of the peer's mesh. */
+  /** The name that this node uses for the peer's mesh. */
   readonly mesh: string;
   /** The peer's type. Undefined if the peer's pass allows any type. */
   readonly type: string | undefined;
@@ -32,7 +32,10 @@ export interface LinkedPeer {
 }
 
 export interface Gatekeeper {
-  /** Decides whether a peer may connect. `hello` is undefined for peers on `/iroh-gossip/1`, which send no hello. */
+  /**
+   * Decides whether a peer may connect. `hello` is the message with which the peer introduced itself. It is undefined
+   * for peers that connect with the protocol `/iroh-gossip/1`, which has no such message.
+   */
   judge(peerId: string, hello: Hello | undefined): Judgement;
   /** Whether this node should never dial the peer. */
   isRevoked(peerId: string): boolean;
@@ -45,7 +48,10 @@ export interface Gatekeeper {
   mayBeNewer(credential: HelloCredential): boolean;
   /** Receives a charter that a peer has sent after its hello. The charter has not been verified yet. */
   learnCharter(content: Uint8Array): void;
-  /** Returns the charters to send after this node's hello, in the order of the hello's credentials. */
+  /**
+   * Returns the charters to send after this node's hello message. The hello lists this node's credentials for its
+   * meshes, and the charters must follow the order of that list.
+   */
   charters(): readonly Uint8Array[];
 }
 

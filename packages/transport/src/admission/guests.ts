@@ -13,7 +13,7 @@ import type { LinkConnection, LinkEndpoint } from "../link/link.js";
 import { StreamReader } from "../streams/stream-reader.js";
 import { ALPN_ADMISSION, CloseCode, type GuestHandler } from "../types.js";
 
-/** This size is enough for the longest answer to `redeem`. */
+/** This size is enough for the longest answer that an issuer sends when a node redeems a ticket. */
 const MAX_FRAME_BYTES = 12_288;
 
 export class Guests {

@@ -23,7 +23,8 @@ import { refusalOf, refusedBy, refusedPeer } from "./refusals.js";
 export interface HelloExchange {
   readonly link: LinkConnection;
   /**
-   * Returns this node's hello. It is called right before sending, because a charter from the peer can change the hello.
+   * Returns this node's hello, which is the first message on a connection. The function is called right before the
+   * hello is sent, because a charter received from the peer can change the hello.
    */
   readonly own: () => Hello;
   readonly gate: Gatekeeper;

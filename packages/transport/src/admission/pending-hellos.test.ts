@@ -32,7 +32,7 @@ test("when all places are taken, the stranger that has been silent longest gives
   expect([refused, pending.size]).toEqual([[2, 3], 3]);
   expect(pending.add(link(1))).toBe(true);
   expect(refused).toEqual([2, 3, 4]);
-  // Only known peers are left, so the newcomer is refused.
+  // All slots now belong to peers that this node knows. Such peers are never evicted, so the new connection is refused.
   expect(pending.add(link(6))).toBe(false);
   expect([refused, pending.size]).toEqual([[2, 3, 4, 7], 3]);
 });

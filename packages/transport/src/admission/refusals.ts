@@ -1,4 +1,7 @@
-/** Converts refusals between the close reason of a connection and the error that callers get. */
+/**
+ * A node refuses a peer by closing the connection with a reason. This module converts such reasons into the errors that
+ * callers get.
+ */
 import { isRefusalCode, MeshError, REFUSAL_CODE, type Refusal } from "@meshwork/protocol";
 import type { LinkCloseReason } from "../link/link.js";
 import { CloseCode } from "../types.js";
@@ -20,7 +23,7 @@ export function refusedPeer(peerId: string, why: Refusal): MeshError {
   return new MeshError("MESH_E_REFUSED", `${peerId} does not belong to a mesh of this node (${why})`);
 }
 
-/** Whether one side refused the other. */
+/** Whether the error means that this node refused a peer, or that a peer refused this node. */
 export function isRefusal(error: unknown): error is MeshError {
   return error instanceof MeshError && (isRefusalCode(error.code) || error.code === "MESH_E_REFUSED");
 }

@@ -1,6 +1,6 @@
 /**
- * Opens and accepts framed streams other than gossip. Counts the open streams of each connection, so that a connection in
- * use is not closed as idle or drained too early.
+ * Opens and accepts framed streams other than gossip. Counts the open streams of each connection. The count keeps a
+ * connection in use from being closed as idle, and lets a closing connection wait for its last stream.
  */
 import { MeshError, peerUser, type Share, type Shares } from "@meshwork/protocol";
 import { type Clock, withTimeout } from "../clock.js";
@@ -27,7 +27,9 @@ export interface StreamOptions {
 export interface OpenStream {
   readonly recv: StreamReader;
   readonly send: FramedWriter | undefined;
-  /** Calls `listener` once both halves have ended, or immediately if they already have. */
+  /**
+   * Calls `listener` once the stream's sending and receiving halves have ended, or immediately if they already have.
+   */
   whenEnded(listener: () => void): void;
 }
 
@@ -83,8 +85,9 @@ export class Channels {
     });
     const ended = this.#track(connection, 1, this.#defaults);
     const send = this.#writer(connection, stream, tag, Uint8Array.of(tag), this.#defaults, ended);
-    // Finish the stream when another connection replaces this one, so that the stream's owner opens a new stream there.
-    // If the connection is already replaced, let the owner write its first frame before the stream finishes.
+    // Finish the stream when its connection is replaced, so that the stream's owner opens a stream on the new
+    // connection. If the connection is already replaced, let the owner write its first frame before the stream
+    // finishes.
     const finish = () => void send.finish().catch(() => {});
     if (connection.retired) setImmediate(finish);
     else ended.whenEnded(connection.onRetired(finish));
@@ -133,8 +136,8 @@ export class Channels {
   ): StreamWriter {
     const kind = kindOfTag(tag);
     return new StreamWriter(stream, {
-      // A `prefix` means that this node has opened the stream. The queue of such a stream may briefly grow to 16 times
-      // its limit, which is enough for 1,024 requests of 16 KiB.
+      // Only a stream that this node has opened has a `prefix` (the bytes before its first frame). The send queue of
+      // such a stream may briefly grow to 16 times its normal limit, which is enough for 1,024 requests of 16 KiB.
       maxQueuedBytes: this.#limits.streamQueueBytes,
       maxBurstBytes: (prefix === undefined ? 1 : 16) * this.#limits.streamQueueBytes,
       prefix,
@@ -181,7 +184,9 @@ export class Channels {
   }
 }
 
-/** Calls its listeners once every half of a stream has ended. */
+/**
+ * Calls its listeners once every half of a stream has ended. A stream has a sending half, a receiving half, or both.
+ */
 class StreamEnd {
   #left: number;
   readonly #listeners: (() => void)[];

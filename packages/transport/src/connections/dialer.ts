@@ -1,10 +1,11 @@
 /**
  * Dials peers, one dial per peer at a time. If a peer refuses because it is busy, the dialer retries for up to a
- * second. A flood of unknown callers can therefore delay the mesh's members, but cannot keep them from connecting.
+ * second. A flood of unknown callers at that peer can therefore delay the mesh's members, but cannot keep them from
+ * connecting.
  *
  * The dialer tries `/meshwork/1` first, and `/iroh-gossip/1` if the peer refuses that protocol. A timeout is not a
- * refusal. The order is reversed for a peer that is known to be foreign, that is, to run another implementation. The
- * timeout adapts to how fast peers answer (`DialTimeout`).
+ * refusal. The order is reversed if an earlier dial showed that the peer is foreign, which means that it runs another
+ * implementation. The timeout adapts to how fast peers answer (`DialTimeout`).
  *
  * A node that is just starting may refuse the first protocol and accept the second a moment later. A node registers
  * both protocols together, so by then it would also accept the first. The dialer therefore tries `/meshwork/1` again. A
@@ -12,16 +13,16 @@
  *
  * If either side does not admit the other, further dials to the peer fail at once until a pause is over (`#refused`).
  *
- * If the peer does not answer, the dialer looks it up once (option `lookUp`) and tries again if that finds further
- * addresses.
+ * If the peer does not answer, the dialer looks up the peer's addresses once (option `lookUp`), and tries again if it
+ * finds new ones.
  *
- * A peer that restarts may have a new address. If new addresses become known during a dial, the next call starts a
- * second dial. The first connection to the peer, whichever side opened it, then resolves all waiting calls.
+ * A peer that restarts may have a new address. If this node learns new addresses during a dial, the next call of `dial`
+ * starts a second dial. The first connection to the peer, whichever side opened it, then resolves all waiting calls.
  *
  * A connection that was dialled with `forCalls` carries no gossip, so a caller that needs gossip starts another dial.
  *
  * `Transport` owns the dialer. A dial is removed when it settles, or when a dial to newer addresses replaces it. A dial
- * lasts at most twice `dialTimeoutMaxMs`, plus the timeouts of the look-up and the hello.
+ * lasts at most twice `dialTimeoutMaxMs`, plus the timeouts of the look-up and the handshake.
  */
 import { DialTimes, MeshError, setNewest } from "@meshwork/protocol";
 import { isRefusal } from "../admission/refusals.js";
@@ -55,7 +56,7 @@ export interface DialerOptions {
    * peer runs an earlier version.
    */
   readonly isLeaf?: boolean;
-  /** Exchanges hellos and registers the connection. Rejects if that fails. */
+  /** Exchanges the handshake messages (hellos) with the peer, and registers the connection. Rejects if that fails. */
   readonly establish: (link: LinkConnection, forCalls: boolean) => Promise<PeerConnection>;
   readonly onLate: (link: LinkConnection) => void;
   readonly onFailed: (peerId: string, code: string) => void;
@@ -109,14 +110,14 @@ export class Dialer {
     return { dials: this.#dials.size, foreignPeers: this.#foreignUntilMs.size, refusingPeers: this.#refusals.size };
   }
 
-  /** How long dials took recently. */
+  /** The shortest duration among the last three successful dials, or 0 if fewer than three dials succeeded recently. */
   get recentMs(): number {
     return this.#times.recentMs(this.#options.clock.now());
   }
 
   /**
-   * Dials a peer. If a running dial already covers all known addresses, returns the result of that dial instead.
-   * Rejects with a MeshError.
+   * Dials a peer. If a running dial already tries all addresses that this node has for the peer, returns the result of
+   * that dial instead. Rejects with a MeshError.
    */
   dial(peerId: string, forCalls = false): Promise<PeerConnection> {
     const addresses = this.#options.addressesOf(peerId);
@@ -129,7 +130,8 @@ export class Dialer {
       if (this.#dials.get(peerId) === dial) this.#dials.delete(peerId);
     };
     reached.promise.then(settled, settled);
-    // Callers of the earlier dial get whichever connection comes first.
+    // If an earlier dial to this peer is still running, its callers get the connection of whichever dial succeeds
+    // first.
     if (running !== undefined) reached.promise.then(running.reached.resolve, running.reached.reject);
     this.#dials.set(peerId, dial);
     this.#attemptAnywhere({ peerId, addresses, forCalls: dial.forCalls }).then(reached.resolve, (error: unknown) => {
@@ -207,7 +209,7 @@ export class Dialer {
     }
   }
 
-  /** Repeats the attempt while the peer is busy. */
+  /** Connects to the peer. If the peer refuses because it is busy, retries for up to `BUSY_LIMIT_MS`. */
   async #connect(target: Target, alpn: string): Promise<LinkConnection> {
     const { clock } = this.#options;
     const busyUntilMs = clock.now() + BUSY_LIMIT_MS;
@@ -254,8 +256,8 @@ export class Dialer {
   }
 
   /**
-   * Pauses dials to a peer after a refusal. The pause doubles each time. It does not grow with `forCalls`, because such
-   * dials happen only when a program makes a call.
+   * Pauses dials to a peer after one side has refused to admit the other. The pause doubles with each refusal. It does
+   * not grow if `forCalls` is true, because such dials happen only when a program makes a call.
    */
   #refused(peerId: string, error: MeshError, forCalls: boolean): void {
     const before = forCalls ? undefined : this.#refusals.get(peerId);
@@ -285,8 +287,8 @@ function asMeshError(peerId: string, error: unknown): MeshError {
 const DURATION_FACTOR = 3;
 const TIMEOUT_GROWTH = 1.5;
 /**
- * How long a dial influences the timeout. Without this limit, one dial during which the node was frozen could lengthen
- * the timeout for good.
+ * How long the measured duration of a dial influences the timeout of later dials. Without this limit, one dial during
+ * which the node was frozen could lengthen the timeout for good.
  */
 const REMEMBERED_MS = 60_000;
 

@@ -1,4 +1,7 @@
-/** Tests the registry's rules for several connections to one peer, with real transports on the memory network. */
+/**
+ * Tests which connection a transport keeps when it has several connections to one peer. The tests use real transports
+ * on an in-memory network.
+ */
 import type { Hello } from "@meshwork/protocol";
 import { idOf, Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
@@ -45,8 +48,8 @@ function pairOnClock() {
 }
 
 /**
- * Opens a second connection with the smaller id and the same boot nonce, as if that process had silently lost its first
- * connection.
+ * Opens a second connection to `target` as the peer with the id `SMALL`. The handshake has the same boot nonce as
+ * before, so the peer seems not to have restarted, but to have silently lost its first connection.
  */
 function dialAgain(network: MemoryNetwork, target: Transport) {
   const twin = network.bind({ id: SMALL, alpns: [ALPN_MESHWORK] });
@@ -127,8 +130,9 @@ test("a channel on the connection that gives way reports that it is retired", as
     told += 1;
   });
   expect(channel.retired).toBe(false);
-  // A connection from an unrelated peer must not retire the channel. Then the peer with the smaller id opens a second
-  // connection, which looks like a simultaneous dial.
+  // A channel is retired when its connection is replaced. A connection from an unrelated peer must not cause that.
+  // Afterwards, the peer with the smaller id opens a second connection, as if both nodes had dialled each other at
+  // once.
   const endpoint = network.bind({ id: idOf(1), alpns: [ALPN_MESHWORK] });
   const third = dialRaw(endpoint, b, helloOf(3));
   await clock.advance(20);
@@ -144,8 +148,8 @@ test("a channel on the connection that gives way reports that it is retired", as
   expect([channel.retired, told]).toEqual([true, 1]);
   expect(b.peer(a.id)?.direction).toBe("inbound");
   await channel.send.write(Uint8Array.of(1));
-  // The channel may still finish. Only the node with the smaller id closes a duplicate, and this node has the larger
-  // id.
+  // The duplicate connection stays open, so its channel can finish sending. Only the node with the smaller id closes a
+  // duplicate, and `b` has the larger id.
   expect(b.counters.connectionsClosed.duplicate).toBe(0);
 });
 
@@ -195,8 +199,8 @@ test("closing the old connection removing the new registry entry: the new connec
 test("a killed peer refused after its restart, in favour of its dead connection: a new boot nonce replaces the connection immediately", async () => {
   const { a, b, clock, network } = pairOnClock();
   const events = record(b);
-  // The node with the smaller id dials both the old and the new connection. The rule for simultaneous dials, which
-  // prefers that node's dial, therefore cannot choose between them.
+  // When two nodes dial each other at once, the connection dialled by the node with the smaller id is kept. That rule
+  // cannot decide here, because the node with the smaller id dials both the old and the new connection.
   await settled(a.connect(b.id));
   network.kill(SMALL);
   await clock.advance(100);

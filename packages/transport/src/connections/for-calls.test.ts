@@ -8,7 +8,7 @@ import { eventually, helloOf, nextEvent, record } from "../testing/kit.js";
 import { StreamTag, type Transport } from "../types.js";
 
 const TOPIC = new Uint8Array(32).fill(0x0a);
-/** Admits nobody, like a closed mesh without this peer. */
+/** Refuses every peer, as a closed mesh refuses a peer that has no pass. */
 const CLOSED: Gatekeeper = {
   ...OPEN_GATE,
   judge: () => ({ deniedTopics: new Set(helloOf(1).topics), refused: "no-pass" }),
@@ -49,7 +49,7 @@ test("gossip gets a connection of its own, which then also serves the calls", as
   await eventually(() => caller.sizes().connections === 1 && called.sizes().connections === 1);
   expect(caller.peer(called.id)?.hello?.topics).toHaveLength(1);
   expect(await ask(caller, called)).toBe(7);
-  // A call finds this connection and opens no other.
+  // A call reuses the connection that was opened for gossip.
   await caller.connect(called.id, { forCalls: true });
   expect(caller.counters.connectionsOpened.outbound).toBe(2);
   await Promise.all([caller.close(), called.close()]);

@@ -2,8 +2,8 @@
  * The connection of a node to itself. Requests and messages to the node's own id use the same streams, frames and
  * limits as those to any peer, so callers need no special case.
  *
- * The loopback is a pair of in-memory connections, which the registry does not know. The node is therefore not its own
- * peer: it emits no events about itself and sends itself no gossip.
+ * The loopback is a pair of in-memory connections, which are not registered among the connections to peers. The node is
+ * therefore not its own peer: it emits no events about itself and sends itself no gossip.
  *
  * `Transport` owns the loopback. The pair is created for the first stream, and ends with `close` or after a protocol
  * violation. The next stream then creates a new pair.
@@ -26,7 +26,7 @@ export interface LoopbackOptions {
   readonly clock: Clock;
   readonly limits: TransportLimits;
   readonly buffers: SharedBuffers;
-  /** Serves the streams that arrive at the accepting end. */
+  /** Serves the streams that this node opens to itself. `connection` is the receiving end of the loopback. */
   readonly serve: (connection: PeerConnection) => void;
 }
 
@@ -38,7 +38,7 @@ export class Loopback {
     this.#options = options;
   }
 
-  /** The end on which this node opens streams to itself. */
+  /** Returns the outbound end of the loopback connection, on which this node opens streams to itself. */
   connection(): PeerConnection {
     if (this.#current === undefined || this.#current.closing) this.#current = this.#connect();
     return this.#current;

@@ -1,8 +1,9 @@
 /**
- * The state of one connection to one peer: its open streams, when it was last used, and whether it is draining. The
- * registry, and not this class, decides which connections stay open.
+ * The state of one connection to one peer: its open streams, when it was last used, and whether it is draining (waiting
+ * for its streams to end before it closes).
  *
- * `Registry` owns this object from `add` until `link.closed` resolves.
+ * `Registry` decides which connections stay open. It owns this object from `Registry.add` until the connection has
+ * closed.
  */
 import { type Hello, LifeSigns } from "@meshwork/protocol";
 import { type Judgement, type LinkedPeer, OPEN_GATE } from "../admission/gatekeeper.js";
@@ -24,7 +25,10 @@ export class PeerConnection {
   readonly peerId: string;
   readonly alpn: string;
   readonly direction: "inbound" | "outbound";
-  /** The hello as the peer sent it. Undefined on `/iroh-gossip/1`. */
+  /**
+   * The handshake message (hello), exactly as the peer sent it. Undefined if the connection uses the protocol
+   * `/iroh-gossip/1`, which has no hello.
+   */
   readonly sentHello: Hello | undefined;
   readonly setUpAtMs: number;
   readonly budget: BufferBudget;
@@ -73,7 +77,7 @@ export class PeerConnection {
     this.turns = new Turns(longFrames, { shared: buffers.room, linkedMesh });
   }
 
-  /** The peer's hello, without the gossip swarms that the peer may not join. */
+  /** The handshake message (hello) that the peer sent. Gossip swarms that the peer may not join are removed from it. */
   get hello(): Hello | undefined {
     return this.#hello;
   }
@@ -97,13 +101,14 @@ export class PeerConnection {
   }
 
   /**
-   * Applies a new decision of the gatekeeper. The connection is closed if the peer has lost access to a gossip swarm,
-   * or the right to call this node. Closing also ends any open streams that the peer may no longer use.
+   * Applies a new decision about what the peer may access. The connection is closed if the peer has lost access to a
+   * gossip swarm, or the right to call this node. Closing also ends any open streams that the peer may no longer use.
    */
   judgeAgain(judgement: Judgement): void {
     const { refused, deniedTopics, isOffered = false } = judgement;
     const isCut = this.#judgement.isOffered === true && !isOffered;
-    // Ignore a refusal if this node opened the connection only for calls, because a called peer may belong to any mesh.
+    // If the peer is no longer admitted, close the connection. The exception is a connection that this node opened only
+    // to make calls, because a called peer may belong to any mesh.
     const isCalled = this.isForCalls && this.direction === "outbound";
     if (refused !== undefined && !isCalled) this.close(CloseCode.notAdmitted, refused);
     else if (isCut || [...deniedTopics].some((topic) => this.mayUse(topic))) this.close(CloseCode.superseded);
@@ -139,14 +144,17 @@ export class PeerConnection {
     return this.#drain !== undefined;
   }
 
-  /** The time at which the peer's application code last sent something. */
+  /**
+   * The time at which this node last received data from the peer. Packets that QUIC sends by itself, such as
+   * acknowledgements, do not count.
+   */
   get lastHeardMs(): number {
     return this.#signs.heardMs;
   }
 
   /**
-   * Returns the time of the peer's last sign of life. Also requests the next QUIC acknowledgement if one is due.
-   * `leads` is true at the end that makes these requests regularly (see `LifeSigns`).
+   * Returns the time of the peer's last sign of life. Also requests the next QUIC acknowledgement if one is due. Only
+   * one of the two connected nodes makes these requests regularly, and `leads` is true on that node (see `LifeSigns`).
    */
   lifeMs(leads: boolean): number {
     const nowMs = this.#clock.now();
@@ -171,7 +179,8 @@ export class PeerConnection {
   }
 
   pinged(by: "datagram" | "stream"): void {
-    // A ping on a stream does not replace the acknowledgement request, because flow control can hold that ping back.
+    // QUIC acknowledges a datagram ping, so no separate acknowledgement has to be requested. After a ping on a stream,
+    // the request is still needed, because flow control can hold that ping back.
     if (by === "datagram") this.#wantsAck = false;
     this.#signs.pinged(this.#clock.now());
   }
@@ -213,16 +222,20 @@ export class PeerConnection {
     this.#retireListeners.clear();
   }
 
-  /** Puts a retired connection back into use, because its replacement has ended. */
+  /**
+   * Undoes `retire`, so that new streams use this connection again. Called when the connection that replaced it has
+   * ended.
+   */
   revive(): void {
     this.#stopDrain();
     this.#retired = false;
   }
 
   /**
-   * Retires the connection, and closes it with `code` once its streams have ended. After `drainMs`, it no longer waits
-   * for idle streams. Before closing, it calls `mayClose`, which returns false if the replacement has ended meanwhile.
-   * The connection is then put back into use.
+   * Stops opening streams on the connection, and closes it with `code` once its streams have ended. After `drainMs`,
+   * idle streams no longer delay the close. Just before the close, `mayClose` is called. It returns false if the
+   * connection that was to replace this connection has ended meanwhile. In that case, this connection is put back into
+   * use.
    */
   drain(code: number, mayClose: () => boolean): void {
     if (this.#drain !== undefined || this.closing) return;
@@ -312,7 +325,10 @@ export class ConnectedPeer implements PeerInfo {
     this.#network = network;
   }
 
-  /** This is a getter, because the call into the binding takes 12 µs, and most callers do not need the path. */
+  /**
+   * This is a getter, because asking the native QUIC code for the network path takes 12 µs, and most callers do not
+   * need the path.
+   */
   get path(): PeerInfo["path"] {
     const path = this.#connection.link.path();
     if (path?.kind !== "relay" || this.#network === undefined) return path;

@@ -50,7 +50,10 @@ export interface PeerSetupOptions {
 }
 
 export class PeerSetup {
-  /** The total bytes of the connections that have ended. Only a leaf counts them. */
+  /**
+   * The total bytes that were sent and received on connections that have ended. They are counted only if this node is a
+   * leaf.
+   */
   closedTraffic: Traffic = { sentBytes: 0, receivedBytes: 0 };
   readonly #options: PeerSetupOptions;
   readonly #inbound: PendingHellos;
@@ -69,7 +72,10 @@ export class PeerSetup {
     return this.#inbound.size + this.#outbound;
   }
 
-  /** The loop must stop at the first null. A closed endpoint returns null immediately, so asking again would spin. */
+  /**
+   * Accepts connections until `endpoint.accept()` returns null. A closed endpoint returns null immediately, so calling
+   * it again would be a busy loop.
+   */
   async acceptLoop(): Promise<void> {
     const { endpoint, guests, isClosing } = this.#options;
     for (;;) {
@@ -114,8 +120,8 @@ export class PeerSetup {
       counters.countClosed(token);
       if (isLeaf) this.closedTraffic = withTrafficOf(this.closedTraffic, link);
       const refusal = refusalOf(reason);
-      // Report only refusals that concern this node's own membership. A refused call to another mesh simply fails. A
-      // leaf calls only its own mesh, so all of its refusals are reported.
+      // Report a peer's refusal of the connection only if it concerns this node's own membership. A refused call to
+      // another mesh simply fails. A leaf calls only its own mesh, so it reports every refusal that it receives.
       if (refusal !== undefined && (isLeaf || !forCalls))
         this.#options.emit({ kind: "refused", peerId: link.remoteId, why: refusal });
       if (registered !== undefined) this.#options.onEnded(registered, token);
@@ -166,7 +172,8 @@ export class PeerSetup {
           const path = link.path();
           const address = path?.kind === "direct" ? path.address : undefined;
           if (!isOutbound && linked) emit({ kind: "guest-called", peerId: link.remoteId, linked, address });
-          // Ignore a refusal on a connection for calls, because a called peer may belong to any mesh.
+          // If this node connects only to call the peer, accept the peer even without a pass for this mesh. A called
+          // peer may belong to any mesh.
           return forCalls ? { ...judgement, refused: undefined } : judgement;
         },
       });

@@ -33,7 +33,10 @@ interface PeerEntry {
   current: PeerConnection;
 }
 
-/** `news` means that the peer had no connection before, or has restarted (new boot nonce). */
+/**
+ * The result of registering a connection. `news` means that the peer had no connection before, or has restarted. A
+ * restart is recognised by the nonce that the peer chooses at each start.
+ */
 export type AddOutcome = "news" | "further" | "refused";
 
 /**
@@ -159,9 +162,10 @@ export class Registry {
         this.#retire(drop, keep, entry, CloseCode.duplicate, this.#isSmaller(other.peerId));
         continue;
       }
-      // Decide whether this end may close the older connection. If both ends dialled about `simultaneousMs` apart, only
-      // one end may see the dials as simultaneous. The ends would then pick different winners, and close both
-      // connections. In that case, only the end with the smaller id closes a connection.
+      // Decide whether this end may close the older connection. If the two ends dialled about `simultaneousMs` apart,
+      // one end might see the dials as simultaneous while the other end does not. Each end could then keep a different
+      // connection, and both connections would be closed. So if the dials were that close together, only the end with
+      // the smaller id closes a connection.
       const decided =
         other.direction === added.direction ||
         added.setUpAtMs - other.setUpAtMs > 2 * this.#limits.simultaneousMs ||
@@ -240,8 +244,8 @@ export class Registry {
 
   #idleLimitMs(connection: PeerConnection): number {
     if (connection.streams.other === 0) return this.#limits.idleMs;
-    // A replaced connection gets a long idle timeout, so that long requests on it can finish. `hold` does not protect
-    // them, because it applies only to the current connection.
+    // A replaced connection gets a long idle timeout, so that long requests on it can finish. A call of `hold` would
+    // not protect these requests, because it keeps only the peer's current connection open.
     return connection.retired ? LONGEST_REQUEST_MS : this.#limits.idleWithStreamsMs;
   }
 
@@ -268,7 +272,8 @@ export class Registry {
         inMs = Math.min(inMs, this.#idleLimitMs(connection) - connection.idleSinceMs());
       }
     }
-    // Bounds the frequency of sweeps while an overdue connection is still draining or closing.
+    // Enforce a minimum delay. A connection that is draining or closing can be past its idle timeout, and the check for
+    // idle connections would then repeat without a pause.
     return Math.max(idleMs / 30, inMs);
   }
 
@@ -283,8 +288,8 @@ export class Registry {
   }
 
   /**
-   * Returns undefined if there is a slot for the new connection. Otherwise returns a test for the connections that
-   * compete for the same slots.
+   * Returns undefined if there is a slot for the new connection. Otherwise returns a function that tells whether
+   * another connection competes for the same slots.
    */
   #crowdOf(added: PeerConnection): ((other: PeerConnection) => boolean) | undefined {
     const { maxConnections, maxLeafConnections } = this.#limits;

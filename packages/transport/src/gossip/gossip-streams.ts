@@ -1,10 +1,10 @@
 /**
  * Sends and receives gossip frames over unidirectional streams. Each connection has at most one open send stream per
- * gossip swarm (a "topic" in iroh-gossip). A stream starts with the tag (on `/meshwork/1` only) and a frame with the
- * swarm's id. Each inbound stream is read independently, so none blocks another.
+ * gossip swarm (a "topic" in iroh-gossip). A stream starts with a byte that marks it as gossip (on `/meshwork/1` only)
+ * and a frame with the swarm's id. Each inbound stream is read independently, so none blocks another.
  *
- * `Transport` owns this object. If a peer has no connection, a bounded number of frames wait for the dial. A send
- * stream is removed when it ends or when its connection ends.
+ * `Transport` owns this object. If there is no connection to a peer, a bounded number of frames wait while the peer is
+ * dialled. A send stream is removed when it ends or when its connection ends.
  */
 import { bytesToHex, DecodeError, decodeTopicHeader, hexToBytes, type Shares } from "@meshwork/protocol";
 import { withTimeout } from "../clock.js";
@@ -18,7 +18,7 @@ import { GossipSendStream, type GossipSendStreamHooks } from "./gossip-send-stre
 export interface GossipStreamsOptions extends TransportParts {
   readonly shares: Shares;
   readonly current: (peerId: string) => PeerConnection | undefined;
-  /** Starts or joins a dial. Settles when the dial does. */
+  /** Dials the peer, or waits for a dial that is already running. Settles when the dial does. */
   readonly dial: (peerId: string) => Promise<unknown>;
 }
 
@@ -33,7 +33,8 @@ export class GossipStreams {
   /** The send streams that still accept frames, by connection and gossip swarm. */
   readonly #sendStreams = new Map<PeerConnection, Map<string, GossipSendStream>>();
   /**
-   * All send streams, including finished streams that are still sending their queue. A stream is removed when it ends.
+   * All send streams, including those that accept no new frames but are still sending their queued frames. A stream is
+   * removed when it ends.
    */
   readonly #unended = new Set<GossipSendStream>();
   readonly #waiting = new Map<string, { frames: Waiting[]; bytes: number }>();
@@ -166,7 +167,10 @@ export class GossipStreams {
     return [...this.#unended].every((stream) => stream.idle);
   }
 
-  /** Reads an inbound gossip stream to its end. `initial` holds the bytes already read after the tag. Never rejects. */
+  /**
+   * Reads an inbound gossip stream to its end. `initial` holds any bytes that the caller has already read beyond the
+   * stream's first byte, which identifies the kind of stream. Never rejects.
+   */
   async accept(connection: PeerConnection, recv: LinkRecvStream, initial: Uint8Array | undefined): Promise<void> {
     const { limits, onViolation } = this.#options;
     if (connection.streams["gossip-in"] >= limits.maxGossipTopics) {

@@ -40,8 +40,8 @@ export function localFamilies(interfaces = networkInterfaces()): Families {
 }
 
 /**
- * Plans the sockets for `bind`, which is `ip:port`, or an IPv4 and an IPv6 address separated by a comma. The default is
- * loopback of both families, with free ports. Throws MESH_E_BAD_ADDRESS.
+ * Decides which sockets to bind. `bind` is `ip:port`, or an IPv4 and an IPv6 address separated by a comma. The default
+ * is the IPv4 and IPv6 loopback addresses, with free ports. Throws MESH_E_BAD_ADDRESS if `bind` is invalid.
  */
 export function planBind(bind: string | undefined, families: Families = BOTH): BindPlan {
   if (bind === undefined) return loopback(families);
@@ -63,10 +63,10 @@ function loopback(families: Families): BindPlan {
 }
 
 /**
- * Adds a loopback address for each IP family that `sockets` lacks. The npm package always opens one socket of each
- * family, and would otherwise bind that socket to every interface. The added address is neither published nor dialled.
- * If the machine has no address of a family, nothing is added for it, because that family's socket is unreachable
- * anyway.
+ * Adds a loopback address for each IP family that `sockets` lacks. The npm package of iroh always opens one socket of
+ * each family, and binds a socket to every interface if it gets no address for it. The added address is neither
+ * published nor dialled. If the machine has no address of a family, nothing is added for it, because that family's
+ * socket is unreachable anyway.
  */
 export function completed(sockets: readonly string[], families: Families): string[] {
   const { v4, v6 } = loopback(families);
@@ -90,7 +90,7 @@ export function plannedSockets({ v4, v6 }: BindPlan): string[] {
   return [v4, v6].filter((socket) => socket !== undefined).map(formatSocketAddress);
 }
 
-/** The bound sockets of the planned families. */
+/** Returns the sockets in `bound` whose IP family (IPv4 or IPv6) has an address in the plan. */
 export function usableSockets(plan: BindPlan, bound: readonly string[]): string[] {
   return bound.filter((text) => (text.startsWith("[") ? plan.v6 : plan.v4) !== undefined);
 }
@@ -99,7 +99,10 @@ function formatSocketAddress(address: SocketAddress): string {
   return address.family === 4 ? `${address.ip}:${address.port}` : `[${address.ip}]:${address.port}`;
 }
 
-/** The sockets of `usableSockets` that are not in the plan. Port 0 in the plan matches any port. */
+/**
+ * Returns the sockets in `bound` that the plan did not ask for. Port 0 in the plan matches any port. Filter `bound`
+ * with `usableSockets` first.
+ */
 export function unexpectedSockets(plan: BindPlan, bound: readonly string[]): string[] {
   return bound.filter((text) => {
     const socket = parseSocketAddress(text);

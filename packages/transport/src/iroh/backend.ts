@@ -25,7 +25,10 @@ export interface IrohEndpointOptions {
   readonly relays?: boolean;
   /** Additional CA certificates to trust for relays, in PEM format. This option needs the native library. */
   readonly relayCertificates?: readonly string[];
-  /** A connection ends after this time without a packet. Default 30 s. The npm package always uses 30 s. */
+  /**
+   * A connection ends after this time without a packet. Default 30 s. If the backend is the npm package
+   * `@number0/iroh`, the timeout is always 30 s.
+   */
   readonly idleTimeoutMs?: number;
   /**
    * A leaf sends keep-alives at this interval, and a connection ends after three missed keep-alives. This option needs

@@ -32,7 +32,8 @@ describe.each(testedBindings())("%s", (binding) => {
     return bytes;
   }
 
-  // The larger sizes fill the native library's buffer completely, so that the next event does not fit.
+  // The native library passes its notifications and the received data to JavaScript in one buffer. The larger sizes
+  // fill that buffer completely, so that the next notification does not fit.
   test.each([262_000, 262_096, 262_104, 262_112])(
     "a stream of %i bytes arrives during a long computation",
     async (size) => {

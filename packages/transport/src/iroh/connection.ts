@@ -1,6 +1,6 @@
 /**
- * Wraps a QUIC connection of the npm package `@number0/iroh`. The connection and its streams stay in `retained` until
- * `closed()` resolves.
+ * Wraps a QUIC connection of the npm package `@number0/iroh`. Until `closed()` resolves, retained.ts protects the
+ * connection and its streams from garbage collection.
  *
  * The caller of `connect` or `accept` owns the connection. In a transport, the owner is `Registry`. Either end may
  * close the connection.
@@ -151,8 +151,8 @@ export class IrohConnection implements LinkConnection {
 
   close(code: number, reason: string): void {
     checkClose(code, reason);
-    // Do nothing if the connection is already closed. Also check the endpoint (`isCleared`), because a dial can succeed
-    // after its endpoint has closed.
+    // Do nothing if the connection or its endpoint (`isCleared`) is already closed. The endpoint needs its own check,
+    // because a dial can still produce a connection after the endpoint has closed.
     if (this.#isClosed || this.#local !== undefined || this.#objects.isCleared) return;
     this.#local = { code, reason };
     this.#native.close(BigInt(code), asciiToNative(reason));

@@ -85,12 +85,18 @@ class IrohEndpoint implements LinkEndpoint {
   readonly #library: Binding;
   readonly #objects = new NativeObjects();
   readonly #bound: readonly string[];
-  /** Whether other nodes may know this endpoint's port. False for an endpoint that accepts no protocol. */
+  /**
+   * Whether other nodes might have learned this endpoint's port. False if the endpoint has never listened for incoming
+   * connections.
+   */
   #isKnown: boolean;
   readonly #clock: Clock;
   readonly #inbound = new AsyncQueue<LinkConnection>(MAX_PENDING_INBOUND);
   readonly #connections = new Set<IrohConnection>();
-  /** The time of the last dial to each peer with a dead relay. If the map is full, the oldest entry is removed. */
+  /**
+   * For each peer whose relay does not answer, the time at which this node last dialled the peer. If the map is full,
+   * the oldest entry is removed.
+   */
   readonly #deadRelayDials = new Map<string, number>();
   #handshakes = 0;
   #closing: Promise<void> | undefined;

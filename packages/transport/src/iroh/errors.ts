@@ -1,8 +1,9 @@
 /**
- * Turns the binding's errors into `LinkError`. The binding throws plain `Error`s that differ only in their text. With
- * RUST_BACKTRACE set, the text also contains source locations and a stack trace.
+ * Turns the errors of iroh's Node.js binding into `LinkError`. The binding throws plain `Error`s that differ only in
+ * their text. With RUST_BACKTRACE set, the text also contains source locations and a stack trace.
  *
- * We therefore remove the stack trace and search for known fragments, the most specific first. The fragments come from iroh 1.0.2 and noq 1.0.1.
+ * We therefore remove the stack trace and search the text for typical phrases, the most specific first. The phrases
+ * come from iroh 1.0.2 and its QUIC implementation, noq 1.0.1.
  */
 import type { LinkCloseReason, LinkErrorCode } from "../link/link.js";
 import { LinkError } from "../link/link.js";

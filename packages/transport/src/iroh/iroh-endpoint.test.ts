@@ -79,8 +79,8 @@ test.skipIf(process.platform !== "linux")(
   "the kernel lists no wildcard socket, once the binding has finished its search for a router",
   async () => {
     await bind();
-    // Right after binding, iroh searches the LAN for a UPnP router for about a second, from a separate socket. The binding cannot
-    // switch that off. Nothing of ours is reachable through that socket.
+    // For about a second after an endpoint is bound, iroh searches the LAN for a UPnP router from a separate socket.
+    // iroh's Node.js API cannot switch that search off. The endpoint is not reachable through that socket.
     await eventually(() => wildcardSockets().length === 0);
   },
 );
@@ -93,8 +93,8 @@ test("an endpoint dials only addresses of the families that were asked for", asy
     from.connect(to.id, addresses, ALPN, { timeoutMs: HANG_LIMIT_MS });
   await expect(dial(v4, v6)).rejects.toThrow();
   await expect(dial(v4, both, [both.boundAddresses()[1] as string])).rejects.toThrow();
-  // Check only that the dial succeeds. After connecting, iroh may switch the path to ::1, because the binding also
-  // opens an IPv6 loopback socket.
+  // Check only that the dial succeeds, not which address the connection uses. iroh also opens an IPv6 loopback socket,
+  // and may switch the connection to ::1 after connecting.
   await dial(v4, both);
 });
 

@@ -23,8 +23,8 @@ async function create(n: number): Promise<Transport> {
 }
 
 test("simultaneous dials over QUIC leave one connection at both ends and lose no frame", async () => {
-  // The rounds run one at a time. A replaced connection has two seconds to finish its streams, and concurrent rounds on
-  // a busy machine would take longer.
+  // The rounds run one at a time. After a simultaneous dial, the redundant connection has two seconds to finish its
+  // streams. With concurrent rounds on a busy machine, the streams would take longer than that.
   const rounds: number[] = [];
   for (let round = 0; round < 10; round++) {
     const [a, b] = [await create(2 * round + 1), await create(2 * round + 2)];

@@ -1,13 +1,14 @@
 /**
  * The relays and the public addresses of an iroh endpoint.
  *
- * A relay makes the endpoint reachable for everybody who knows its id, even if the endpoint listens only on loopback.
- * The endpoint therefore uses no relay until its owner calls `setRelays`. `RelayMode.disabled()` cannot be undone, so
- * an endpoint that may need relays later starts with an empty list.
+ * A relay makes the endpoint reachable for everybody who knows the endpoint's id, even if the endpoint listens only on
+ * loopback. The endpoint therefore uses no relay until its owner calls `setRelays`. An endpoint that may need relays
+ * later starts with an empty list of relays. It cannot use iroh's `RelayMode.disabled()`, because that setting is
+ * permanent.
  */
 import type { LinkNetwork } from "../link/link.js";
 
-/** The calls of a binding that change an endpoint's relays and addresses. */
+/** A function of the native iroh binding that adds or removes one of an endpoint's relays or addresses. */
 type Call = (target: string) => Promise<unknown>;
 
 export interface NetworkCalls {
@@ -56,13 +57,16 @@ export class IrohNetwork implements LinkNetwork {
     return url === undefined || !usesRelays || this.isAvoided(url) ? undefined : this.localUrl(url);
   }
 
-  /** The URL under which this endpoint itself reaches the relay. */
+  /**
+   * Converts a relay's public URL to the URL by which this endpoint reaches the relay. The two URLs differ only for a
+   * relay on this machine.
+   */
   localUrl(url: string): string {
     return this.#aliases.get(url) ?? url;
   }
 
   homeRelay(): string | undefined {
-    // Do not ask iroh if no relay is left, because it keeps reporting the last relay after its removal.
+    // Do not ask iroh if all relays have been removed, because iroh would still report the last one.
     if (this.#relays.size === 0) return undefined;
     const url = this.#native.homeRelay();
     return url === null ? undefined : this.publishedUrl(url);

@@ -16,8 +16,8 @@ import type { NativeObjects } from "./native-objects.js";
 import { retained } from "./retained.js";
 
 /**
- * Retains the streams of one connection until they end. The binding can still deliver a stream after the connection has
- * ended; such a stream is not retained.
+ * Keeps references to the streams of one connection until they end, so that they are not garbage-collected. iroh can
+ * still deliver a stream after the connection has ended; no reference to such a stream is kept.
  */
 export class HeldStreams {
   readonly #held = new Set<object>();
@@ -59,7 +59,10 @@ class NativeHalf<Native extends SendStream | RecvStream> {
     held.add(this);
   }
 
-  /** Settles with the native call, or earlier if the half is closed. */
+  /**
+   * Runs `work` on the native stream, and returns its result. Rejects early if this half of the stream is closed while
+   * `work` runs.
+   */
   async call<T>(work: (native: Native) => Promise<T>): Promise<T> {
     if (this.isBusy) throw new LinkError("invalid-argument", "overlapping calls on one stream");
     const native = this.#objects.of<Native>(this);
@@ -78,7 +81,8 @@ class NativeHalf<Native extends SendStream | RecvStream> {
   }
 
   /**
-   * Closes this half with the native call `last`. If another call is pending, it aborts that call and does not wait.
+   * Closes this half of the stream by calling `last` on the native stream. If another native call is pending, this
+   * method aborts that call, and returns without waiting for `last` to finish.
    */
   async close(why: string, last: (native: Native) => Promise<unknown>): Promise<void> {
     if (this.ended !== undefined) return;

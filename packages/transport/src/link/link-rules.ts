@@ -14,7 +14,10 @@ export function checkStreamCode(code: number): void {
   if (!Number.isSafeInteger(code) || code < 0) throw new LinkError("invalid-argument", `invalid stream code ${code}`);
 }
 
-/** Limits the time of a dial. A connection that comes too late is passed to `onLate`, or closed. */
+/**
+ * Adds a timeout to a dial. If the connection succeeds after the timeout, it is passed to `onLate`. It is closed
+ * instead if there is no `onLate`, or if `isClosed` returns true.
+ */
 export function limitDial(
   clock: Clock,
   dial: Promise<LinkConnection>,
@@ -116,7 +119,8 @@ export class ArrivedBytes {
     const isWhole = first.length <= reader.maxBytes;
     if (isWhole) this.#chunks.shift();
     else this.#chunks[0] = first.subarray(reader.maxBytes);
-    // Copy a partial read. A view would keep the whole chunk in memory, even after the rest was discarded.
+    // If the reader takes only part of a chunk, copy that part. A `subarray` view would keep the whole chunk in memory,
+    // even after the rest was discarded.
     const taken = isWhole ? first : new Uint8Array(first.subarray(0, reader.maxBytes));
     this.#onTaken(taken.length);
     if (this.#chunks.length === 0 && this.#end !== undefined) this.#onRead();

@@ -30,14 +30,14 @@ export interface LinkSendStream {
   /** True if `write` has copied the bytes when it returns, so that the caller can use its buffer again. */
   readonly copiesBytes?: boolean;
   /**
-   * True if the caller may write again in the same turn of the event loop, instead of waiting for the turn's end as
-   * `write` recommends. That is worthwhile only for a large write.
+   * After a write, the caller should normally wait for the end of the event loop's turn before it writes again. If this
+   * field is true, the caller may write again at once. That is worthwhile only for a large write.
    */
   readonly isReady?: boolean;
   /**
-   * Resolves when the transport has accepted the bytes (flow control applies). Splits chunks above 64 KiB. Returns
-   * undefined if the bytes were accepted at once. The caller should then delay its next write until the end of this
-   * turn of the event loop, so that the write carries more data.
+   * Writes the bytes, in chunks of at most 64 KiB. Resolves when the transport has accepted the bytes (flow control
+   * applies). If the bytes were accepted at once, the method returns undefined instead of a promise. The caller should
+   * then delay its next write until the end of this turn of the event loop, so that the write carries more data.
    */
   write(bytes: Uint8Array): Promise<void> | undefined;
   /** Ends the stream cleanly. The reader gets `null` after the last byte. */
@@ -57,9 +57,9 @@ export interface LinkRecvStream {
   read(maxBytes: number): Promise<Uint8Array | null>;
   /**
    * Lets the implementation delay small amounts of data by up to 25 ms, and deliver them together with the data of
-   * other streams. That helps because waking the JavaScript thread costs more than handling the data. Data that
-   * contains the four bytes of `mark` (big-endian) is delivered at once. Passing undefined turns the delay off. The
-   * method is absent if the implementation cannot delay data.
+   * other streams. That helps because waking the JavaScript thread costs more than handling the data. `mark` is a
+   * 32-bit pattern that identifies urgent data. Data that contains its four bytes (big-endian) is delivered at once.
+   * Passing undefined turns the delay off. The method is absent if the implementation cannot delay data.
    */
   wakeOnlyFor?(mark: number | undefined): void;
   /** Tells the writer that nobody reads any more. Does not wait for a pending read. */
@@ -92,15 +92,16 @@ export interface LinkConnection {
    */
   sendDatagram(bytes: Uint8Array): boolean;
   /**
-   * Makes the peer's QUIC stack acknowledge something without waking the peer's own code. `stats().receivedPackets` grows soon after.
-   * QUIC repeats lost packets. Does nothing on a closed connection.
+   * Sends a packet that the peer's QUIC stack acknowledges without waking the peer's own code. When the acknowledgement
+   * arrives, `stats().receivedPackets` grows. If the packet is lost, QUIC sends it again. Does nothing on a closed
+   * connection.
    */
   requestAck(): void;
   /** The next datagram; `null` once the connection is closed. */
   readDatagram(): Promise<Uint8Array | null>;
   /** Round trip of the selected path; `undefined` if unknown. */
   rttMs(): number | undefined;
-  /** The remote address in use (`ip:port` or relay URL) and whether it is direct. For display only. */
+  /** Returns the remote address in use (`ip:port` or relay URL), and whether the path is direct or relayed. */
   path(): { readonly address: string; readonly kind: "direct" | "relay" } | undefined;
   /** UDP bytes and packets of this connection since it opened. */
   stats(): {
@@ -120,11 +121,14 @@ export interface LinkConnection {
 /** Relays and public addresses of an endpoint. Without them, it reaches only peers to which there is a direct path. */
 export interface LinkNetwork {
   /**
-   * Uses these relays from now on. `aliases` maps the public URL of a relay on this machine to the URL by which this
-   * endpoint reaches it.
+   * Uses these relays from now on. This endpoint may reach a relay on its own machine by another URL than the public
+   * one. `aliases` maps the public URL to that local URL.
    */
   setRelays(urls: readonly string[], aliases?: ReadonlyMap<string, string>): Promise<void>;
-  /** Marks relays that do not answer. Until the next call, peers are not dialled through them. */
+  /**
+   * Tells the endpoint which relays do not answer. The endpoint dials no peers through these relays. Each call replaces
+   * the previous set.
+   */
   avoidRelays(urls: ReadonlySet<string>): void;
   /** The relay through which peers reach this endpoint. Undefined while there is none. */
   homeRelay(): string | undefined;
@@ -184,8 +188,8 @@ export type LinkErrorCode =
   | "invalid-argument";
 
 /**
- * Any failure of an endpoint, a connection or a stream. For `reset` and `stopped`, `streamCode` is the peer's
- * application code.
+ * Any failure of an endpoint, a connection or a stream. If `code` is `reset` or `stopped`, `streamCode` is the error
+ * code with which the peer aborted the stream.
  */
 export class LinkError extends Error {
   readonly code: LinkErrorCode;

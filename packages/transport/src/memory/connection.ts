@@ -1,6 +1,6 @@
 /**
- * One end of a connection in memory. Everything sent to the other end passes through `carry`, in order, so a close
- * arrives after the data sent before it.
+ * One end of a connection in memory. Everything sent to the other end passes through the function `carry`, which
+ * simulates the network and preserves the order. A close therefore arrives after the data sent before it.
  *
  * Each endpoint owns its end. The connection ends when `close` is called, when an endpoint closes, or after a timeout
  * if an endpoint was killed.
@@ -36,7 +36,10 @@ export class MemoryConnection implements LinkConnection {
   readonly #remoteAddress: string;
   readonly #settings: MemorySettings;
   readonly #carry: Carry;
-  /** As in QUIC, opening a stream beyond the limit waits until another one of its kind has ended. */
+  /**
+   * As in QUIC, unidirectional and bidirectional streams are limited separately. Once a limit is reached, opening a
+   * stream waits until another stream of the same kind has ended.
+   */
   readonly #uniTurns: Turns;
   readonly #biTurns: Turns;
   // These queues need no limit, because the stream limit already bounds how many streams can wait.
@@ -66,7 +69,10 @@ export class MemoryConnection implements LinkConnection {
     this.#biTurns = new Turns(settings.maxStreams);
   }
 
-  /** Creates both ends. `carryOut` runs actions at the acceptor, `carryBack` at the dialler. */
+  /**
+   * Creates both ends of a connection. `carryOut` simulates the network from the dialler to the acceptor: it runs a
+   * callback after the network's delay. `carryBack` does the same for the opposite direction.
+   */
   static pair(
     dialler: { id: string; address: string },
     acceptor: { id: string; address: string },

@@ -16,9 +16,12 @@ const MAX_PENDING_INBOUND = 256;
 
 export interface MemoryNetworkOptions {
   readonly clock?: Clock;
-  /** Delay of each delivery in one direction. If absent or 0, the next microtask delivers. A connection keeps its order. */
+  /**
+   * Returns the one-way delay of a delivery. If the function is absent or returns 0, the data arrives in the next
+   * microtask. On each connection, data arrives in the order in which it was sent.
+   */
   readonly latencyMs?: () => number;
-  /** Bytes in flight per stream before a write waits. */
+  /** A write waits once this many bytes are in flight on its stream. */
   readonly windowBytes?: number;
   readonly maxStreams?: number;
 }
@@ -62,7 +65,10 @@ export class MemoryNetwork {
     if (this.#byAddress.get(endpoint.address) === endpoint) this.#byAddress.delete(endpoint.address);
   }
 
-  /** Delivers actions from one endpoint to another, in order and delayed. Drops them once either endpoint is dead. */
+  /**
+   * Returns a function that simulates sending from one endpoint to another. It runs each given callback after the
+   * network's delay, in the order of the calls. Callbacks are dropped once either endpoint is dead.
+   */
   carry(from: MemoryEndpoint, to: MemoryEndpoint): Carry {
     const waiting: (() => void)[] = [];
     let lastAtMs = 0;
@@ -76,7 +82,8 @@ export class MemoryNetwork {
         queueMicrotask(() => deliver(action));
         return;
       }
-      // Each timer delivers the oldest action, because a clock may fire timers for the same time in any order.
+      // A clock may fire simultaneous timers in any order. To keep deliveries in order, each timer runs the oldest
+      // waiting action instead of the action for which it was set.
       lastAtMs = Math.max(now + delay, lastAtMs);
       waiting.push(action);
       this.clock.setTimer(() => deliver(waiting.shift()), lastAtMs - now);
@@ -146,7 +153,8 @@ export class MemoryEndpoint implements LinkEndpoint {
         back(() => reject(new LinkError("refused-alpn", `the peer does not speak ${alpn}`)));
       } else {
         const pair = MemoryConnection.pair(this, answering, alpn, this.#network.settings, out, back);
-        // `back` keeps the order, so the dialler's end exists before anything from the acceptor can reach it.
+        // `back` carries everything that the acceptor sends to the dialler, in order. This callback is queued first, so
+        // the dialler has its connection before any data arrives.
         back(() => {
           this.#adopt(pair.outbound, pair.inbound);
           resolve(pair.outbound);

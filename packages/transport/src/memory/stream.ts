@@ -24,7 +24,10 @@ export class MemoryPipe {
   readonly arrived: ArrivedBytes;
   #shown = false;
 
-  /** `onShown` runs once at the reader, with the first byte or the end. `onDone` runs once, when nothing more can arrive. */
+  /**
+   * `onShown` runs once, when the first byte or the end of the stream reaches the reader. `onDone` runs once, when
+   * nothing more can arrive.
+   */
   constructor(windowBytes: number, toReader: Carry, toWriter: Carry, onShown: () => void, onDone: () => void) {
     this.#windowBytes = windowBytes;
     this.#toReader = toReader;

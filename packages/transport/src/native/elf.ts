@@ -1,14 +1,14 @@
 /** Reads the headers of Linux's executables and libraries, for 32 and 64 bits. All supported systems are little-endian. */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 
-/** This type of program header names the interpreter. */
+/** A program header of this type points to the path of the executable's interpreter (its dynamic loader). */
 const PT_INTERP = 3;
 const EI_CLASS = 4;
 const ELFCLASS32 = 1;
 const MAX_READ_BYTES = 4_096;
 /**
- * The offsets of the ELF header fields, under their names in elf(5). For each table, the field with the number of
- * entries directly follows the field with the entry size.
+ * The offsets of the ELF header fields, under their names in elf(5). The entry counts `phnum` and `shnum` are not
+ * listed, because they directly follow `phentsize` and `shentsize`.
  */
 const ELF32 = { phoff: 28, shoff: 32, phentsize: 42, shentsize: 46, pOffset: 4, pFilesz: 16 };
 const ELF64 = { phoff: 32, shoff: 40, phentsize: 54, shentsize: 58, pOffset: 8, pFilesz: 32 };

@@ -27,7 +27,10 @@ import { sharesEventLoop } from "./quick-messages.js";
 /** The maximum number of inbound connections that the library lets wait for a call of `accept`. */
 const MAX_PENDING_INBOUND = 256;
 const CLOSE_LIMIT_MS = 1_500;
-/** If the caller has passed `onLate`, a dial may still succeed for this long after its timeout. */
+/**
+ * A dial continues for up to this long after its timeout if the caller has passed the callback `onLate`, which receives
+ * the late connection.
+ */
 const LATE_LIMIT_MS = 60_000;
 const IDLE_TIMEOUT_MS = 30_000;
 const KEEP_ALIVE_MS = 5_000;
@@ -65,7 +68,7 @@ export function nativeBackend(module: NativeModule): Backend {
       const from = events;
       const { native } = from;
       const handle = native.bind(options.secretKey, bindOptions);
-      // This timer keeps the process running, which the library's own thread does not do.
+      // This timer keeps the process from exiting. The native library's own thread would not prevent the exit.
       const keepAlive = setInterval(() => {}, FOREVER_MS);
       const { kind, payload } = await from.next(handle);
       if (kind !== Kind.bound) {

@@ -14,13 +14,16 @@ import { throwLater } from "../streams/stream-handler.js";
 import { Kind, type Native, type NativeModule } from "./interface.js";
 
 const BUFFER_BYTES = 256 * 1024;
-/** If a drain leaves at least this much of the buffer unused, the library has no further events waiting. */
+/**
+ * The native library's `drain` copies its queued events into a buffer. If at least this many bytes of the buffer stay
+ * unused, the queue is empty.
+ */
 const SPARE_BYTES = 64 * 1024;
-/** After draining this many full buffers in a row, the code yields to the event loop. */
+/** After handling this many full buffers of the native library's events in a row, the code yields to the event loop. */
 const ROUNDS = 8;
 /**
- * Node delivers up to 1,000 wake-ups from the library in a row. If the event loop has been busy for this long, the next
- * wake-up is postponed, so that timers and sockets are served first.
+ * The native library wakes this thread when it has events. Node.js delivers up to 1,000 such wake-ups in a row. If the
+ * event loop has been busy for this long, the next wake-up is postponed, so that timers and sockets are served first.
  */
 const TURN_MS = 10;
 /**
@@ -45,7 +48,10 @@ export class NativeEvents {
   readonly #buffer = new Uint8Array(BUFFER_BYTES);
   readonly #numbers = new Uint32Array(this.#buffer.buffer);
 
-  /** The event loop's total idle time at the last check. `#turnAtMs` is when the loop last slept or had a turn. */
+  /**
+   * The event loop's total idle time when the native library last woke this thread. `#turnAtMs` is when the loop was
+   * last found to have been idle, or when this class last let it run other work.
+   */
   #idleMs = -1;
   #turnAtMs = 0;
   #isPostponed = false;
@@ -153,8 +159,8 @@ export function numberOf(payload: Uint8Array): number {
 const LEAST_STEP_BYTES = 2 * 2 ** 20;
 const HEAP_PER_STEP = 32;
 /**
- * A garbage collection is forced only if `#stepBytes` of traffic pass within this time. At lower rates, V8 collects
- * often enough.
+ * A garbage collection is forced only if a certain amount of data (`#stepBytes`, at least 2 MiB) is transferred within
+ * this time. At lower rates, V8 collects often enough.
  */
 const FAST_MS = 1_000;
 
@@ -182,8 +188,8 @@ export class YoungGarbage {
   }
 
   /**
-   * Runs a minor garbage collection if enough bytes have passed quickly. Call this when the counted buffers are no
-   * longer in use.
+   * Runs a minor garbage collection if enough bytes were sent or received in a short time. Call this when the buffers
+   * that held these bytes are no longer in use.
    */
   collect(): void {
     if (this.#bytes < this.#stepBytes) return;

@@ -46,11 +46,14 @@ export interface NativeStats extends ReturnType<LinkConnection["stats"]> {
 export interface Native {
   drain(): number;
   /**
-   * Lets this thread do the network I/O while short messages follow each other quickly. It has an effect only on Linux.
-   * Earlier builds lack this method.
+   * Lets this JavaScript thread take over the library's network I/O while short messages follow each other quickly. It
+   * has an effect only on Linux. Earlier builds of the library lack this method.
    */
   shareEventLoop?(wake: () => void): void;
-  /** Returns how often this thread has done the network I/O, and how often its event loop has polled for an answer. */
+  /**
+   * Returns two counters for `shareEventLoop`. `turns` counts how often this JavaScript thread has done the network I/O
+   * itself. `polls` counts how often its event loop has polled for a peer's answer instead of sleeping.
+   */
   borrowing?(): { readonly turns: number; readonly polls: number };
   /** Closes all connections before the process exits. */
   sayFarewell(): void;
@@ -77,8 +80,8 @@ export interface Native {
   stop(stream: number, code: number): void;
   consumed(stream: number, count: number): void;
   /**
-   * Reports that nobody reads this stream now, so that the library keeps it from blocking the other streams. `consumed`
-   * undoes this.
+   * Tells the library that nobody is reading this stream now. The library then keeps the stream's unread data from
+   * blocking other streams. A call of `consumed` marks the stream as being read again.
    */
   unread(stream: number): void;
   /** Implements `LinkRecvStream.wakeOnlyFor`. Earlier builds lack this method. */

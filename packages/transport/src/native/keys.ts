@@ -2,8 +2,8 @@ import type { NativeKeys } from "./interface.js";
 import { bindingSetting, findNativeModule } from "./load.js";
 
 /**
- * Returns the native library's key classes, which sign and verify more than twice as fast as Node's. Returns undefined
- * if the library is not in use.
+ * Returns the native library's key classes, which sign and verify more than twice as fast as `node:crypto`. Returns
+ * undefined if the library is not in use.
  */
 export function findNativeKeys(): NativeKeys | undefined {
   if (bindingSetting()?.name === "npm") return undefined;

@@ -3,7 +3,8 @@ import { interpreterOf } from "./elf.js";
 
 /**
  * Returns the C library of this process. The path of the executable's ELF interpreter normally identifies the library.
- * Node's diagnostic report is only the second choice, because it is slow, and it crashes some programs that embed Node.
+ * The diagnostic report of Node.js is only the fallback, because it is slow, and it crashes some programs that embed
+ * Node.js.
  */
 export function libcOf(executable: string): "gnu" | "musl" {
   const interpreter = readInterpreter(executable);
@@ -15,8 +16,8 @@ function readInterpreter(executable: string): string {
   try {
     return interpreterOf(executable);
   } catch {
-    // Return "", so that the caller falls back to the loaded libraries. Reading the executable fails if Node's
-    // permission model forbids it, or if an upgrade has deleted the file.
+    // Return "", so that the caller identifies the C library from the list of loaded libraries instead. Reading the
+    // executable fails if the permission model of Node.js forbids it, or if an upgrade has deleted the file.
     return "";
   }
 }
@@ -26,12 +27,13 @@ function loadedLibraries(): readonly string[] {
   if (report === undefined) return [];
   const { excludeNetwork = false } = report;
   try {
-    // Without this setting, the report waits for a reverse DNS lookup of each open socket.
+    // Without this setting, Node.js waits for a reverse DNS lookup of each open socket when it creates the diagnostic
+    // report.
     report.excludeNetwork = true;
     return (report.getReport() as { sharedObjects?: string[] }).sharedObjects ?? [];
   } catch {
-    // Other runtimes may lack the report, or require a permission to create it. With an empty list, the caller assumes
-    // glibc.
+    // Runtimes other than Node.js may lack the diagnostic report, or require a permission to create it. With an empty
+    // list, the caller assumes glibc.
     return [];
   } finally {
     report.excludeNetwork = excludeNetwork;

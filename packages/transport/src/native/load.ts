@@ -21,15 +21,18 @@ export type Found = { readonly module: NativeModule } | { readonly failure: stri
 let found: Found | undefined;
 
 /**
- * Loads the library, and caches the result for the life of the process. `failure` says why an existing file is
- * unusable.
+ * Loads the native library, and caches the result for the life of the process. If the library's file exists but cannot
+ * be used, the result's `failure` says why.
  */
 export function findNativeModule(): Found {
   found ??= firstUsable(candidates(), loadLibrary);
   return found;
 }
 
-/** MESH_IROH_BINDING is `native`, `npm` or the path of a native library. */
+/**
+ * Reads the environment variable MESH_IROH_BINDING, which selects the build of iroh. Its value is `native` for
+ * meshwork's own build, `npm` for iroh's npm package, or the path of a native library.
+ */
 export function bindingSetting(): { readonly name: string; readonly file?: string } | undefined {
   const setting = process.env.MESH_IROH_BINDING?.trim() || undefined;
   if (setting === undefined) return undefined;
@@ -44,11 +47,15 @@ function candidates(): string[] {
   for (let directory = HERE; directory !== dirname(directory); directory = dirname(directory)) {
     if (isReadable(join(directory, library))) return [join(directory, library), `meshwork-iroh-${platform}`];
   }
-  // Fall back to package names, because a program's bundle lies outside the meshwork package.
+  // No parent directory has the library, which happens if this code was bundled into a program outside the meshwork
+  // package. Let Node.js find the library by package name instead.
   return [`meshwork/native/${platform}`, `meshwork-iroh-${platform}`];
 }
 
-/** Like `existsSync`, but returns false instead of throwing if Node's permission model forbids access to the path. */
+/**
+ * Like `existsSync`, but returns false instead of throwing if the permission model of Node.js forbids access to the
+ * path.
+ */
 function isReadable(path: string): boolean {
   try {
     return existsSync(path);
@@ -57,7 +64,10 @@ function isReadable(path: string): boolean {
   }
 }
 
-/** Throws an error with a code in `MISSING` if there is no such file or package. */
+/**
+ * Loads the native library from a file or package. If there is no such file or package, it throws MODULE_NOT_FOUND or
+ * ERR_PACKAGE_PATH_NOT_EXPORTED.
+ */
 export function loadLibrary(name: string): unknown {
   // Get `createRequire` at run time, because webpack removes an imported `createRequire`.
   const require = process.getBuiltinModule("node:module").createRequire(join(HERE, "any.js"));

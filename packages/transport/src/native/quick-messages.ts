@@ -6,6 +6,6 @@ export function sharesEventLoop(): boolean {
   const isOn = readSwitch(setting);
   if (isOn === undefined)
     throw new MeshError("MESH_E_BAD_OPTION", `MESH_QUICK_MESSAGES is ${JSON.stringify(setting)}; it must be on or off`);
-  // The feature needs the real libuv, which Bun and Deno only imitate.
+  // Sharing the event loop with the native library needs the real libuv, which Bun and Deno only imitate.
   return isOn && process.versions.bun === undefined && process.versions.deno === undefined;
 }

@@ -15,12 +15,15 @@ import { type NativeEvents, numberOf, type Receiver } from "./events.js";
 import { Kind, WriteAnswer } from "./interface.js";
 import type { UnreadBytes, UnreadStream } from "./unread-bytes.js";
 
-/** The library reads 256 KiB of a stream ahead. Consumed bytes are reported to the library in steps of this size. */
+/**
+ * The native library reads up to 256 KiB of a stream in advance. It is notified each time the reader has consumed
+ * another `CONSUMED_STEP_BYTES`.
+ */
 const CONSUMED_STEP_BYTES = 64 * 1024;
 const READ_AHEAD_BYTES = 256 * 1024;
 /**
- * After a write below this size, the caller combines its further writes of the same turn. Each write wakes the
- * library's thread, which costs the main thread up to 0.1 ms on a busy machine.
+ * After a write below this size, the caller combines all further writes that it makes in the same turn of the event
+ * loop. Each write wakes the native library's thread, which costs the main thread up to 0.1 ms on a busy machine.
  */
 const JOINED_BELOW_BYTES = 16 * 1024;
 const DONE = Promise.resolve();
@@ -37,8 +40,9 @@ export class NativeStream implements Receiver {
   readonly #opening: Deferred | undefined;
 
   /**
-   * `halves` says which directions the stream has. `isOpen` is false if the stream still waits for the peer's stream
-   * limit. `unread` is set for a stream that the peer has opened.
+   * `halves` says which directions the stream has. `isOpen` is false if the stream cannot open yet, because the peer's
+   * limit on open streams is reached. `unread` limits the received bytes that nobody has read yet, and is set only for
+   * a stream that the peer has opened.
    */
   constructor(
     events: NativeEvents,
@@ -142,7 +146,10 @@ class NativeSendStream implements LinkSendStream {
     return Promise.reject(failure);
   }
 
-  /** Resolves once QUIC has all bytes. If the connection were closed earlier, the peer would miss some of them. */
+  /**
+   * Ends the stream, and resolves once all written bytes have been handed to the QUIC stack. If the connection were
+   * closed earlier, the peer would miss some of the bytes.
+   */
   async finish(): Promise<void> {
     if (this.#ended !== undefined) return;
     if (this.#blocked !== undefined) throw new LinkError("invalid-argument", "cannot finish during a write");
@@ -175,7 +182,9 @@ class NativeSendStream implements LinkSendStream {
     this.#onEnded();
   }
 
-  /** Ends this half. Later writes fail with `failure`, and so does a pending `write` or `finish`. */
+  /**
+   * Ends the sending half of the stream. Later writes fail with `failure`, and so does a pending `write` or `finish`.
+   */
   onFailure(failure: LinkError): void {
     if (this.#ended !== undefined && this.#blocked === undefined) return;
     this.#ended ??= failure;
@@ -192,14 +201,17 @@ class NativeRecvStream implements LinkRecvStream, UnreadStream {
   readonly #handle: number;
   readonly #arrived: ArrivedBytes;
   /**
-   * `#ahead` is the number of bytes that the library counts as read ahead. `#taken` is how many of these bytes were
-   * consumed but not yet reported to the library.
+   * `#ahead` counts the bytes that the native library has delivered and still considers unconsumed. `#taken` is how
+   * many of these bytes were consumed but not yet reported to the library.
    */
   #ahead = 0;
   #taken = 0;
   unreadBytes = 0;
   readonly #unread: UnreadBytes | undefined;
-  /** The memory reserved for widening the connection's receive window while this stream is not being read. */
+  /**
+   * While nobody reads this stream, the connection's receive window is widened, so that the stream does not block other
+   * streams. This field holds the memory that is reserved for the wider window.
+   */
   #window: Hold | undefined;
 
   constructor(events: NativeEvents, handle: number, onEnded: () => void, unread: UnreadBytes | undefined) {
@@ -243,7 +255,8 @@ class NativeRecvStream implements LinkRecvStream, UnreadStream {
   onData(chunk: Uint8Array): void {
     if (this.#arrived.hasEnded) return;
     this.#ahead += chunk.length;
-    // Let the reader run first, before the bytes are reported as unread.
+    // The read-ahead buffer is full. Give the reader a chance to consume the bytes before telling the native library
+    // that nobody reads this stream.
     if (this.#ahead >= READ_AHEAD_BYTES) setImmediate(() => this.#reportUnread());
     this.#count(chunk.length);
     this.#arrived.push(chunk);

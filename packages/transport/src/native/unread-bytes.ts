@@ -1,16 +1,19 @@
 /**
- * Counts the unread bytes on the streams that a peer has opened. These bytes need a limit, because the library reads
- * each stream ahead automatically, and a peer can open two thousand streams.
+ * Counts the unread bytes on the streams that a peer has opened. These bytes need a limit, because the native library
+ * reads each stream ahead automatically, and a peer can open two thousand streams.
  *
- * Each connection owns one instance, which charges its memory to the pools `unread` and `unreadWindows`. If `unread` is
- * exhausted, the peer's newest streams are aborted. If `unreadWindows` is exhausted, a further unread stream holds back
- * the connection's other streams.
+ * Each connection owns one instance, which charges the unread bytes to the pool `unread`. If that pool is exhausted,
+ * the peer's newest streams are aborted.
+ *
+ * A stream that nobody reads would block the connection's other streams, so the connection widens its receive window
+ * for each such stream. The added memory is charged to the pool `unreadWindows`. If that pool is exhausted, the window
+ * is not widened.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 
-/** Bytes are charged to the pool in steps of this size, so that a short request needs no accounting. */
+/** Unread bytes are charged to the peer's share in steps of this size, so that a short request needs no accounting. */
 const STEP_BYTES = 256 * 1024;
-/** The limit of unread bytes for a peer that has not completed its hello. */
+/** The limit of unread bytes for a peer that has not completed meshwork's handshake (the hello) yet. */
 const STRANGER_BYTES = 8 * 2 ** 20;
 /**
  * The memory to reserve for a stream that nobody reads. The connection's receive window is widened so that such a
@@ -44,7 +47,7 @@ export class UnreadBytes {
     else this.#streams.delete(stream);
     if (this.#fits() || this.#isCheckDue) return;
     this.#isCheckDue = true;
-    // Let the readers run first, before any stream is aborted.
+    // Defer the check that aborts streams, so that pending reads can consume their bytes first.
     setImmediate(this.#check);
   }
 
@@ -63,7 +66,8 @@ export class UnreadBytes {
   readonly #check = (): void => {
     for (const stream of [...this.#streams].reverse()) {
       if (this.#fits()) break;
-      // Spare the streams with few unread bytes, because gossip and probes must keep working.
+      // Do not abort streams with few unread bytes. They include the streams for gossip and failure detection, which
+      // must keep working.
       if (stream.unreadBytes >= STEP_BYTES / 32) stream.giveUp();
     }
     this.#isCheckDue = false;

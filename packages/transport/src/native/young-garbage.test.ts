@@ -5,14 +5,16 @@ import { YoungGarbage } from "./events.js";
 const STEP_BYTES = 4 * 2 ** 20;
 const heldBytes = () => process.memoryUsage().arrayBuffers;
 
-/** Uses and drops as many buffers as a fast transfer does in one step. */
+/**
+ * Simulates a fast transfer of `STEP_BYTES`: it allocates buffers, reports their sizes to `garbage`, and drops them.
+ */
 function pass(garbage: YoungGarbage): void {
   for (let bytes = 0; bytes < STEP_BYTES; bytes += 65_536) garbage.add(new Uint8Array(65_536).length);
 }
 
 test("buffers of a fast transfer are freed after each step, and only small traffic leaves them to V8", async () => {
-  // Report an empty heap. The number of bytes between collections grows with the heap, which other tests in this
-  // process may have filled.
+  // Pretend that the heap is empty. With a larger heap, `YoungGarbage` lets more bytes pass between two garbage
+  // collections, and other tests in this process may have filled the real heap.
   const garbage = new YoungGarbage(() => 0);
   const beforeBytes = heldBytes();
   pass(garbage);

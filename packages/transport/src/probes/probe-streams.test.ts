@@ -7,7 +7,7 @@ import { eventually, HANG_LIMIT_MS, nextEvent, record } from "../testing/kit.js"
 import { ManualClock } from "../testing/manual-clock.js";
 import { type BiChannel, CloseCode, type InboundStream, StreamTag, type Transport } from "../types.js";
 
-/** A ping of a neighbour: the first bit of the nonce is set. */
+/** A ping from a node that watches the receiver as its neighbour. The first bit of the nonce (0x81) says so. */
 const PING = Uint8Array.of(StreamTag.probe, 0, 0x81, 2, 3, 4, 5, 6, 7, 8);
 const PONG = Uint8Array.of(StreamTag.probe, 1, 0x81, 2, 3, 4, 5, 6, 7, 8);
 const QUESTION = Uint8Array.of(StreamTag.probe, 2, 7);
@@ -302,8 +302,8 @@ describe.each(implementations(clock))("probe streams and time on $name", (implem
       expect(a.heartbeat(b.id, true)).toBe(true);
       const asked = second < 4 ? 1 : 2;
       await eventually(() => pings().every((count) => count === asked));
-      // Each call sees the acknowledgement that the previous call requested. Only one end makes these requests, and the
-      // other end notices their packets one call later.
+      // Each call of `lastHeardMs` sees the QUIC acknowledgement that the previous call requested. Only one end of the
+      // connection sends these requests. The other end notices each request one call later.
       await eventually(() => (b.lastHeardMs(a.id) ?? 0) >= clock.now() - 1_000);
       await eventually(() => a.lastHeardMs(b.id) === clock.now());
       expect(a.peer(b.id)?.lastHeardMs).toBe(startedMs + (second < 4 ? 0 : 4_000));

@@ -59,7 +59,7 @@ export class ProbeStreams {
     return this.#open.size;
   }
 
-  /** Opens a stream on which the node sends an indirect probe or an obituary. */
+  /** Opens a stream on which this node sends an obituary, or asks the peer to try to reach a suspected member. */
   async openBi(connection: PeerConnection): Promise<BiChannel> {
     const channel = await this.#openBi(connection);
     connection.used();
@@ -72,7 +72,10 @@ export class ProbeStreams {
     return channel;
   }
 
-  /** Sends a ping that does not fit a datagram. The prober decides whether its pong comes in time. */
+  /**
+   * Sends a ping on a stream, because the ping does not fit in a datagram. The pong is passed to `options.prober`,
+   * which decides whether it came in time.
+   */
   ping(connection: PeerConnection, ping: Uint8Array): void {
     this.#openBi(connection)
       .then(async ({ send, recv }) => {
@@ -85,7 +88,10 @@ export class ProbeStreams {
       .catch(() => {});
   }
 
-  /** Handles a stream that the peer opened. `rest` holds the bytes already read after the tag. Never rejects. */
+  /**
+   * Handles a stream that the peer opened. The caller has already read the tag that identifies the kind of stream, and
+   * `rest` holds any bytes that were read beyond the tag. Never rejects.
+   */
   async accept(
     connection: PeerConnection,
     recv: LinkRecvStream,
@@ -136,7 +142,10 @@ export class ProbeStreams {
     }
   }
 
-  /** Passes the stream to the node's handler, which reads its first frame again. */
+  /**
+   * Passes the stream to the node's handler for probe streams. The frame `first`, which was already read, is put back
+   * so that the handler gets it too.
+   */
   #passToHandler(connection: PeerConnection, stream: OpenStream & { share: Share }, first: Uint8Array): void {
     const handler = this.#options.handlerOf(StreamTag.probe);
     if (handler === undefined) {

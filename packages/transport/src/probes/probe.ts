@@ -17,8 +17,8 @@ const PROBE_BYTES = 10;
 const NEIGHBOR_BIT = 0x80;
 
 /**
- * Whether the node's handler must process this frame. That applies to indirect probes and obituaries (`wire/probe.ts`
- * of the protocol package).
+ * Whether the transport must pass this frame on to the node instead of answering it. That applies to obituaries, and to
+ * probes on behalf of another member (`wire/probe.ts` of the protocol package).
  */
 export function isHandlerFrame(frame: Uint8Array): boolean {
   return frame[0] === StreamTag.probe && (frame[1] ?? PING) > PONG;
@@ -32,7 +32,7 @@ export function pongOf(frame: Uint8Array): Uint8Array | undefined {
   return pong;
 }
 
-/** Whether the sender of a well-formed ping watches us as its neighbour. */
+/** Whether the ping's sender monitors this node as its gossip neighbour. The ping must be well-formed. */
 export function isNeighborPing(ping: Uint8Array): boolean {
   return ((ping[2] ?? 0) & NEIGHBOR_BIT) !== 0;
 }
@@ -63,7 +63,7 @@ export class Prober {
    */
   readonly #pings = new Map<string, { readonly nonce: number; readonly sentAtMs: number }>();
   #lastNonce = 0;
-  /** Pings that had no answer when the next one was sent. */
+  /** Counts the pings that were still unanswered when the next ping to the same peer was sent. */
   unanswered = 0;
 
   /** `onPong` is called when a ping from `ping()` was answered. */
@@ -79,8 +79,8 @@ export class Prober {
 
   /** Creates a ping for the caller to send. Its pong arrives through `onPong`. */
   ping(peerId: string, asNeighbor: boolean): Uint8Array {
-    // Negate the nonce to set `NEIGHBOR_BIT`. The nonce is encoded as a big-endian double, so its sign is the first bit
-    // on the wire.
+    // The nonce's first bit (`NEIGHBOR_BIT`) tells the peer that this node watches it as a neighbour. Negating the
+    // nonce sets that bit, because the nonce is encoded as a big-endian double.
     const nonce = asNeighbor ? -this.#nextNonce() : this.#nextNonce();
     if (this.#pings.has(peerId)) this.unanswered++;
     this.#pings.set(peerId, { nonce, sentAtMs: this.#clock.now() });

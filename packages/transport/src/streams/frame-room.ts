@@ -77,7 +77,8 @@ export class FrameRoom {
       let next: Frame | undefined;
       for (const frame of this.#waiting) {
         const isGuest = frame.owner.linkedMesh !== undefined;
-        // Linked meshes may always have one frame in progress, however long that frame is.
+        // Linked meshes together get only a part of the buffer space. If they have no frame in progress, their next
+        // frame may exceed that part.
         if (isGuest && guestBytes > 0 && guestBytes + frame.bytes > this.#totalBytes * LINKED_MESH_SHARES.all) continue;
         if (next === undefined || heldFor(frame) < heldFor(next)) next = frame;
       }
@@ -90,7 +91,10 @@ export class FrameRoom {
     this.#watch();
   }
 
-  /** Sets a timer for the oldest frame in progress, which is the first in `#begun`, if other frames are waiting. */
+  /**
+   * If frames are waiting for buffer space, sets a timer for the deadline of the oldest frame in progress. That frame
+   * is the first in `#begun`.
+   */
   #watch(): void {
     const [oldest] = this.#begun;
     if (this.#timer !== undefined || this.#waiting.size === 0 || oldest === undefined) return;

@@ -1,4 +1,7 @@
-/** Calls the handler of a stream tag. An error in the handler ends its stream, but never the loop that reads from the connection. */
+/**
+ * Calls the handler of an incoming stream. An error in the handler ends that stream, but never the loop that reads from
+ * the connection.
+ */
 import { DecodeError, MeshError } from "@meshwork/protocol";
 import { LinkError } from "../link/link.js";
 import { CloseCode, type InboundStream } from "../types.js";

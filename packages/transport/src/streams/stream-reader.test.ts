@@ -7,7 +7,10 @@ import { FrameRoom } from "./frame-room.js";
 import { BufferBudget, SharedBuffers, StreamReader, type StreamReaderOptions } from "./stream-reader.js";
 import { Turns } from "./turns.js";
 
-/** A stream that returns the given chunks and then the end, or the error. */
+/**
+ * A stream that returns the given chunks. After that it ends, throws or hangs, depending on the constructor's second
+ * argument.
+ */
 class Chunks implements LinkRecvStream {
   reads = 0;
   stopCode: number | undefined;

@@ -20,8 +20,8 @@ const SMALL_READ_BYTES = 16 * 1024;
 /** Buffered frames are charged to the share only from this size on, so that a short request needs no accounting. */
 const COUNTED_FROM_BYTES = 4 * 1024;
 /**
- * A frame above this size has to wait for buffer space before it is read. Requests that share a stream are shorter, so
- * they never wait behind an upload.
+ * A frame above this size has to wait for buffer space before it is read. Only requests below this size share a stream
+ * with other requests, so they never have to wait while a large upload occupies the buffer space.
  */
 const LONG_FRAME_BYTES = 20 * 1024;
 
@@ -31,15 +31,19 @@ export interface StreamReaderOptions {
   readonly maxFrames?: number | undefined;
   readonly budget?: BufferBudget;
   /**
-   * The CPU time for each frame is charged to this share. While the peer waits for CPU time, the stream is not read.
+   * The CPU time for each frame is charged to this share, which belongs to the sending peer. If the share has used up
+   * its CPU time, reading pauses until the peer's next turn.
    */
   readonly share?: Share | undefined;
   /**
-   * Makes long frames wait for buffer space. Without `turns`, it is a protocol violation if unfinished frames exceed
-   * `budget`.
+   * If this is set, the reader waits for buffer space before it reads a long frame. Otherwise it does not wait, and the
+   * peer violates the protocol if its unfinished frames exceed `budget`.
    */
   readonly turns?: Turns | undefined;
-  /** Bytes of the stream that were already read, after the tag. */
+  /**
+   * A stream begins with a tag that selects its handler. These are the bytes after the tag that the caller has already
+   * read.
+   */
   readonly initial?: Uint8Array | undefined;
   /** Called when bytes arrive, whether or not they complete a frame. */
   readonly onBytes?: () => void;
@@ -59,8 +63,8 @@ export class StreamReader implements FramedReader {
   /** Accounts for the memory of the last chunk, until its frames are consumed. */
   #chunk: Hold | undefined;
   /**
-   * Charges buffered bytes to the share. It covers an unfinished frame and a small waiting chunk. It also covers a
-   * completed long frame until the next frame is requested.
+   * Charges this reader's buffered bytes to the peer's share. These are the bytes of an unfinished frame, and of a
+   * small chunk that is not consumed yet. A completed long frame also stays charged until the next frame is requested.
    */
   #unread: Hold | undefined;
   #bufferedBytes = 0;
@@ -113,7 +117,10 @@ export class StreamReader implements FramedReader {
     return frame;
   }
 
-  /** Reads until a frame is complete, and returns it. With `onFrame`, reads until the end. */
+  /**
+   * Reads until a frame is complete, and returns it. If `onFrame` is given, the method instead passes each frame to
+   * `onFrame` until the stream ends.
+   */
   async #read(onFrame?: OnFrame): Promise<Uint8Array | null> {
     if (this.#result?.error !== undefined) throw this.#result.error;
     if (this.#result !== undefined) return null;
@@ -123,8 +130,9 @@ export class StreamReader implements FramedReader {
       let chunk: Uint8Array | null = null;
       while (!this.#stopped) {
         for (let frame = this.#take(); frame !== undefined; frame = this.#take()) {
-          // Wait for CPU time before each frame, except the first frame of a new chunk. The reader has just waited for
-          // that chunk. During a second wait, the frame's memory would not be charged to any share.
+          // Before each frame, wait for the peer's turn to use the CPU. Skip the wait for the first frame of a new
+          // chunk, because the reader has just waited before decoding that chunk. If it waited again, the frame would
+          // meanwhile occupy memory that is not charged to any share.
           const turn = chunk === null ? this.#options.share?.step() : undefined;
           chunk = null;
           if (turn !== undefined) await turn;
@@ -182,15 +190,19 @@ export class StreamReader implements FramedReader {
   get #readBytes(): number {
     const bytes = this.#recv.readBytes ?? READ_BYTES;
     const { share } = this.#options;
-    // Keep the first chunk small, because it may have to wait in memory, and a peer can open a thousand streams.
+    // Keep a stream's first chunk small. It stays in memory while the reader waits for CPU time or buffer space, and a
+    // peer can open a thousand streams.
     const isFirst = this.#decoder.completed === 0 && this.#bufferedBytes === 0;
     return share !== undefined && (isFirst || !share.hasRoom("readBuffers", bytes)) ? SMALL_READ_BYTES : bytes;
   }
 
-  /** If the chunk begins a long frame without completing it, returns the length of that frame. Otherwise returns 0. */
+  /**
+   * Returns the length of the stream's first frame if that frame exceeds `LONG_FRAME_BYTES`, and this chunk begins it
+   * without completing it. Otherwise returns 0.
+   */
   #startOfLongFrame(chunk: Uint8Array): number {
-    // Only a stream's first frame waits for buffer space. A stream with several frames is shared by small requests or
-    // by their replies, and pausing it for one long reply would delay all others.
+    // Only a stream's first frame waits for buffer space. A stream with several frames carries many small requests, or
+    // the replies to them. Pausing that stream for one long reply would delay all the other replies.
     if (this.#decoder.completed > 0 || this.#bufferedBytes > 0 || chunk.length < 4) return 0;
     const frameBytes = new DataView(chunk.buffer, chunk.byteOffset).getUint32(0);
     return frameBytes > LONG_FRAME_BYTES && chunk.length < 4 + frameBytes ? frameBytes : 0;
@@ -216,8 +228,8 @@ export class StreamReader implements FramedReader {
     const held = this.#decoder.bufferedBytes;
     const within = this.#options.budget?.add(held - this.#bufferedBytes) ?? true;
     this.#bufferedBytes = held;
-    // Among the decoded frames, charge only the first. Only that frame can have begun in an earlier chunk, and so be
-    // larger than this chunk.
+    // Of the decoded frames, charge only the first to the peer's share. Only that frame can have begun in an earlier
+    // chunk, and so be larger than this chunk.
     this.#countUnread(Math.max(this.#frames[0]?.length ?? 0, chunk.length > SMALL_READ_BYTES ? 0 : chunk.length));
     if (held === 0) this.#leaveTurn();
     if (!within) throw new DecodeError("the peer's unfinished frames exceed the buffer limit");
@@ -266,7 +278,9 @@ export class BufferBudget {
   readonly limitBytes: number;
   #shared: BufferBudget | undefined;
   #usedBytes = 0;
-  /** If several peers share this limit, the number of peers that currently have bytes buffered. */
+  /**
+   * The number of peers that currently have bytes buffered. It is counted only in a budget that several peers share.
+   */
   #users = 0;
 
   constructor(limitBytes: number, shared?: BufferBudget) {
@@ -298,7 +312,7 @@ export class BufferBudget {
   }
 }
 
-/** The limits on the bytes of unfinished frames that apply to all peers together. */
+/** Limits the total size of the partly received frames of all peers. */
 export class SharedBuffers extends BufferBudget {
   readonly room: FrameRoom;
   readonly ofGuests: BufferBudget;

@@ -96,7 +96,7 @@ test("a full queue refuses a write with a typed error, and loses no queued frame
   await stream.release();
   await stream.release();
   expect(stream.frames()).toHaveLength(2);
-  // A frame above the limit passes if it is alone. Otherwise it could never be sent.
+  // A frame that exceeds the queue's size limit is accepted if the queue is empty. Otherwise it could never be sent.
   expect(writer.tryWrite(new Uint8Array(5_000))).toBe(true);
   expect(writer.tryWrite(new Uint8Array(1))).toBe(false);
 });

@@ -3,8 +3,8 @@
  * immediately. Frames that arrive during a write are combined into the next write. On a busy stream, all frames from
  * one turn of the event loop are combined.
  *
- * A write takes at most 64 KiB, because it blocks the main thread for 35–65 ns per byte. Writes never overlap, because
- * the binding would reorder them.
+ * A write carries at most 64 KiB, because it blocks the main thread for 35–65 ns per byte. Writes never overlap,
+ * because the binding to the QUIC library would reorder them.
  *
  * The code that opened or accepted the stream owns the writer. The writer ends when `finish` or `reset` is called, when
  * a write fails, or when the connection ends.
@@ -25,25 +25,31 @@ const EAGER_BYTES = 8_192;
 const BUSY_FRAMES = 5;
 /** How long the queue may exceed its limit. A permanently long queue would delay every frame. */
 const BURST_MS = 1_000;
-/** All streams with `copiesBytes` reuse this one buffer, so that writes leave no garbage. */
+/**
+ * All streams that copy the bytes during `write` (`copiesBytes`) reuse this one buffer, so that writes leave no
+ * garbage.
+ */
 const SHARED_BATCH = new Uint8Array(MAX_WRITE_BYTES);
 
 /** A frame in the queue takes about this much memory besides its bytes. */
 const FRAME_OBJECT_BYTES = 250;
-/** The queue's memory is charged in steps of this size, so that a short reply needs no accounting. */
+/**
+ * The queue's memory is rounded down to a multiple of this size before it is charged to the peer. A short reply
+ * therefore needs no accounting.
+ */
 const COUNTED_STEP_BYTES = 4 * 1024;
 
 export interface StreamWriterOptions {
   readonly maxQueuedBytes: number;
   /** The reservation that charges the queue's memory to the peer that opened the stream. */
   readonly memory?: Hold | undefined;
-  /** How many bytes the queue may hold for a moment. */
+  /** The queue may exceed its normal limit for one second. During that second, it may hold this many bytes. */
   readonly maxBurstBytes?: number;
   /** Bytes per write; at most, and by default, 64 KiB. With a smaller value, progress on a slow path becomes visible sooner. */
   readonly maxWriteBytes?: number;
   /**
-   * The bytes to send before the first frame, if possible in the same write. They hold the stream's tag and, for
-   * gossip, the header with the swarm's id. They do not count as a frame.
+   * The bytes to send before the first frame, if possible in the same write. They hold a tag that identifies the kind
+   * of stream. On a gossip stream, they also hold a header with the swarm's id. They do not count as a frame.
    */
   readonly prefix?: Uint8Array | undefined;
   /** Called when the QUIC stream has accepted frames. `bytes` includes the length prefixes. */
@@ -142,7 +148,8 @@ export class StreamWriter implements FramedWriter {
     if (this.#failure !== undefined) return this.#failure;
     if (this.#finishing !== undefined) return new LinkError("closed", "the stream is finished");
     const after = this.#queuedBytes + LENGTH_BYTES + frame.length;
-    // A frame above the limit may pass if it is alone. Otherwise it could never be sent.
+    // An empty queue accepts even a frame that is larger than `maxQueuedBytes`. Otherwise such a frame could never be
+    // sent.
     if (after > this.#options.maxQueuedBytes && !this.#isBurst(after) && this.#queuedBytes > 0) {
       return new MeshError("MESH_E_OVERLOADED", `the stream's queue is full (${this.#queuedBytes} bytes)`);
     }
@@ -214,7 +221,10 @@ export class StreamWriter implements FramedWriter {
     else accepted.then(onAccepted, (error: unknown) => this.#fail(error, done));
   }
 
-  /** Copies as much as fits of the first frame and its length prefix. Returns the new end of the batch. */
+  /**
+   * Copies the queue's first frame and its length prefix into `batch`, as far as they fit. Returns the offset in
+   * `batch` after the last copied byte.
+   */
   #copyHead(frame: Uint8Array, batch: Uint8Array, at: number): number {
     while (this.#headSent < LENGTH_BYTES && at < batch.length) {
       batch[at++] = (frame.length >>> (24 - 8 * this.#headSent)) & 0xff;

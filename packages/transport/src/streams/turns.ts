@@ -1,9 +1,9 @@
 /**
- * A semaphore whose permits are called turns. Each connection uses one to limit how many long frames it reads at once.
- * QUIC's flow control holds the remaining frames back, so that honest peers stay below `peerBufferBytes`. `room` is the
- * buffer space that all peers share.
+ * A semaphore whose permits are called turns. Each connection uses such a semaphore to limit how many long frames it
+ * reads at once. QUIC's flow control holds the remaining frames back, so that an honest peer stays below its buffer
+ * limit, `peerBufferBytes`. The constructor's `room` is the buffer space that all peers share.
  *
- * An instance belongs to a peer's connection, or to other code that limits its concurrent work with it. A permit is
+ * An instance belongs to a peer's connection, or to other code that needs to limit its concurrent work. A permit is
  * released when the frame, stream or work that holds it ends.
  */
 import { Semaphore } from "@meshwork/protocol";
@@ -27,8 +27,8 @@ export class Turns {
   }
 
   /**
-   * Waits for a permit and for buffer space, and resolves with the function that releases both. `giveUp` is called if
-   * the frame takes so long that it loses its buffer space.
+   * Waits for a permit of the semaphore, and for the buffer space to read one frame. Resolves with the function that
+   * releases both. `giveUp` is called if the frame arrives so slowly that its buffer space is taken away.
    */
   async begin(frameBytes = 0, giveUp: () => void = () => {}): Promise<() => void> {
     const acquired = this.#semaphore.acquire();

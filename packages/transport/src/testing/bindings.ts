@@ -1,4 +1,7 @@
-/** The bindings to test: the npm package, and the native library if it is built. MESH_IROH_BINDING restricts them to one. */
+/**
+ * Lists the builds of iroh to test: the npm package, and the native library if it is built. If MESH_IROH_BINDING is
+ * set, only the build that it names is tested.
+ */
 import type { BindingName } from "../iroh/backend.js";
 import { bindingSetting, findNativeModule } from "../native/load.js";
 

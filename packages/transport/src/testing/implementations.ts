@@ -14,7 +14,7 @@ import { SteadyClock } from "./steady-clock.js";
 
 export interface Implementation {
   readonly name: string;
-  /** `n` becomes the transport's boot nonce. */
+  /** `n` becomes the transport's boot nonce, the number by which peers tell a restart from a reconnect. */
   create(n: number, limits?: Partial<TransportLimits>, more?: { accepting?: boolean }): Promise<Transport>;
 }
 

@@ -56,7 +56,10 @@ export function helloExchange(link: LinkConnection, hello: Hello, clock: Clock):
   return { link, own: () => hello, gate: OPEN_GATE, judge, clock, limits: DEFAULT_LIMITS, counters };
 }
 
-/** Opens a connection and exchanges hellos without a transport, for tests in which the peer then misbehaves. */
+/**
+ * Opens a connection to `target` and exchanges hellos. The dialling side has no `Transport`, so a test can use the raw
+ * connection to act as a misbehaving peer.
+ */
 export async function dialRaw(endpoint: LinkEndpoint, target: Transport, hello: Hello): Promise<LinkConnection> {
   const link = await endpoint.connect(target.id, target.boundAddresses(), ALPN_MESHWORK, { timeoutMs: HANG_LIMIT_MS });
   await exchangeHello(helloExchange(link, hello, systemClock));
