@@ -12,7 +12,8 @@ export async function outcomeOf(dialog: Locator): Promise<string> {
 
 /** Runs an action from the node's panel and returns the final result. */
 export async function act(page: WatchedPage, kind: string, name: string): Promise<string> {
-  // Move the pointer away, because the panel would otherwise show the node whose card is under the pointer.
+  // Move the pointer away from the nodes on the map. Otherwise the details panel would show the node under the pointer
+  // instead of the node `name`.
   await page.mouse.move(2, 400);
   await show(page, "topology", name);
   await page.getByTestId(`action-${kind}`).click();

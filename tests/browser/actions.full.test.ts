@@ -1,6 +1,6 @@
 /**
- * Tests the slow actions of the console's web page on real processes: freeze and thaw, alerts, stopped runs, and
- * consoles with other options.
+ * The slow tests of the console's web page, which use real processes. They cover freezing and thawing nodes, alerts,
+ * stopping chaos runs and test runs, and options such as a read-only console.
  */
 import type {
   AlertList,

@@ -47,7 +47,10 @@ export async function openPage(url: string, options: BrowserContextOptions = {})
   return page;
 }
 
-/** Opens a console's page, waits until it is live, and switches to `tab` if given. `search` is the query part of the address, with the filters. */
+/**
+ * Opens a console's page, waits until the page receives live updates, and switches to `tab` if given. `search` is the
+ * URL's query string, which sets the page's filters.
+ */
 export async function openLive(
   { url, token }: { readonly url: string; readonly token: string },
   tab?: string,

@@ -136,7 +136,7 @@ test("topics: shows the API's subscribers, and each name leads to its node", asy
     );
   const subscribers = (nodes: NodeList["nodes"], meshName: string) =>
     nodes.filter(({ topics }) => (topics?.[`${meshName}/prices`]?.subscriptions ?? 0) > 0);
-  // Both meshes have two brokers, which subscribe when they start.
+  // Each mesh has two nodes of the type `broker`, which subscribe to `prices` when they start.
   await expect
     .poll(async () => {
       const nodes = await nodesOf();
@@ -208,7 +208,7 @@ test("nodes by CPU: the order follows the mean of a minute, not the last second"
 });
 
 test("the number of a node's links is the same in the table, on its card and on the map", async () => {
-  // Choose a member that is a neighbour of the console, which only observes this mesh.
+  // Choose a member of `mesh2` that is a neighbour of the console. The console is an observer of `mesh2`, not a member.
   const members = (await nodesOf()).filter(({ mesh }) => mesh === "mesh2");
   const isMember = (id: string) => members.some((member) => member.id === id);
   const linksNow = async () => (await shared.api<LinkList>("/api/links")).links.filter(({ mesh }) => mesh === "mesh2");

@@ -1,6 +1,12 @@
 /**
- * A fake console for states that a healthy cluster does not show: stalled boots, one-sided links, shared processes,
- * unknown ids, silent streams. It serves the console's real web page, and answers API requests with invented data.
+ * A fake console for states that a healthy cluster does not show:
+ * - A boot stalls.
+ * - Only one end of a connection reports the connection.
+ * - Several nodes share a process.
+ * - The console meets a node id that it does not know.
+ * - The event stream to the browser sends nothing.
+ *
+ * The fake serves the console's real web page, and answers API requests with invented data.
  */
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -130,7 +136,9 @@ export function linkOf(mesh: string, one: string, other: string, changes: Partia
   };
 }
 
-/** Links each node to the next and to the third next node of its mesh. */
+/**
+ * Invents gossip connections. Within each mesh, the node at index `i` is connected to the nodes at `i + 1` and `i + 3`.
+ */
 export function linksAmong(nodes: readonly NodeView[]): LinkView[] {
   const links = [...new Set(nodes.map(({ mesh }) => mesh))].flatMap((mesh) => {
     const ids = nodes.filter((node) => node.mesh === mesh && node.type !== "console").map(({ id }) => id!);
@@ -270,7 +278,10 @@ const STORE = {
 export interface FixtureConsole {
   readonly url: string;
   readonly token: string;
-  /** Sends an incremental update to all connected browsers. It fills in the update's fields `from` and `seq`. */
+  /**
+   * Sends an incremental update to all connected browsers. The method fills in the update's sequence number (`seq`) and
+   * the previous update's number (`from`).
+   */
   send(parts: Partial<Delta>): void;
   /** If `silent` is true, the event streams to browsers stay open, but send nothing. */
   setSilent(silent: boolean): void;

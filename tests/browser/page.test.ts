@@ -143,7 +143,8 @@ test.each([
   },
 );
 
-// Screenshots have their own tests, because taking one can briefly collapse the window on a busy machine.
+// The screenshots are taken here instead of in the test above. On a busy machine, taking a screenshot can briefly
+// shrink the window, which would disturb that test's layout checks.
 test.each([
   ["a phone", 390, 844],
   ["a tablet", 820, 1_180],
@@ -317,7 +318,7 @@ describe("keyboard", () => {
     await page.keyboard.type("mesh2.registry");
     await page.keyboard.press("Enter");
     await expect.poll(() => decodeURIComponent(page.url())).toContain("#/topology/mesh2.registry.");
-    // Two registries match the filter.
+    // Two nodes of type `registry` match the filter. The cards of all other nodes are faded.
     await expect.poll(() => page.locator(".card.faded").count()).toBe(LIVE - 2);
     await expect.poll(() => focused(page)).toBe("node-panel");
     await page.keyboard.press("Escape");

@@ -19,7 +19,7 @@ import {
   TOKEN,
 } from "./fixture-console.js";
 
-/** Matches an age of at least some seconds. A slow start of the page may add minutes. */
+/** Matches an age such as "5 s" or "2 min 5 s". Minutes can appear if the page starts slowly. */
 const AGE = "(?:\\d+ min )?\\d+ s";
 
 let fixture: FixtureConsole | undefined;

@@ -21,7 +21,7 @@ export class Connection {
   /** The number of packets that have arrived, without the answers to pings. */
   packetCount = 0;
   isClosed = false;
-  /** The script expects the broker to close this connection. */
+  /** True if the test expects the broker to close this connection. */
   mayClose = false;
   ignoresMessages = false;
   readonly #options: ConnectionOptions;

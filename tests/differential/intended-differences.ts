@@ -7,7 +7,7 @@ import type { QoS } from "mqtt-packet";
 import type { Received } from "./inbox.js";
 import type { Message, Step } from "./script.js";
 
-// The standard leaves these five choices to the broker.
+// In the following five cases, the MQTT standard lets the broker choose its behaviour.
 
 /**
  * 1. The hub sends a message once if several subscriptions of a client match. Mosquitto sends a copy for each.
@@ -28,9 +28,10 @@ export function mergeCopies(messages: readonly Received[]): Received[] {
 }
 
 /**
- * Returns false if a subscription must not have an identifier: it has QoS 0, and its session can be persistent.
- * Mosquitto drops QoS 0 copies while a client is offline, so that subscription's identifier would never arrive. The
- * hub's single copy lists all identifiers, so the two brokers would differ.
+ * Whether a script may give a subscription an identifier. It may not if the subscription has QoS 0 and its session can
+ * be persistent. Mosquitto sends one copy of a message per subscription, and drops QoS 0 copies while a client is
+ * offline, so that subscription's identifier would never arrive. The hub sends a single copy with all identifiers, so
+ * the two brokers would differ.
  */
 export const mayHaveIdentifier = (levels: readonly QoS[], mayLast: boolean): boolean => !mayLast || !levels.includes(0);
 
@@ -72,7 +73,7 @@ export const QOS_FOR_ABSENT_MEMBERS: readonly QoS[] = [1, 2];
  */
 export const hasOpenOrder = (step: Step): boolean => step.do === "subscribe" || step.do === "compare group";
 
-// Mosquitto 2.0.11 breaks the standard in these cases, so it cannot be the reference for them.
+// In the following cases, Mosquitto 2.0.11 violates the MQTT standard, so the hub is not expected to match it.
 
 /** 6. [MQTT-3.1.4-3]: a connection that is taken over gets DISCONNECT with 0x8E. Mosquitto only closes it. */
 export const TAKEN_OVER = "disconnect 0x8e";

@@ -73,9 +73,9 @@ export class Player {
   }
 
   /**
-   * Waits until the broker has nothing more to send. It pings all clients that are not slow, and repeats that until a
-   * round brings only ping responses. Mosquitto handles all packets in order on one thread, so it then has no message
-   * pending.
+   * Waits until the broker has nothing more to send. Each client pings the broker, unless the script has made that
+   * client slow. This repeats until a round brings only ping responses. Mosquitto handles all packets in order on one
+   * thread, so it then has no message pending.
    */
   async settle(): Promise<void> {
     const connections = [...this.#connections.values()].filter(({ isSlow }) => !isSlow);

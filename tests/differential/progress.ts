@@ -4,8 +4,8 @@
  */
 
 /**
- * The timeout of a step, which is reached only if a packet is missing. It is shorter than HANG_LIMIT_MS, because every
- * failing script waits this long.
+ * The timeout of one step of a test script. It is reached only if an expected packet does not arrive. It is shorter
+ * than the tests' usual timeout, HANG_LIMIT_MS, because every failing script waits this long.
  */
 const STEP_LIMIT_MS = 30_000;
 

@@ -1,4 +1,4 @@
-/** A script is a list of steps that several MQTT clients take. It is plain data, so a failure can print it. */
+/** A script is a list of steps that several MQTT clients take. It is plain data, so a failing test can print it. */
 import type { IPublishPacket, QoS } from "mqtt-packet";
 
 /**
@@ -52,7 +52,7 @@ export type Action =
    * the step waits for it.
    */
   | { do: "close"; how: "disconnect" | "disconnect with will" | "drop"; messages: Message[]; awaitedWill?: string }
-  /** The first two steps make the client slow, and `resume` returns it to normal. */
+  /** "hold acknowledgements" and "stop reading" simulate a slow client. "resume" returns the client to normal. */
   | { do: "hold acknowledgements" | "stop reading" | "resume" }
   /** The client neither records nor acknowledges messages until its connection ends, as if the network had failed. */
   | { do: "ignore messages" }
@@ -69,7 +69,10 @@ export interface Script {
   readonly steps: readonly Step[];
 }
 
-/** Topics, client ids and the group of a script begin with this prefix, so that scripts can share a broker. */
+/**
+ * A script's topics, its client ids and the name of its shared subscription all begin with this prefix, so that scripts
+ * can share a broker.
+ */
 export const prefixOf = ({ seed }: Script): string => `s${seed}`;
 
 /** Returns one line for each step, up to the step with the index `last`. */

@@ -1,9 +1,12 @@
-/** The seeds of a run. scripts/test-differential.mjs sets the variables from its options. */
+/**
+ * These environment variables select the random seeds of a test run. scripts/test-differential.mjs sets them from its
+ * options.
+ */
 const { MESH_TEST_FULL, MESH_DIFFERENTIAL_SEED, MESH_DIFFERENTIAL_SCRIPTS } = process.env;
 
 /**
- * Returns the seeds to run. CI always uses the same seeds, so that only a code change can make it fail. The full suite
- * uses new seeds.
+ * Returns the random seeds to test with. CI always uses the same seeds, so that only a code change can make CI fail.
+ * The full suite uses new seeds in each run.
  */
 export function seedsOf(counts: { quick: number; full: number }): number[] {
   const isFull = MESH_TEST_FULL === "1";

@@ -30,7 +30,8 @@ export class SpreadScript {
   constructor(script: Script, hubs: LinkedHubs) {
     this.#script = script;
     this.#random = new Random(script.seed, "hubs");
-    // Successive clients go to different hubs. A client stays there, because its session belongs to that hub.
+    // Assign the clients to the hubs in turn. A client always reconnects to the same hub, because its session belongs
+    // to that hub.
     for (const { client } of script.steps)
       if (!this.#hubOf.has(client)) this.#hubOf.set(client, (script.seed + this.#hubOf.size) % HUBS.length);
     const addressFor = (client: string) => hubs.addressOf(this.#hubOf.get(client)!);

@@ -5,7 +5,10 @@ import { cuttingProblem, LinkedHubs } from "./linked-hubs.js";
 import { inBatches, seedsOf } from "./seeds.js";
 import { SpreadScript } from "./spread-script.js";
 
-/** The number of scripts that run together on the same three hubs, and go through the same network partitions. */
+/**
+ * The number of randomly generated MQTT test scripts that run together on the same three hubs, and go through the same
+ * network partitions.
+ */
 const SCRIPTS_PER_BATCH = 25;
 /**
  * The hub that is cut off during each of a script's four parts. No hub is cut off during the first and the last part.
@@ -16,7 +19,10 @@ const problem = cuttingProblem();
 for (const seeds of inBatches(seedsOf({ quick: 5, full: 200 }), SCRIPTS_PER_BATCH)) {
   describe("three hubs agree on retained messages", () => {
     const runs = new Map<number, SpreadScript>();
-    /** A script that fails stops there, and its test reports the error. The other scripts go on. */
+    /**
+     * The error of each failed script, keyed by the script's seed. A failed script skips its remaining parts, and its
+     * test reports the error. The other scripts go on.
+     */
     const errors = new Map<number, unknown>();
     let hubs: LinkedHubs | undefined;
 

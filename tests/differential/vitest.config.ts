@@ -16,7 +16,8 @@ export default defineConfig({
     hookTimeout: 120_000,
     pool: "forks",
     maxWorkers: 2,
-    // Many scripts run at once, because they mostly wait for the hub's disk and for delayed wills.
+    // Many MQTT test scripts run at once, because they spend most of their time waiting for the hub's disk or for
+    // delayed last-will messages.
     maxConcurrency: 25,
   },
 });

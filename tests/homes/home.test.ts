@@ -11,7 +11,10 @@ import { startNodeRed, TOTAL_POWER } from "./node-red.js";
 import { type Sites, startHubs, startMosquitto } from "./sites.js";
 
 const DEVICES_PER_SITE = 150;
-/** The number of devices in a sample. Four consecutive devices cover all `HABITS` of device.ts. */
+/**
+ * Some checks use only this many devices. Four consecutive devices cover all the ways in which the simulated devices
+ * publish their states (`HABITS` in device.ts).
+ */
 const SAMPLE = 4;
 const { HOMES_PYTHON, HOMES_NODE_RED, MESH_HOMES_MOSQUITTO } = process.env;
 
@@ -76,7 +79,10 @@ async function showsCurrentValues(): Promise<void> {
   await shows([...statesOf(devices()), [TOTAL_POWER, `${totalWatts}`]]);
 }
 
-/** Switches the relays of some devices at hub two, and waits until Home Assistant shows their answers. */
+/**
+ * Has Home Assistant toggle the power switch of some devices at hub two, and waits until Home Assistant shows their new
+ * states.
+ */
 async function commandsArrive(): Promise<void> {
   for (const device of atTwo.slice(0, SAMPLE)) {
     const isOn = !device.isRelayOn;
@@ -127,8 +133,8 @@ test("all values are current after the link between the hubs was cut", async ({ 
   homeAssistant.becameUnavailable.clear();
   const beforeCut = statesOf(atTwo);
   const cut = sites.cutLink();
-  // The first change is sent before the hubs have noticed the cut. The later changes are sent after the hubs have
-  // declared each other dead.
+  // The devices send their first new values before the hubs have noticed that their connection is cut. They send the
+  // later values after the hubs have declared each other dead.
   changeAll();
   await cut;
   changeAll();

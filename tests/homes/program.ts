@@ -1,4 +1,4 @@
-/** Starts the programs of a home, and keeps their output in `out/homes/NAME.log`. */
+/** Starts the programs of the smart-home tests, and keeps their output in `out/homes/NAME.log`. */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { appendFileSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -64,8 +64,8 @@ async function startHub(label: string, options: readonly string[]) {
 }
 
 /**
- * Starts one Mosquitto for both sites. It needs no persistence: a restart disconnects all devices, and they publish
- * their announcements again when they reconnect.
+ * Starts one Mosquitto for both sites. It needs no persistence: a restart disconnects all devices, and they republish
+ * their Home Assistant discovery messages when they reconnect.
  */
 export async function startMosquitto(command: string): Promise<Sites> {
   const port = await freePort();

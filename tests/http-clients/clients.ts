@@ -65,15 +65,15 @@ export const CLIENTS: readonly Client[] = [
 ];
 
 async function startProcess(command: string, args: readonly string[], settings: Settings): Promise<RunningClient> {
-  // Java decodes the environment with the locale's character set.
+  // Set a UTF-8 locale, because Java decodes environment variables with the locale's character set.
   const env = { ...process.env, ...settings, LC_ALL: "C.UTF-8", no_proxy: "127.0.0.1" };
   const child = spawn(command, args, { env, stdio: ["pipe", "pipe", "inherit"] });
   killOnExit(child);
   const closed = new Promise((resolve) => child.once("close", resolve));
   const output: string[] = [];
   let rest = "";
-  // Split the lines here instead of using `linesOf`. That helper uses `readline`, which in newer versions of Node also
-  // ends a line at U+2028.
+  // Split the lines here instead of using `linesOf`. That helper uses `readline`, which in newer versions of Node.js
+  // also ends a line at U+2028.
   child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
     const lines = (rest + chunk).split("\n");
     rest = lines.pop()!;

@@ -21,7 +21,9 @@ const CHECKS = [
   "response_headers_conformance",
   "response_schema_conformance",
 ];
-/** Replies to a call. The node serves each of them with a different media type. */
+/**
+ * The replies that the test's server gives to calls, in turn. The node serves each reply with a different media type.
+ */
 const REPLIES = ['{"cents":350}', "350 cents", Buffer.from([0xff, 0])];
 const EXAMPLES_PER_OPERATION = 100;
 const SEED = process.env.MESH_TEST_SEED ?? "1";

@@ -30,7 +30,7 @@ const LOGS = join(import.meta.dirname, "..", "..", "out", "http-clients");
  * contains the byte 0x85 in UTF-8, and "…" is that byte in Windows-1252.
  */
 const TEXT = "a\u2028b\u2029c\u0085d Å… 🍵";
-/** The programs pause in the job with this number. */
+/** The client programs pause while they process the job with this number. */
 const PAUSED_JOB = 10;
 const DRAIN_MS = 4_000;
 /**
@@ -38,7 +38,7 @@ const DRAIN_MS = 4_000;
  * after that deadline, when the node may still be sending the last buffered bytes.
  */
 const AFTER_DRAIN_MS = 300;
-/** After the node's SIGTERM, the client waits this long before it finishes its paused job. */
+/** After the node has received SIGTERM, the client waits this long before it finishes its paused job. */
 const REST_OF_JOB_MS = 500;
 /**
  * How long the export is paused before the SIGTERM. The node stops reading ahead for a slow client after 2 s. This
@@ -158,7 +158,10 @@ async function storedOrders(node: HttpNode, token: string): Promise<{ id: string
   return lines.filter((line) => line !== "").map((line) => JSON.parse(line));
 }
 
-/** The log has only the beginning of each line, because the events of the archive are large. */
+/**
+ * Writes a program's output to a file. Long lines are truncated, because they can contain the large events of the topic
+ * `archive`.
+ */
 function writeLog(name: string, output: readonly string[]): void {
   mkdirSync(LOGS, { recursive: true });
   writeFileSync(join(LOGS, `${name}.log`), output.map((line) => `${line.slice(0, 400)}\n`).join(""));

@@ -12,7 +12,10 @@ export interface ArchivedShop {
   readonly home: string;
   readonly bucket: string;
   readonly authority: string;
-  /** The events of the topic `sales`. Each of the three archive objects holds two events from a different till. */
+  /**
+   * The events of the topic `sales`. Three tills wrote two events each, and each till's events are in a separate
+   * archive object.
+   */
   readonly sales: readonly string[];
 }
 

@@ -1,4 +1,7 @@
-/** Tests the bootstrap on small temporary checkouts. A fake npm records how it is called, so nothing is installed. */
+/**
+ * Tests scripts/bootstrap.mjs, which installs and builds before commands such as `npm start`. The tests use small
+ * temporary checkouts. A fake npm installs nothing, and only records how it is called.
+ */
 import { spawn } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";

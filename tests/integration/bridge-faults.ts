@@ -126,7 +126,7 @@ export class BridgeFaults {
     return { copy: await this.#textsOf("SALES"), original };
   }
 
-  /** Like `sales`, but for the topic `orders`. */
+  /** Waits until all orders are copied, and returns the actual and the expected contents of the topic `orders`. */
   async orders(): Promise<{ copy: string[]; original: string[] }> {
     await eventually("all orders arrive", () => this.#orders.length >= this.#written.in);
     return { copy: [...this.#orders], original: await this.#textsOf("ORDERS") };

@@ -87,8 +87,8 @@ test("a topic of 3,000 writers goes on in the stream of an earlier bridge, each 
   const published: Promise<unknown>[] = [];
   for await (const event of office.read("readings", { live: false })) {
     if (original.push(event.text()) > WRITERS / 2) continue;
-    // Fill the stream as an earlier version of the bridge did, which stored its position in a header of each batch's
-    // last message.
+    // Fill the NATS stream as an earlier version of the bridge did. That version stored its position in a header of
+    // each batch's last message.
     const options = { headers: headers() };
     if (original.length === WRITERS / 2) options.headers.set("Position", event.position);
     published.push(js.publish("readings", event.body, options));

@@ -19,7 +19,7 @@ export interface Language {
   readonly name: string;
   readonly file: string;
   readonly needs: () => string | undefined;
-  /** The command that runs the file. */
+  /** Returns the command line that runs the given source file. */
   readonly command: (file: string) => readonly string[];
 }
 

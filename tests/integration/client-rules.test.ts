@@ -122,7 +122,8 @@ test("a running hub forgets the retained messages of a deleted topic, and keeps 
   const device = await connectDevice(office, password);
   await device.publishAsync("home/old", "on", { qos: 1, retain: true });
   await untilStored(office, "devices.retained", "home/old");
-  // Wait for the message's event in `devices`. With QoS 0, the hub writes to `devices.retained` only after a delay.
+  // For this QoS 0 message, wait for its event in `devices` instead of `devices.retained`. The hub writes QoS 0
+  // messages to `devices.retained` only after a delay.
   await device.publishAsync("home/quick", "on", { qos: 0, retain: true });
   await untilStored(office, "devices", "home/quick");
   expect(await retainedAt(device)).toEqual(["home/old on", "home/quick on"]);
@@ -142,7 +143,7 @@ test("a running hub forgets the retained messages of a deleted topic, and keeps 
   await mesh.sign();
   await untilFree(office, "devices");
   await device.publishAsync("home/new", "on", { qos: 1, retain: true });
-  // The hub resumes reading its topic up to a second after the rule is cleared.
+  // Poll, because the hub needs up to a second to resume reading its topic once the rules no longer delete that topic.
   await expect.poll(() => retainedAt(device)).toEqual(["home/new on"]);
 
   await device.endAsync();
@@ -170,8 +171,8 @@ test("after its topic was deleted and cleared, a running hub delivers each messa
     }),
   );
   await device.subscribeAsync("home/#", { qos: 1 });
-  // Event numbers start again after the deletion, so `c` gets the number that the deleted QoS 0 message had. The hub
-  // must not mistake `c` for that message.
+  // Event numbers start again after the topic's deletion, so `c` gets the number that the deleted QoS 0 message `third`
+  // had. The hub must not mistake `c` for that message.
   const messages = [
     ["a", 1],
     ["b", 0],

@@ -29,7 +29,8 @@ test.for([python, go, curl])(
     }
     const count = async () => new Set((await deliveries(node.url, token)).delivered).size;
     await eventually("all orders are delivered", async () => (await count()) === ORDERS);
-    // The program works in order, so any duplicates have appeared by the time it delivers one more order.
+    // Store one more order. The program handles orders one after another, so any duplicates have appeared by the time
+    // it delivers this last order.
     await eventually("the last order is stored", () => store(`${node.url}/topics/orders`, token, "last", "cake"));
     await eventually("the last order is delivered", async () => (await count()) === ORDERS + 1);
     const { orders, delivered } = await deliveries(node.url, token);

@@ -130,7 +130,7 @@ describe("the cluster", () => {
         edges
       );
     });
-    // The requests of the console itself must not appear.
+    // The service map must not show the console's own requests.
     expect(edges.every((edge: any) => edge.from.service !== "console")).toBe(true);
   });
 });

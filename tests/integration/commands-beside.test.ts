@@ -43,7 +43,7 @@ let gateway: string;
 let portable: string;
 beforeAll(async () => {
   await mesh(cloud, ["authority", "create", "home", "--closed"]);
-  // The gateway's data directory is outside of ./.mesh, where commands look first.
+  // Commands look for a node in ./.mesh first. The gateway's data directory is deliberately somewhere else.
   gateway = await startMeshNode(
     cloud,
     "--mesh",

@@ -27,7 +27,10 @@ const groupOf = async ({ call }: ShopConsole, name: string) =>
     .find(({ topic }: { topic: string }) => topic === "sales")
     .groups.find((group: { name: string }) => group.name === name);
 
-/** Starts a group in which each of the three sales fails once. `done` holds the sales that have run again. */
+/**
+ * Starts a group in which each of the three sales fails once. `done` collects the sales that the worker receives a
+ * second time, and then processes successfully.
+ */
 async function failingGroup(group: string) {
   const [seen, done] = [new Set<string>(), [] as string[]];
   const worker = await till.work("sales", { group, retries: 0 }, (event) => {

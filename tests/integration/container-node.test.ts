@@ -1,6 +1,6 @@
 /**
- * Runs nodes as a container would. The key comes from a mounted file, and health probes use HTTP. The seed is given by
- * host name, and starts later than the joining node.
+ * Runs nodes as a container would. A node's private key comes from a mounted file, and health probes use HTTP. The
+ * seed's address is a host name, and the seed node starts later than the joining node.
  */
 import { spawn } from "node:child_process";
 import { join } from "node:path";

@@ -60,7 +60,8 @@ test.each(RELEASED_COMMITS)(
       for (const node of others) expect([gone.type, lastChange(node, gone.id)]).toEqual([gone.type, kind]);
     }
 
-    // Add two nodes of the current version to the first half.
+    // The test is about to split the network in two. Add two nodes of the current version on the side of the node
+    // `first`.
     const extra = await Promise.all([start(0, "new", [first.seed]), start(0, "new", [first.seed])]);
     const halves = [[first, ...extra], nodes.slice(5)];
     await listEachOther(halves.flat());

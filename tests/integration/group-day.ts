@@ -122,7 +122,7 @@ export class GroupDay {
       : [`${note.text} at ${note.pid}, after it ${before.what} at ${before.pid}`];
   }
 
-  /** Returns the events that began before the previous event with the same key had ended. */
+  /** Returns a message for each job that began before the previous job with the same key had ended. */
   #disordered(notes: readonly Note[]): string[] {
     const next = new Map<number, number>();
     const found: string[] = [];

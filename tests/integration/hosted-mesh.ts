@@ -1,4 +1,6 @@
-/** Starts a mesh of node processes for a test, and waits for changes in their own directories. */
+/**
+ * Starts a mesh of node processes for a test, and waits for changes in the directory (the member list) of each node.
+ */
 
 import { expect } from "vitest";
 import { listEachOther } from "../kit/listing.mjs";
@@ -46,7 +48,10 @@ export const untilChange = (
   return watchers.map((node) => node.until(`${about.name}: ${kinds}`, fits, options));
 };
 
-/** Waits until each watcher's directory has dropped the node, and returns the changes. */
+/**
+ * Waits until each watcher's directory has dropped the node. Returns, for each watcher, the directory change that
+ * dropped it.
+ */
 export const untilGone = (watchers: readonly HostedNode[], gone: HostedNode, sinceMs: number) =>
   Promise.all(untilChange(watchers, GONE, gone, sinceMs));
 

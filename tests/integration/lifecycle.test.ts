@@ -1,4 +1,7 @@
-/** Checks that processes leave no orphans when they die, and that no node depends on the console. red-team.test.ts kills the launcher. */
+/**
+ * Checks that processes leave no orphans when they die, and that no node depends on the console. The case of a killed
+ * launcher is tested in red-team.test.ts.
+ */
 import { spawn, spawnSync } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { createServer } from "node:net";

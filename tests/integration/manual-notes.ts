@@ -7,7 +7,10 @@ import { commandsOf, PROGRAM } from "../kit/manual.js";
 interface Notes {
   /** Commands that run before those on the manual's page. */
   readonly before?: readonly string[];
-  /** A pattern for commands that wait for an event, and a command that runs first to cause that event. */
+  /**
+   * Some commands on a page wait for something to happen. Before each command that matches `waiting`, the test runs the
+   * command `typed`, which makes it happen.
+   */
   readonly meanwhile?: readonly [waiting: RegExp, typed: string];
   /**
    * Code that is put before each example program on the manual's page. It defines the variables that the examples leave

@@ -1,4 +1,4 @@
-/** Tests a hub with popular MQTT clients. mqtt.test.ts covers the `mqtt` package for Node. */
+/** Tests a hub with popular MQTT clients. mqtt.test.ts covers the `mqtt` package for Node.js. */
 import mqtt from "mqtt";
 import { expect, test } from "vitest";
 import { freePort } from "../kit/free-port.mjs";

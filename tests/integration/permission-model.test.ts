@@ -1,6 +1,6 @@
 /**
- * Tests a node under Node's permission model. The node must run with access only to native addons, its program's files
- * and its data directory.
+ * Tests a node under the permission model of Node.js. The node must run with access only to native addons, its
+ * program's files and its data directory.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, realpathSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Takes profiles of real nodes over the mesh, with the library and with `mesh profile`. */
+/** Tests taking CPU profiles of real nodes over the mesh, both from a program and with `mesh profile`. */
 import { type MeshNode, startNode } from "meshwork";
 import { afterEach, expect, inject, test } from "vitest";
 import { consoleApi } from "../kit/cluster.mjs";

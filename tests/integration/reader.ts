@@ -46,8 +46,8 @@ const ENDLESS: [command: RegExp, ready: RegExp][] = [
 const STAYS = /^npm start|mesh (up|node)/;
 
 /**
- * Matches the commands whose time limits hold only on an idle machine. They may report failures here, but must print
- * their summary. The suite `chaos` checks their results.
+ * Matches the commands that check time limits which can be met only on an idle machine. These commands may report
+ * failures here, but must print their summary. The test suite `chaos` checks their results.
  */
 const JUDGING = /mesh chaos (run|replay)|mesh test [a-z]/;
 

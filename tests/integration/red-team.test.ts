@@ -1,7 +1,8 @@
 /**
- * Tries to break a running cluster from outside: parallel spawn requests, path traversal in names, injected environment variables, slow
- * clients, nodes that have already died, and keys left on disk. lifecycle.test.ts has more tests of orphans, and
- * packages/console/src/stream.test.ts tests many and stalled readers of the stream.
+ * Tries to break a running cluster from outside: parallel spawn requests, path traversal in names, injected environment
+ * variables, slow clients, nodes that have already died, and keys left on disk. lifecycle.test.ts has more tests of
+ * orphaned processes. packages/console/src/stream.test.ts tests the console's live stream with many clients and with
+ * stalled clients.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
@@ -108,7 +109,8 @@ test("path traversal in names reaches no file, and invalid names start nothing",
       const { status, body } = await call(method, path);
       expect([method, path, status >= 500]).toEqual([method, path, false]);
       expect(JSON.stringify(body)).not.toContain("alive");
-      // Skip GET requests, because the console may answer an unknown path with a file of its web page.
+      // A successful request must report that there was nothing to do ("already"). GET requests are exempt, because the
+      // console may answer an unknown path with a file of its web page.
       if (status === 200 && method !== "GET") expect(body.result).toBe("already");
     }
   }

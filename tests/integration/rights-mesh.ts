@@ -57,7 +57,10 @@ export async function textsOf(node: MeshNode, topic: string, options: { mesh?: s
 export const untilStored = (node: MeshNode, topic: string, text: string): Promise<true> =>
   eventually(`${topic} has ${text}`, async () => (await textsOf(node, topic)).includes(text));
 
-/** Starts everything. Each node is added to `nodes`, so that the caller can close them if the start fails. */
+/**
+ * Starts the mesh `shop` and its two linked meshes. Each node is added to `nodes`, so that the caller can close the
+ * nodes if the start fails.
+ */
 export async function startShop(nodes: MeshNode[]) {
   const start = async (options: NodeOptions) => {
     const node = await startNode({ dataDir: temporaryDirectory(), sharedProcess: true, ...options });

@@ -137,7 +137,10 @@ function cellsOf(table: string) {
 }
 type Cell = ReturnType<typeof cellsOf>[number];
 
-/** Resolves with `YES` or `no`, or describes what has happened instead. */
+/**
+ * Tries the access that one cell of the table describes. Resolves with `YES` if it works, with `no` if it is refused,
+ * and otherwise with a description of what happened.
+ */
 async function outcomeOf({ office }: Shop, ways: Ways, { way, mark, expected }: Cell): Promise<string> {
   try {
     const seen = String(await ways[way]!({ mark, shouldWork: expected === "YES" }));

@@ -36,7 +36,10 @@ export const TARGETS: Readonly<Record<string, string>> = {
   toSessions: "devices.sessions",
 };
 
-/** Builds the plain reads and appends, which differ only in their topic. */
+/**
+ * Builds the test functions that simply read a topic or append to a topic. Each function calls `read` or `append` with
+ * its own topic.
+ */
 const plainWays = (
   read: (topic: string) => Promise<string>,
   append: (topic: string, attempt: Attempt) => Promise<unknown>,
@@ -85,7 +88,10 @@ const confirmed = (shouldWork: boolean) => ({ copies: 1, timeoutMs: shouldWork ?
 const onlyForMembers = refusedIf("are for topics of the node's own mesh");
 const unconfirmed = refusedIf("at 0 of 1 keepers");
 
-/** All cells share one listener on `process`, because a listener for each cell would exceed Node's listener limit. */
+/**
+ * All test cases share one listener on `process`, because a listener for each case would exceed the listener limit of
+ * Node.js.
+ */
 const warningListeners = new Set<(warning: Error) => void>();
 process.on("warning", (warning) => {
   for (const listen of warningListeners) listen(warning);

@@ -36,7 +36,8 @@ test.each(["rust", "ts"] as const)(
     const { rust, ts } = await pair(kind);
     rust.command("leave");
     await untilNotNeighbor(ts, rust, NOTIFIED_MS);
-    // The Rust peer can rejoin through us, because its process and our connection still exist.
+    // The Rust peer can rejoin through the TypeScript peer, because the Rust process still runs and the two peers are
+    // still connected.
     rust.command("subscribe");
     await rust.waitFor("the topic", ({ event }) => event === "left");
     rust.command(`join ${ts.seed}`);

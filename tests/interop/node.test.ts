@@ -29,7 +29,8 @@ test("nodes with only Rust peers as seeds find each other, and the directory con
   // The nodes' records pass through the Rust peers, which forward them without reading them.
   expect(first.received.length).toBeGreaterThan(0);
 
-  // A Rust peer answers no probes and sends nothing while idle. It must stay a neighbour anyway.
+  // A peer that runs the Rust gossip implementation answers no liveness probes and sends nothing while idle. The
+  // meshwork nodes must keep it as a neighbour anyway.
   const sides = rust.map((peer) => ({ peer, since: peer.events.length }));
   await sleep(12_000);
   for (const { peer, since } of sides) {

@@ -16,7 +16,7 @@ import { HANG_LIMIT_MS } from "../kit/wait.mjs";
 export type PeerEvent = { readonly event: string } & Readonly<Record<string, any>>;
 export type PeerKind = "rust" | "ts";
 
-/** Another peer or a complete node. */
+/** Identifies another participant in the gossip, which is either a `PeerProcess` or a real meshwork node. */
 interface Other {
   readonly id: string;
   readonly name: string;
@@ -37,7 +37,10 @@ export interface PeerOptions {
   /** This option and all that follow are for TypeScript peers only. */
   readonly idleMs?: number;
   readonly joinRetryMs?: number;
-  /** Faults for self-tests. `swallow` drops messages of this kind, and `garble` corrupts them. */
+  /**
+   * These options inject faults, to check that the tests notice them. Each names a kind of message. `swallow` drops
+   * messages of that kind, and `garble` corrupts them.
+   */
   readonly swallow?: string;
   readonly garble?: string;
 }
@@ -156,7 +159,10 @@ export class PeerProcess {
   }
 }
 
-/** Resolves when the peer listens. It then joins in the background. `namespace` is the network namespace in which it runs. */
+/**
+ * Starts a peer, and resolves when the peer listens. The peer then joins the gossip swarm in the background.
+ * `namespace` is the network namespace in which it runs.
+ */
 export async function startPeer(kind: PeerKind, options: PeerOptions, namespace?: string): Promise<PeerProcess> {
   const args = Object.entries(options).flatMap(([name, value]) => {
     if (kind === "rust" && !RUST_TAKES.includes(name)) return [];

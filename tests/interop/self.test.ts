@@ -1,4 +1,7 @@
-/** Checks the wait helpers that the other test files rely on. They must fail when a peer has a deliberate fault. */
+/**
+ * Checks the helpers with which the other test files wait for a peer, such as `untilReceived`. The helpers must fail
+ * when a peer has a deliberate fault.
+ */
 import { afterEach, expect, test } from "vitest";
 import {
   broadcastAndWait,

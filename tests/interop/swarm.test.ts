@@ -1,6 +1,6 @@
 /**
- * Tests a gossip swarm of Rust and TypeScript peers: joining from either side, broadcasts, and the maintenance of the
- * broadcast tree and the views.
+ * Tests a gossip swarm of Rust and TypeScript peers. Peers of each implementation join through the other
+ * implementation, broadcast, and maintain the broadcast tree and their lists of peers.
  */
 import { randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
@@ -68,7 +68,7 @@ async function mixedSwarm(topic: string): Promise<PeerProcess[]> {
   return peers;
 }
 
-/** All peers broadcast at the same time. Resolves when each has received all contents. */
+/** Makes all peers broadcast at the same time. Resolves when every peer has received every broadcast. */
 const wave = (peers: readonly PeerProcess[], contentOf: (index: number) => string) =>
   Promise.all(peers.map((peer, index) => broadcastAndWait(peer, contentOf(index), peers)));
 
@@ -106,8 +106,8 @@ test("among 3 + 3 peers, every broadcast arrives once and unchanged, and both im
   let sent: Record<string, number> = {};
   let received: Record<string, number> = {};
   const missing = () => wanted.filter((kind) => !(sent[kind] && received[kind]));
-  // A peer sends a Graft only if it hears of a message (IHave) before the message itself arrives. Without packet loss
-  // that is rare, so many rounds may be necessary.
+  // A peer requests a message (Graft) only if it hears of the message (IHave) before the message itself arrives.
+  // Without packet loss that is rare, so it may take many rounds of broadcasts until a Graft is sent.
   for (let look = 0; look < 400; look++) {
     const reports = await Promise.all(ours.map((peer) => peer.report()));
     for (const { violations, droppedFrames } of reports) {

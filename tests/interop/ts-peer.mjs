@@ -63,7 +63,7 @@ const router = new GossipRouter({
 /** Message counts by kind. The codec has a fixed set of kinds, so these objects stay small. */
 const counts = { foreign: { sent: {}, received: {} }, own: { sent: {}, received: {} } };
 const violations = [];
-/** Timers that have not fired yet. They are cleared at the end. */
+/** Timers that have not fired yet. They are cleared when the peer stops. */
 const timers = new Set();
 /**
  * Maps each neighbour to a function that releases its connection. The transport keeps the connection open until that

@@ -1,7 +1,10 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 
-/** Tests with live Rust and TypeScript peers, one file at a time. `npm run test:interop` builds the Rust peers and runs them. */
+/**
+ * Configures the tests with live Rust and TypeScript peers. The test files run one at a time. `npm run test:interop`
+ * builds the Rust peers and runs the tests.
+ */
 export default defineConfig({
   root: join(import.meta.dirname, "..", ".."),
   test: {

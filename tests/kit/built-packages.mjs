@@ -1,6 +1,7 @@
 /**
- * Matches the built files of the packages, which Node should load directly, as it does for users. If Vitest loaded
- * them, it would transform each file, which takes time and slows down every access to an import.
+ * Matches the built files of the packages. In tests, Node.js should load these files directly, as it does in
+ * production. If Vitest loaded them, it would transform each file, which takes time and slows down every access to an
+ * import.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";

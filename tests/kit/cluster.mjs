@@ -27,8 +27,9 @@ import { HANG_LIMIT_MS } from "./wait.mjs";
 export const upArgs = (dataDir, args = []) => [MESH_BIN, "up", "--json", "--port", "0", "--data-dir", dataDir, ...args];
 
 /**
- * Resolves when the cluster has converged. Rejects if its launcher gives up or ends first.
- * @param {import("node:child_process").ChildProcess} child whose standard output is the launcher's
+ * Resolves when the launcher reports that the cluster has converged. Rejects if the launcher gives up or ends first.
+ * @param {import("node:child_process").ChildProcess} child A process whose standard output carries the launcher's
+ * output.
  * @returns {Promise<Launched>}
  */
 export function converged(child) {
@@ -74,7 +75,7 @@ export function consoleApi({ url, token }) {
 }
 
 /**
- * Returns the arguments for a Node process that starts a child and waits for it, like npm and its shell.
+ * Returns the arguments for a Node.js process that starts a child and waits for it, as npm and its shell do.
  * @param {readonly string[]} args The arguments of the child.
  */
 const parentOf = (args) => [
@@ -83,9 +84,10 @@ const parentOf = (args) => [
 ];
 
 /**
- * @param {readonly string[]} [args] of `mesh up`
+ * @param {readonly string[]} [args] The arguments of `mesh up`.
  * @param {Record<string, string>} [env]
- * @param {{ hasParents?: boolean }} [options] With `hasParents`, `child` is the grandparent of the launcher.
+ * @param {{ hasParents?: boolean }} [options] With `hasParents`, two nested processes start the launcher. The returned
+ * `child` is then the launcher's grandparent.
  */
 export async function startCluster(args = [], env = {}, { hasParents = false } = {}) {
   const dataDir = temporaryDirectory();

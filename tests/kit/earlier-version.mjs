@@ -28,7 +28,7 @@ export function hasCommit(commit) {
 }
 
 /**
- * Returns the path of the program.
+ * Builds node-host.mjs for an earlier commit, unless it is already built, and returns the path of the built file.
  * @param {string} commit
  * @returns {Promise<string>}
  */

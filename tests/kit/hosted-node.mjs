@@ -23,7 +23,7 @@
 
 import { HANG_LIMIT_MS } from "./wait.mjs";
 
-/** The most directory changes that are recorded per node. A node in a benchmark sees a few thousand. */
+/** The maximum number of directory changes that are recorded per node. A node in a benchmark sees a few thousand. */
 const MAX_CHANGES = 50_000;
 
 /** The kinds of changes after which a member is no longer listed. */
@@ -61,7 +61,9 @@ export class HostedNode {
     this.dataDir = dataDir;
   }
 
-  /** Stores what the host reports when the node is ready. */
+  /**
+   * Stores the node's details, such as its id and addresses, which the child process reports once the node is ready.
+   */
   ready(info) {
     Object.assign(this, info);
     for (const id of this.known) this.listed.add(id);
@@ -76,7 +78,8 @@ export class HostedNode {
   }
 
   /**
-   * Returns the first matching change since `sinceMs`, or waits for it.
+   * Resolves with the first change to the node's directory since `sinceMs` for which `fits` returns true. Waits if
+   * there is no such change yet.
    * @param {string} what
    * @param {(change: Change) => boolean} fits
    * @param {{ sinceMs?: number, timeoutMs?: number }} [options]
@@ -114,7 +117,7 @@ export class HostedNode {
   }
 
   /**
-   * Calls a function of `WORK` in node-host.mjs.
+   * Runs the function named `kind` in the node's process. The object `WORK` in node-host.mjs defines these functions.
    * @param {string} kind
    * @param {object} [input]
    */

@@ -21,7 +21,10 @@ export class HttpNode {
     this.#args = args;
   }
 
-  /** @param {...string} args of `mesh node`, besides `--mesh shop --type desk` and its address */
+  /**
+   * @param {...string} args Further arguments for `mesh node`. `--mesh shop --type desk` and the HTTP address are
+   * always passed.
+   */
   static async start(...args) {
     const node = new HttpNode(args);
     node.url = `http://127.0.0.1:${await freePort()}`;

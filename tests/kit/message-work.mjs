@@ -13,9 +13,12 @@ const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 
 /** Resumes the paused listener or stream reader. */
 let resume = () => {};
-/** Bytes that `pour` has written. */
+/** The number of bytes that the method `pour` has written to streams. */
 let poured = 0;
-/** How many requests of `load` each worker has answered, by its name. */
+/**
+ * Counts how many requests each worker has answered while the method `load` was sending them. The keys are the workers'
+ * names.
+ */
 const answers = {};
 let loadEndsAtMs = 0;
 const CHUNK = Buffer.alloc(64 * 1024);
@@ -106,7 +109,10 @@ export const MESSAGE_WORK = {
       return node.name;
     });
   },
-  /** Sends requests to any worker for `forMs` or until `endLoad`, eight at a time. Returns how many succeeded and the codes of all failures. */
+  /**
+   * Sends requests to nodes of the type `worker`, eight requests at a time. Stops after `forMs`, or when `endLoad` is
+   * called. Returns how many requests succeeded, and the codes of all failures.
+   */
   async load(node, { forMs = Number.POSITIVE_INFINITY, retry }) {
     const failures = [];
     loadEndsAtMs = performance.now() + forMs;

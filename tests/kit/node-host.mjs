@@ -18,9 +18,9 @@ const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 
 const NODE_WORK = { ...MESSAGE_WORK, ...KEPT_TOPIC_WORK, ...ARCHIVE_WORK };
 
-/** The running nodes by slot. */
+/** The running nodes. The key is the node's slot, which identifies the node in IPC calls. */
 const nodes = new Map();
-/** Why each closed node has ended, by slot. */
+/** Records why each closed node has ended. The key is the node's slot, which identifies the node in IPC calls. */
 const ended = new Map();
 let changes = [];
 
@@ -32,7 +32,7 @@ process.on("message", async ({ call, kind, slot, ...input }) => {
   } catch (error) {
     answer = { error: { code: error.code, message: error.message } };
   }
-  // Sends the pending changes first, so that the caller knows them when it gets the answer.
+  // Send the buffered changes of the nodes' directories first, so that the caller knows them when it gets the answer.
   flush();
   process.send({ kind: "answer", call, ...answer });
 });
@@ -125,7 +125,10 @@ const WORK = {
     const { heapUsed, external } = process.memoryUsage();
     return heapUsed + external;
   },
-  /** Uses half of a core from now on, in a function with a known name. */
+  /**
+   * Uses half of a CPU core from now on. The work runs in `busyTick`, so a test can look for that name in a CPU
+   * profile.
+   */
   burn: () => void setInterval(busyTick, 20),
   /** Makes the process crash when it receives a request for this operation. */
   crashAt: (slot, { operation }) =>

@@ -10,7 +10,10 @@ import { linesOf } from "./processes.mjs";
 
 export { countComponents, GONE, HostedNode } from "./hosted-node.mjs";
 
-/** The supervisor sets the same variables for its nodes, so that tests and measurements match real clusters. */
+/**
+ * These are the variables that the supervisor sets for its nodes. Tests and measurements use them too, so that their
+ * nodes behave as in real clusters.
+ */
 export const CHILD_ENV = { RUST_BACKTRACE: "0", TOKIO_WORKER_THREADS: "1", MALLOC_ARENA_MAX: "1" };
 
 export const nowMs = () => Number(process.hrtime.bigint()) / 1e6;

@@ -21,7 +21,7 @@ const execute = promisify(execFile);
 export async function startPostgres({ isDurable = false } = {}) {
   const directory = temporaryDirectory();
   const options = await processOptions(directory);
-  /** Runs a command line as the server's user, in its directory. */
+  /** Runs a shell command in the server's temporary directory, as the system user that runs PostgreSQL. */
   const shell = (line) => execute("sh", ["-ec", line], options);
   const write = (name, text) => {
     writeFileSync(join(directory, name), text);

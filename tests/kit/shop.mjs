@@ -23,8 +23,8 @@ export async function freeUdpAddress() {
 }
 
 /**
- * Simulates a machine with an empty directory. The directory is also its home, so that its commands find no node of
- * another simulated machine.
+ * Simulates a machine with an empty working directory. `HOME` points to the same directory, so that the machine's
+ * commands find no node of another simulated machine.
  */
 export function emptyMachine() {
   const cwd = temporaryDirectory();

@@ -54,7 +54,7 @@ export class Shop {
     return stdout.trim();
   }
 
-  /** Starts the node of a program, in this process. */
+  /** Starts a node in this process with `startNode`, as a user's program would. */
   async node(type: string): Promise<MeshNode> {
     const ticket = await this.command("invite", "--type", type);
     const node = await startNode({ ticket, dataDir: temporaryDirectory(), sharedProcess: true });

@@ -120,8 +120,8 @@ test("disk-full: the node returns under its name, and its next start has its nor
   };
   const small = `/mwl${labOf(cluster).id}/disk-`;
   await eventually("it is on the small disk", async () => (await homeOf()).includes(small));
-  // No node keeps this topic, so the event exists only on the small disk. It must survive the move back to the normal
-  // directory.
+  // The fault `disk-full` has moved the node's data to a small disk. No node keeps this topic, so the event exists only
+  // on that disk. The event must survive the restart, which moves the data back to the node's normal directory.
   await mesh(["append", "notes", "--data", "tea", "--node", await homeOf()]);
   await cluster.api(`/api/nodes/${target.name}/restart`, { method: "POST", body: "{}" });
   await eventually("it is in its normal directory", async () =>

@@ -1,6 +1,6 @@
 /**
- * The full tests of the lab: packet loss, delay, a killed owner process, and the lab's commands. lab.test.ts is the
- * short version.
+ * The full tests of the network lab. They cover packet loss, delay, the `mesh lab` commands, and the clean-up after the
+ * process that created a lab is killed. lab.test.ts is the short version.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { createInterface } from "node:readline";

@@ -60,8 +60,8 @@ test("the MTU applies to packets on the wire, so a TCP stream passes although th
   const port = (await lines.next()).value;
   linesOf(lab, a, `require("node:net").connect(${port}, "${b.address}").end(Buffer.alloc(1_000_000))`);
   expect(await lines.next()).toMatchObject({ value: "1000000 bytes" });
-  // Check that the lab has dropped no packet as oversized. That would happen if the kernel merged packets. The transfer
-  // above would still succeed then, because TCP resends them one by one.
+  // Check that the lab has dropped no packet as oversized. Packets would become oversized if the kernel merged them.
+  // The transfer above would not reveal that, because TCP would resend the dropped packets one by one.
   const hub = ["netns", "exec", lab.hub.namespace, "nft", "list", "table", "bridge", "lab"];
   expect(execFileSync("ip", hub, { encoding: "utf8" })).toMatch(/ip length > 1300 counter packets 0 /);
 });
@@ -113,8 +113,8 @@ for (const [how, delay, needs] of [
       await to.receivesCount(50);
       return (to.received.at(-1)?.atMs ?? Number.NaN) - (to.received[0]?.atMs ?? Number.NaN);
     };
-    // 50 packets of 1,000 bytes take 4 s at 100 kbit/s. The bound is lower, because the rate limiter lets the first few
-    // packets pass at once.
+    // 50 packets of 1,000 bytes take 4 s at 100 kbit/s. The test demands only 3 s, because the rate limiter lets the
+    // first few packets pass at once.
     const ratedMs = await spanMs({ rateKbit: 100, ...delay });
     expect(ratedMs).toBeGreaterThan(3_000);
     expect(await spanMs({ ...delay })).toBeLessThan(ratedMs);

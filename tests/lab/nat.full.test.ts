@@ -25,8 +25,9 @@ async function labBehind(kind: NatKind, hosts = 3, inside = [0]) {
 }
 
 /**
- * The packets that each kind of NAT lets in. Packets on one path arrive in order. The test therefore counts a packet as
- * dropped once a later packet has arrived without it.
+ * For each kind of NAT, whether a socket keeps its public port for other destinations, and which senders' packets get
+ * in. Packets on one path arrive in order. The test therefore counts a packet as dropped if it is still missing when a
+ * later packet arrives.
  */
 const EXPECTED = {
   "full-cone": { samePort: true, lateSamePort: true, other: true, otherPort: true, stranger: true },

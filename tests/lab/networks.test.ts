@@ -22,6 +22,7 @@ test("a node in a network without UDP joins and answers through the relay", asyn
 });
 
 test("when a direct path dies, the two nodes go on through the relay, and nobody is declared dead", async () => {
-  // This short test watches the mesh for only 8 s after the cut. The full test suite watches it for two minutes.
+  // This short test watches the mesh for only 8 s after the direct path is cut. The full test suite watches the mesh
+  // for two minutes.
   expect(await directPathCut({ watchMs: 8_000 })).toMatchObject({ path: "relay", falseDeaths: 0 });
 });

@@ -1,4 +1,7 @@
-/** A week on trial: the mesh of docs/production.md gets a week's faults within an hour (docs/soak.md). `npm run test:week` runs it. */
+/**
+ * The soak test "a week on trial" (docs/soak.md). Within an hour, it injects a week's worth of faults into the mesh of
+ * docs/production.md. `npm run test:week` runs it.
+ */
 import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Lab } from "meshwork/chaos";

@@ -99,7 +99,8 @@ describe("a thread that runs the network itself", () => {
     await sleep(100);
     const { sentBytes } = connection.stats();
     for (let bytes = 0; bytes < 2 ** 20; bytes += 2 ** 16) await send.write(new Uint8Array(2 ** 16));
-    // QUIC sends this much only if the peer acknowledges the data, which shows that the peer's network still runs.
+    // QUIC sends this much only if the peer acknowledges the data. So the peer still does network I/O, although its
+    // program is blocked.
     await expect.poll(() => connection.stats().sentBytes - sentBytes).toBeGreaterThan(2 ** 19);
   });
 

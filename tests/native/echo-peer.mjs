@@ -51,8 +51,8 @@ for (let counts = native.borrowing(); ; ) {
   counts = native.borrowing();
   const answer = ORDERS[String.fromCharCode(bytes[0])]?.();
   if (answer !== undefined) tell(answer);
-  // Answer 0 if the network thread received the byte, and 1 if the JavaScript thread did. Answer 2 if the JavaScript
-  // thread also polled for the byte.
+  // Answer 0 if the native library's network thread received the byte, and 1 if the JavaScript thread did. Answer 2 if
+  // the JavaScript thread received it after polling for it.
   await send.write(Uint8Array.of(counts.polls > before.polls ? 2 : Number(counts.turns > before.turns)));
 }
 await endpoint.close(0, "over");

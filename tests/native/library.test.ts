@@ -201,7 +201,7 @@ test("a worker that ends while it binds frees its port", async () => {
   const program = `
     import("@meshwork/transport").then(({ bindIrohEndpoint }) => {
       bindIrohEndpoint({ secretKey: new Uint8Array(32).fill(7), alpns: [], bind: "${address}" }).catch(() => {});
-      // Exit while the library is still binding.
+      // Exit while the native library is still binding the UDP port.
       setImmediate(() => process.exit());
     });`;
   for (let round = 0; round < 10; round++) {

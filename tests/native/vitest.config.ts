@@ -1,7 +1,10 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 
-/** Runs the transport's tests again on the native library, and the tests of meshes that mix it with the npm package. */
+/**
+ * Runs the transport's tests again on the native library. Also tests meshes in which some nodes use the native library
+ * and other nodes use iroh's npm package.
+ */
 export default defineConfig({
   root: join(import.meta.dirname, "..", ".."),
   test: {

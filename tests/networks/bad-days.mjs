@@ -17,7 +17,7 @@ import { blockUdp, dropUdp, inNamespace, MESH, RELAY_PORT, reach, untilPath, wit
 const TLS_PORT = 3443;
 const MESH_COMMAND = new URL("../../packages/meshwork/bin/mesh.js", import.meta.url);
 
-/** Runs a program of this folder on a host of the lab. It ends with this process. */
+/** Runs a program of this folder on a host of the network lab. The program is killed when this process exits. */
 function run(host, program, ...args) {
   const child = fork(fileURLToPath(new URL(program, import.meta.url)), args, inNamespace(host));
   killOnExit(child);
@@ -128,7 +128,7 @@ const [HOME_PUBLIC, STRANGER] = ["203.0.113.1", "203.0.113.9"];
 
 /**
  * Two nodes of an open mesh run on a home network. The router opens a public port for each program that asks by UPnP,
- * as iroh's npm package does. A stranger who has found this port must not get into the mesh.
+ * and iroh's npm package asks for such a port. A stranger who has found this port must not get into the mesh.
  */
 export async function routerOpensPort() {
   return withMesh({ hosts: 3, nats: [{ kind: "port-restricted", hosts: [1, 2] }] }, async (mesh) => {

@@ -59,7 +59,8 @@ async function relayDies(nat, kind) {
 }
 
 /**
- * Runs `work` with two gateways with relays, a bystander with a public address, and two nodes behind NATs of this kind.
+ * Runs `work` in a mesh of five nodes. Two are gateways that serve relays, one is a bystander with a public address,
+ * and two are behind NATs of the given `kind`.
  */
 async function withPair(kind, work) {
   const nats = [3, 4].map((host) => ({ kind, hosts: [host] }));

@@ -9,7 +9,10 @@ import { eventually, sleep } from "../kit/wait.mjs";
 import { TWO_MINUTES_MS } from "./faults.mjs";
 import { LabMesh } from "./lab-mesh.mjs";
 
-/** Runs `work` with both sites, and removes them. `nat` is the kind of both NATs. */
+/**
+ * Starts and links the meshes berlin and lima, runs `work` with them, and then removes them. Each mesh has one node
+ * behind a NAT of the kind `nat`.
+ */
 export async function withLinkedSites(nat, work) {
   const nats = [2, 3].map((host) => ({ kind: nat, hosts: [host] }));
   const berlin = await LabMesh.up({ hosts: 6, nats });
@@ -61,7 +64,10 @@ export function untilPathKind({ berlin }, kind) {
   });
 }
 
-/** Kills the node that berlin has asked for lima's members. This node also serves lima's relay. */
+/**
+ * Kills the gateway of the mesh lima from which the mesh berlin gets lima's member list. That gateway also runs lima's
+ * relay.
+ */
 export async function contactDies(nat, { watchMs = TWO_MINUTES_MS } = {}) {
   return withLinkedSites(nat, async (sites) => {
     const { berlin, lima, spare } = sites;
@@ -187,9 +193,9 @@ export async function removedDuringSplit({ watchMs = TWO_MINUTES_MS } = {}) {
 }
 
 /**
- * Tests that links spread through a node of an earlier version. The mesh lima has a gateway, an old broker and a
- * current broker. The current broker reaches the gateway only through the old broker. Waits until the current broker
- * knows the links, and returns which broker answers a guest.
+ * Tests that a node of an earlier version passes on a mesh's list of links. The mesh lima has a gateway, a broker of
+ * the earlier version and a broker of the current version. The current broker reaches the gateway only through the
+ * earlier broker. Waits until the current broker knows the links, and returns which broker answers a guest.
  */
 export async function throughEarlierVersion(program) {
   const berlin = await LabMesh.up({ hosts: 4 });

@@ -11,8 +11,9 @@ const EVERY_MS = 250;
 const [DATAGRAM, DATAGRAMS] = [4, 5];
 const NO_ECN = 0;
 /**
- * The malformed frames, each as its type and the bytes after the receiver's id. They include an empty batch, a batch
- * with a datagram length of 0, and a batch with a truncated header.
+ * The malformed frames. Each entry holds a frame's type, followed by the bytes to send after the receiver's id. The
+ * `DATAGRAMS` frames carry batches of datagrams: one batch is empty, one states a datagram length of 0, and one has a
+ * truncated header.
  */
 const ENDINGS = [
   [DATAGRAMS, NO_ECN],

@@ -6,7 +6,10 @@ import { link, linkAll } from "./linked-sites.mjs";
 const AT_SHOP = { mesh: "shop" };
 const TENANTS = ["acme", "rome"];
 
-/** Returns the events that each tenant reads, and the results of acme's attempts to access other meshes' topics. */
+/**
+ * Returns the events that each tenant reads. The tenant acme also tries to access other meshes' topics, and the results
+ * of these attempts are returned too.
+ */
 export async function shareKeeper() {
   const first = await LabMesh.up({ hosts: 4 });
   const { lab } = first;

@@ -98,7 +98,8 @@ test("in a closed mesh, a service outlasts a rule, a crash and a restore, and no
   await service.says("ECONNREFUSED");
   await db.start();
   await expect.poll(bodies).toEqual([1, 2]);
-  // Retry the restore, because it can be aborted by a deadlock with the sink's check.
+  // Retry the restore, because it can deadlock with the running sink, which locks the same tables. PostgreSQL may then
+  // abort the restore.
   await expect.poll(() => db.shell("pg_restore --clean --single-transaction -d shop backup")).toBeDefined();
   await service.says("its position is back at 1 event");
   await expect.poll(bodies).toEqual([1, 2]);

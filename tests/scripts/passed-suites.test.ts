@@ -1,4 +1,7 @@
-/** `.ci/run` may leave a suite out only while nothing that it tests has changed. */
+/**
+ * Tests that `.ci/run` skips a suite only if the suite has passed before, and none of its input files has changed since
+ * then.
+ */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -70,7 +70,8 @@ test(`an empty keeper gives each event of ${MIB} MiB once`, { timeout: 600_000 +
     process.stderr.write(`round ${round + 1} of ${ROUNDS} has ended after ${Math.round(process.uptime())} s\n`);
   }
   await writer.append("sales", bodyOf(EVENTS), { ...CONFIRMED, copies: 2 });
-  // Wait for the backlog to shrink first, because a closing keeper has only seconds for its uploads.
+  // Before closing the keepers, wait until they have archived most events. A closing keeper has only seconds for its
+  // remaining uploads.
   for (const keeper of keepers) {
     const waiting = async () => (await keeper.call("archiveFigures")).waiting * EVENT_BYTES;
     await expect.poll(waiting, { timeout: 600_000, interval: 500 }).toBeLessThanOrEqual(16 << 20);

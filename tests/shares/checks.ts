@@ -18,13 +18,13 @@ const MIB = 2 ** 20;
 const MAX_TURN_MS = 50;
 const ONLY = new RegExp(process.env.SHARES_ONLY ?? "");
 const EFFORT: Effort = { ms: 350, bytes: 128 * MIB, connections: 600 };
-/** How long to wait after the last byte, because the node is still processing the input. */
+/** How long to wait after sending the last byte of a flood, so that the node can finish processing the input. */
 const WORK_MS = 60;
 const FLOOD_ATTEMPTS = 5;
 const RETURN_MS = 10_000;
 /**
- * The pools that hold queued input, which the node keeps processing after the sender has disconnected. The leftover
- * check waits until they are empty, and then gives the node `RETURN_MS` to clean up.
+ * The pools that hold queued input, which the node keeps processing after the sender has disconnected. The check for
+ * leaked resources (`leftovers`) waits until these pools are empty, and then gives the node `RETURN_MS` to clean up.
  */
 const BACKLOGS = ["pool.time", "pool.diskQueue", "pool.mqttDeliveries", "pool.passwordChecks"];
 /** The allowed memory growth for the caches of Node.js and of meshwork. */
@@ -44,13 +44,13 @@ const OTHER_BYTES: readonly PoolName[] = [
   "mqttMailboxes",
 ];
 /**
- * The number of entries about departed peers and clients that a collection may keep. Pools must return exactly to their
- * initial size.
+ * After a flood, each of the node's in-memory collections may keep this many entries about departed peers and clients.
+ * This tolerance does not apply to pools, which must return exactly to their initial size.
  */
 const REMEMBERED = 3;
 /**
- * Matches the entries of `stats().sizes` that may stay higher after a flood. These entries are refusal counters, the
- * roster's sizes, and bounded caches of recent broadcasts, peers, clients, groups and indexes.
+ * Matches the entries of `stats().sizes` that need not return to their initial value after a flood. These entries are
+ * refusal counters, the roster's sizes, and bounded caches of recent broadcasts, peers, clients, groups and indexes.
  */
 const COUNTS =
   /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|httpAppended|groupsKnown|topicIndexBytes|timeAccounts|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
@@ -63,8 +63,8 @@ interface RowBasis {
   readonly entrance: string;
   readonly needs?: readonly Parameters<Stand["prepare"]>[0][];
   /**
-   * Matches the entries of `stats().sizes` that may stay higher after this flood, because the sender has stored data on
-   * the node.
+   * Matches the entries of `stats().sizes` that need not return to their initial value after the flood, because the
+   * sender has stored data on the node.
    */
   readonly lasts?: RegExp;
   /** Runs once, before a peer sends its inputs. */
@@ -205,8 +205,8 @@ async function leftovers(stand: Stand, start: Measurement, lasts: RegExp | undef
   const refusals = await stand.ordinary.refusals();
   for (let left = 20; left > 0 && grownIn(await stand.call("sizes")).length > 0; left--) await sleep(50);
   const end = await stand.measure();
-  // If a collection is too large, measure again for a while. The node's own periodic work, such as a query of the
-  // roster, may have filled it just then.
+  // If one of the node's in-memory collections is still too large, keep measuring for a while. The node's own periodic
+  // work, such as a query of the roster, may have filled the collection temporarily.
   let grown = grownIn(end.sizes);
   for (const endMs = performance.now() + RETURN_MS; grown.length > 0 && performance.now() < endMs; ) {
     await sleep(50);

@@ -46,8 +46,9 @@ async function entrancesOf(stand: Stand): Promise<string[]> {
   const routes = Object.entries<object>(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
   );
-  // Each kind of broadcast has a constant `NAME_LEAD` for its first byte, so these constants list the kinds. Member
-  // records have no such constant. Probes are skipped, because their stream already has a test case.
+  // Find the kinds of broadcast through the constants whose names end in `_LEAD`. Each such constant is the first byte
+  // of one kind. Member records have no such constant, and are added below. Probes are skipped, because their stream
+  // already has a test case.
   const leads = Object.keys(protocol).flatMap((name) => /^(?!PROBE)(\w+)_LEAD$/.exec(name)?.[1]?.toLowerCase() ?? []);
   return [
     ...Object.keys(StreamTag).map((tag) => `stream ${tag}`),
@@ -60,7 +61,7 @@ async function entrancesOf(stand: Stand): Promise<string[]> {
 
 const sorted = (names: readonly string[]) => [...new Set(names)].sort();
 
-// Only Linux reports the CPU time of a single thread.
+// These tests measure the CPU time of a single thread, which only Linux reports.
 describe.runIf(existsSync("/proc/self/schedstat"))("every entrance", () => {
   test("has a row, and every row has an entrance", async () => {
     expect(sorted(ROWS.map(({ entrance }) => entrance))).toEqual(sorted(await onStand(entrancesOf, () => true)));

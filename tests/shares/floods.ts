@@ -1,6 +1,6 @@
 /**
- * Defines the patterns in which a greedy peer or client floods a node with an input. Each pattern leaves its
- * connections open, and returns them.
+ * Defines the patterns in which a greedy peer or client floods a node with one kind of request or packet (an `Input`).
+ * Each pattern leaves its connections open, and returns them.
  */
 import { setImmediate, setTimeout } from "node:timers/promises";
 import type { Open, Wire } from "./wires.js";

@@ -1,6 +1,6 @@
 /**
- * Defines the flood tests for HTTP clients. They cover each route of `/openapi.json`, and the server's work before it
- * finds a route.
+ * Defines the tests in which an HTTP client floods a node with requests. They cover each route of `/openapi.json`, and
+ * the work that the server does before it has matched a request to a route.
  */
 import { gzipSync } from "node:zlib";
 import type { Row } from "./checks.js";
@@ -34,8 +34,8 @@ function bytesOf(token: string | undefined, [target, body, headers = {}]: Reques
 }
 
 /**
- * Builds the inputs for these requests. Set `isSingle` if the answer never ends, because further requests would only
- * wait behind it.
+ * Converts these HTTP requests into the inputs with which a test floods the node. Set `isSingle` to send only one
+ * request per connection. That is needed if the answer never ends, because further requests would only wait behind it.
  */
 function inputsOf(
   { token, address }: Partial<GreedyClient>,

@@ -24,8 +24,8 @@ const visitOf = (peer: GreedyPeer, { node }: Stand, n: number) =>
   wire.LEAF_VISIT.encode({ presence: presenceOf(peer, node.id, n), topics: TOPICS });
 
 /**
- * Builds a test case for requests that a home forwards to a leaf. The greedy peer registers as a leaf of the node,
- * sends requests that are addressed to itself, and never answers them.
+ * Builds a test case for requests that a home forwards to a leaf. The test's flooding peer first registers as a leaf of
+ * the tested node. It then sends requests that the node must forward back to the peer, and never answers them.
  */
 const forwarded = (entrance: string, bodyOf: (id: string) => Uint8Array): Row => ({
   entrance,

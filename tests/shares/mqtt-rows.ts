@@ -36,11 +36,14 @@ const subscribeOf = (filters: readonly string[], qos: Qos = 1): Packet => ({
 });
 const times = <T>(count: number, make: (n: number) => T) => Array.from({ length: count }, (_, n) => make(n));
 const pairsOf = (count: number, chars: number) => times(count, (n) => [`p${n}`, "\u0001".repeat(chars)] as const);
-/** All 1,024 filters that match `greedy/a/a/…`, which has ten levels `a`. */
+/**
+ * 1,024 filters that match the MQTT topic `greedy/a/a/…`, in which `a` occurs ten times. Each of these ten levels is
+ * either `a` or `+` in a filter.
+ */
 const MATCHING = times(1_024, (n) => `greedy/${times(10, (level) => ((n >> level) & 1 ? "+" : "a")).join("/")}`);
 /**
- * 4,096 filters that almost match `greedy/a/a/…` with 22 levels `a`. Each filter differs from that topic only in the
- * last level.
+ * 4,096 filters that almost match the MQTT topic `greedy/a/a/…`, in which `a` occurs 22 times. Only the last level of
+ * each filter fails to match.
  */
 const ALMOST_MATCHING = MATCHING.flatMap((filter) =>
   ["a/a", "a/+", "+/a", "+/+"].map((more) => `${filter}/${more}${"/a".repeat(9)}/z`),

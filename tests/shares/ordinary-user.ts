@@ -1,6 +1,6 @@
 /**
- * Simulates a well-behaved user, who makes small requests over HTTP, over MQTT and from another node. The node must
- * serve these requests during every flood.
+ * Simulates a well-behaved user, who makes small requests over HTTP, over MQTT and from another node. The node under
+ * test must serve these requests even while another user floods it.
  */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";

@@ -1,6 +1,6 @@
 /**
- * Defines the flood tests for input from other nodes. They cover each stream tag, each kind of broadcast, and each
- * operation of the mesh.
+ * Defines the tests in which a peer floods a node with input. They cover each kind of stream, each kind of broadcast,
+ * and each built-in operation.
  */
 import { randomBytes } from "node:crypto";
 import {
@@ -30,17 +30,19 @@ const NOTHING = encodePosition(new Position());
 const LARGEST_BODY = Buffer.alloc(MIB, "x");
 const hexOf = (bytes: number) => randomBytes(bytes).toString("hex");
 
-/** Matches the entries of `stats().sizes` that stay higher after a peer has created a topic. */
+/**
+ * Matches the entries of `stats().sizes` that do not return to their earlier values after a peer has created a topic.
+ */
 export const TOPICS = /^(topicLogs|topicTenants|pool\.(topics|companionTopics|stored)|topicReaders|topicHandOvers)$/;
 /**
- * Matches the entries of `stats().sizes` that stay higher after a peer has used groups. A keeper remembers all groups,
- * and keeps leading some of them for a minute after their last worker has left.
+ * Matches the entries of `stats().sizes` that do not return to their earlier values after a peer has used groups. A
+ * keeper remembers all groups, and keeps leading some of them for a minute after their last worker has left.
  */
 export const GROUPS = /^(groups(Led|Known)|group(Events|Bytes)|pool\.(groups|groupJobs|overhead)|topicReadings)$/;
 export const either = (...patterns: RegExp[]) => new RegExp(patterns.map(({ source }) => source).join("|"));
 /**
- * Matches the entries of `stats().sizes` that stay higher after gossip. A node remembers the last minute's messages and
- * the members that it has heard of.
+ * Matches the entries of `stats().sizes` that do not return to their earlier values after a peer has sent gossip. A
+ * node remembers the last minute's messages and the members that it has heard of.
  */
 const GOSSIP =
   /^(gossip|plumtree|received|cache|lazy|missing|directory|passive|tombstones|seen|sync|obituar|audit|witness|examin|member|testimon|heal|topicMessages|verified|callers|remote|departed)/i;
@@ -64,8 +66,8 @@ export const request = (
 });
 
 /**
- * Builds a flood input for byte streams. With `unit`, the flood opens a stream and sends these chunks on it. Without
- * `unit`, it only opens streams.
+ * Describes how a test floods an operation that takes a byte stream. If `unit` is given, the test opens a stream and
+ * keeps sending the chunks that `unit` returns. Otherwise it only opens streams.
  */
 export function stream({ link }: GreedyPeer, name: string, operation: string, body: Body, unit?: Input["unit"]): Input {
   const [open, opening] = [overQuic(link, StreamTag.stream), (n: number) => requestOf(operation, bodyOf(body, n), 0)];
@@ -161,8 +163,9 @@ function endOf({ id }: GreedyPeer, gapCount: number): string {
 const INVENTED = Array.from({ length: 7 }, (_, at) => `invented${at}`);
 
 /**
- * Makes the peer a listed site and a keeper. The roster accepts final watermarks only from a site, and only for topics
- * that have a keeper.
+ * Makes the peer a site in the roster, and a keeper of some invented topics. The test needs both to send the watermarks
+ * with which a writer reports its shutdown. The roster accepts those only from a site, and only for topics that have a
+ * keeper.
  */
 async function joinAsKeeper(peer: GreedyPeer, { ordinary }: Stand): Promise<void> {
   const { open, opening, unit } = gossip(peer, "its record", (n) => gossipOf(recordOf(peer, n, INVENTED)));

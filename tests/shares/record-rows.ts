@@ -10,8 +10,8 @@ import { either, GROUPS, request, stream, TOPICS } from "./peer-rows.js";
 
 const RECORDS = "mesh.groups.history";
 /**
- * Only this many events of a flood are real progress records, because the keeper processes all of them before it
- * answers.
+ * Only this many events of a flood are real progress records of groups or readers. The number is small because the
+ * keeper processes all these records before it answers a status request.
  */
 const RECORDS_OF_A_KIND = 40;
 

@@ -68,8 +68,8 @@ function plantFaults(node) {
     frozenAtMs = performance.now();
   });
   node.handleStream("planted.hoard", (stream) => {
-    // Allocate 100 MiB for the first stream, because a busy machine may open only a few streams. The buffer is left
-    // uninitialised, so the allocation takes no time.
+    // Allocate all 100 MiB when the first stream opens, rather than a little per stream, because a busy machine may
+    // open only a few streams. The buffer is left uninitialised, so the allocation takes no time.
     hoard.push(hoard[0] ?? Buffer.allocUnsafeSlow(100 * MIB));
     stream.on("close", () => hoard.pop()).resume();
   });
@@ -126,7 +126,10 @@ const WORK = {
     await node.appendAll("prices", prices, { labels: ({ item }) => ({ key: `item/${item}` }) });
   },
 
-  /** Describes the memory in MiB, without a garbage collection. */
+  /**
+   * Returns a string that lists the memory use of the process and of the node's large pools, in MiB. It does not
+   * collect garbage first.
+   */
   memory() {
     const pools = Object.entries(node.stats().sizes).filter(
       ([name, size]) => name.startsWith("pool.") && size > 4 * MIB,

@@ -11,12 +11,15 @@ export interface Wire {
 }
 
 /**
- * Opens a connection. `isRead` says whether the user reads the answers. Resolves with undefined if the node accepts no
- * further connection.
+ * Opens a connection. `isRead` says whether the test's client reads the node's answers. Resolves with undefined if the
+ * node accepts no further connection.
  */
 export type Open = (isRead: boolean) => Promise<Wire | undefined>;
 
-/** Connects over TCP from `localAddress`, so that each greedy client has its own IP address, as on a real network. */
+/**
+ * Connects over TCP from `localAddress`, so that each of the test's clients has its own IP address, as on a real
+ * network.
+ */
 export const overTcp =
   (port: number, localAddress: string): Open =>
   async (isRead) => {

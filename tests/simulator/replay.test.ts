@@ -1,6 +1,6 @@
 /**
- * A failed seed of `npm run sim` can be run again alone. These tests check the printed command, and that it reproduces
- * the original run.
+ * When a seed fails, `npm run sim` prints a command that runs only that seed again. These tests check that command, and
+ * that it reproduces the original run.
  */
 import type { ScenarioTask } from "@meshwork/simulator";
 import { expect, test } from "vitest";

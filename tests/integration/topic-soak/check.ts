@@ -14,8 +14,8 @@ import type { Figures, Member } from "./member.js";
 const MARGIN: Figures = { memoryBytes: 30e6, handles: 30 };
 
 /**
- * How often a process is measured before it counts as having grown. One measurement is not enough, because work in
- * progress also takes memory.
+ * The number of measurements in which a process must exceed `MARGIN` before it counts as leaking. One measurement is
+ * not enough, because work in progress also takes memory.
  */
 const MEASUREMENTS = 10;
 const MEASURE_EVERY_MS = 3_000;

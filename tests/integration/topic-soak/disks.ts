@@ -1,5 +1,6 @@
 /**
- * Tracks which disks have which events. A disk is damaged only if all of its events also exist on other disks.
+ * Tracks which disks have which events. The soak test normally damages a disk only if all events on that disk also
+ * exist on other disks.
  *
  * `Soak` owns this object. Scans and changes of disks run one at a time.
  */
@@ -31,8 +32,8 @@ export class Disks {
   }
 
   /**
-   * Applies `change` to a member's disk if that loses no event. `change` returns a description for the journal. The
-   * member must be killed or frozen.
+   * Applies `change` to a member's disk, but only if all events on that disk also exist on other disks. `change`
+   * returns a description for the test's log. Kill or freeze the member before calling this method.
    */
   change(member: Member, change: () => Promise<string>, noticedInMs: number): Promise<void> {
     return this.#inTurn(async () => {
@@ -47,7 +48,7 @@ export class Disks {
     });
   }
 
-  /** Like `change`, but for several disks at once, and even if events are lost. */
+  /** Applies `change` to the disks of all these members, even if that destroys the last copy of an event. */
   lose(members: readonly Member[], change: (member: Member) => Promise<string>): Promise<void> {
     return this.#inTurn(async () => {
       const contents = await this.#look();
@@ -73,7 +74,8 @@ export class Disks {
     const contents = new Map<Member, Events>();
     for (const member of this.#members) if (member.hasLog) contents.set(member, await member.files.events());
     for (const { writer, life, n, copies = 0, askedAtMs } of appended) {
-      // Skip events from before the last disk change, because a keeper may have lost its copy since.
+      // Skip events that were appended before the test last damaged a disk, because that damage may have destroyed a
+      // keeper's copy.
       if (copies === 0 || askedAtMs <= this.#changesUntilMs) continue;
       const keepers = [...contents].filter(([{ work }, events]) => work.keeps && has(events, life, n));
       const count = keepers.filter(([keeper]) => keeper !== writer).length;

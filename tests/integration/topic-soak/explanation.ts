@@ -7,8 +7,8 @@ import type { Journal } from "./journal.js";
 import type { Member } from "./member.js";
 
 /**
- * The report explains the first missing event of at most this many writer processes. Further missing events usually
- * have the same cause.
+ * The report covers at most this many writer processes, and explains only the first missing event of each. Further
+ * missing events usually have the same cause.
  */
 const MAX_EVENTS = 5;
 const MAX_ENTRIES = 60;

@@ -15,9 +15,9 @@ export interface Ground {
   /** Starts a member, and resolves when it runs. On a full disk, the start is retried until there is room. */
   start(member: Member): Promise<void>;
   /**
-   * Changes a member's disk, but only if other disks have all of its events. The member must be killed or frozen.
-   * `change` returns a description for the journal. For `noticedInMs` afterwards, a running node may still write to a
-   * deleted file.
+   * Changes a member's disk, but only if other disks have all of its events. Kill or freeze the member first. `change`
+   * makes the change, and returns a description of it for the test's log. For `noticedInMs` afterwards, a running node
+   * may still write to a file that `change` has deleted.
    */
   changeDisk(member: Member, change: () => Promise<string>, noticedInMs?: number): Promise<void>;
 }
@@ -164,7 +164,10 @@ async function damage(ground: Ground, member: Member, random: Random, change: ()
   await ground.start(member);
 }
 
-/** Damages a file. In half of the cases, the node keeps running and has to notice the damage. */
+/**
+ * Damages a file. In half of the cases, the node is killed first and restarted afterwards. Otherwise the node keeps
+ * running and has to notice the damage.
+ */
 async function damageFile(...[ground, member, random, change]: Parameters<typeof damage>): Promise<void> {
   if (random.chance(0.5)) return damage(ground, member, random, change);
   member.freeze();

@@ -8,7 +8,7 @@ const MAX_PROBLEMS = 20;
 export interface Entry {
   readonly atMs: number;
   readonly text: string;
-  /** The events that the disk had before it was changed. */
+  /** If this entry records a fault on a node's disk, these are the events that the disk held before the fault. */
   readonly had?: Events;
 }
 

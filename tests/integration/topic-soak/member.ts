@@ -23,7 +23,7 @@ export interface Work {
   readonly appendEveryMs?: number;
   /** Whether the reader follows the topic live, or polls it. */
   readonly reads?: "live" | "again and again";
-  /** If set, the member gets its own disk of this size. Its log then has smaller files. */
+  /** If set, the member gets its own disk of this size. On a small disk, the node splits its log into smaller files. */
   readonly diskBytes?: number;
   /** The size of the largest event that the member appends. Default 1,000. */
   readonly maxEventBytes?: number;

@@ -1,6 +1,6 @@
 /**
- * A small file system in memory, which a test can fill. It belongs to one `Member`, and is unmounted even if this
- * process crashes.
+ * A small file system in memory, which a test can fill. It belongs to one node of the soak test, and is unmounted even
+ * if this process crashes.
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

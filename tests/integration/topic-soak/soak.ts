@@ -80,8 +80,8 @@ export class Soak implements Ground {
     const keepers = this.#members.filter(({ work }) => work.keeps).length;
     const seeds = this.#members.flatMap(({ seed }) => (seed === undefined || seed === member.seed ? [] : [seed]));
     for (let tries = 1; ; tries++) {
-      // A failed start is retried only if the disk was full. Read that flag before the start, because the disk may be
-      // freed in the meantime.
+      // A failed start is retried only if the disk was full. Read `isFull` before the start, because space may be freed
+      // while the member starts.
       const isFull = member.smallDisk?.isFull;
       const copies = new Random(this.#options.seed, `${member.name}.${member.lives}`).int(keepers);
       try {
@@ -162,7 +162,10 @@ export class Soak implements Ground {
     return this.#check.run(isLast);
   }
 
-  /** Destroys every copy of some events, which no regular fault does. The next check has to fail. */
+  /**
+   * Destroys every copy of some events, which none of the soak's regular faults does. The soak's next `check` is
+   * expected to notice the loss and fail.
+   */
   async loseEvents(): Promise<void> {
     const [first, ...others] = this.#members.filter(({ work }) => work.keeps);
     for (const keeper of others) await this.kill(keeper);

@@ -129,7 +129,7 @@ export class Fleet {
     return readings;
   }
 
-  /** What a collector has got from a sensor. */
+  /** Returns the readings that the collector has received from the sensor. */
   collected(collector: string, sensor: string): Reading[] {
     const file = join(this.diskOf(collector), "readings.jsonl");
     const lines = existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1) : [];

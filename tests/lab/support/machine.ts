@@ -76,7 +76,10 @@ export class Machine {
     rmSync(join(this.home, ".mesh"), { recursive: true });
   }
 
-  /** Runs a script or Node.js's `-e` beside the program, and returns what it prints. */
+  /**
+   * Runs a command on this machine in a separate process, and returns what the command prints. The command is a script
+   * with its arguments, or `-e` with code for Node.js.
+   */
   async run(...command: readonly string[]): Promise<string> {
     const child = this.#spawn(command, { MESH_TICKET: "" }, "pipe");
     const [out, errors] = await Promise.all([text(child.stdout!), text(child.stderr!), once(child, "close")]);

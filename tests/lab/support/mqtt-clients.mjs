@@ -124,7 +124,7 @@ const actions = {
   publish: () => {
     for (let index = 0; index < Number(devices); index++) void runDevice(`${site}${index}`, index % 2 === 0 ? 5 : 4);
   },
-  /** Resolves when all subscribers are awake. */
+  /** Stops publishing, and resolves when all subscribers that were simulating sleep have woken up. */
   stop: async () => {
     isSending = false;
     isSleepy = false;

@@ -15,7 +15,10 @@ const orders = {
     }
     return transports.map((transport) => ({ id: transport.id, addresses: transport.boundAddresses() }));
   },
-  /** Connects the first transport to all peers at the same time. Resolves with the time that each took, or its error code. */
+  /**
+   * Connects the first of this process's transports to all peers at the same time. Resolves with the duration or the
+   * error code of each dial.
+   */
   dial: ({ peers }) =>
     Promise.all(
       peers.map(async ({ id, addresses }) => {

@@ -96,13 +96,17 @@ export class Chain {
   async upgrade(site: Site): Promise<void> {
     site.bin = MESH_BIN;
     if (site === this.depot) site.configure(this.#keeperSettings);
-    // By default, a hub with a full disk deletes messages that sleeping subscribers still need. A limit turns that off.
+    // By default, a hub with a full disk deletes messages that offline subscribers still need. An explicit retention
+    // prevents this deletion.
     if (this.hubs.includes(site)) site.configure({ MESH_KEEP: "devices=30d" });
     await site.node.stop("SIGTERM");
     await site.start();
   }
 
-  /** Sets up a keeper with an empty disk and a new identity at the address of the depot, which must be off. */
+  /**
+   * Replaces the keeper `depot`, which must already be off. The new keeper has the same address, but an empty disk and
+   * a new identity.
+   */
   async replaceDepot(): Promise<void> {
     const { host } = this.depot;
     const successor = this.#add("new-depot", host);

@@ -27,7 +27,9 @@ const MINUTES_PER_YES = 2;
 
 export interface Check extends Verdict {
   readonly claim: string;
-  /** What `judged` counts. */
+  /**
+   * The word for the things that the check has examined, such as "answers". It is printed after their number, `judged`.
+   */
   readonly unit: string;
 }
 

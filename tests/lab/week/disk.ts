@@ -1,4 +1,4 @@
-/** A small disk of one machine, which the trial can fill. */
+/** Gives one machine of the lab a small disk, which the test can fill. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
@@ -33,7 +33,10 @@ export class Disk {
     rmSync(join(this.#path, "ballast"), { force: true });
   }
 
-  /** Replaces the link with a copy of the files, for diagnosis. */
+  /**
+   * Replaces the symbolic link to this disk with a copy of the disk's files, so that they can be examined after the lab
+   * has been removed.
+   */
   keep(): void {
     unlinkSync(this.#link);
     execFileSync("cp", ["-a", this.#path, this.#link]);

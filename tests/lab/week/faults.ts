@@ -1,4 +1,7 @@
-/** The faults of the trial. Each fault strikes, lasts for a while, and is then repaired as the manual says. */
+/**
+ * The faults of the soak test in this directory. Each fault is injected, lasts for a while, and is then repaired as the
+ * manual says.
+ */
 import { execFileSync, spawnSync } from "node:child_process";
 import { renameSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +16,10 @@ import type { Traffic } from "./traffic.js";
 export interface Fault {
   readonly kind: string;
   readonly target: string;
-  /** The time after which the console must not be green. Undefined if the console need not notice the fault. */
+  /**
+   * The console must show a problem within this time after the fault begins. Undefined if the console need not notice
+   * the fault.
+   */
   readonly noticeMs?: number | undefined;
   strike(): unknown;
   repair(): unknown;
@@ -21,7 +27,10 @@ export interface Fault {
 
 /** The console may take this long to notice each kind of fault. docs/soak.md gives the reasons. */
 const NOTICE_MS = { member: 30_000, keeperDisk: 75_000, leaf: 210_000, sink: 375_000 };
-/** The thief gets this much extra time, so that the till has started and has tried to connect even in a short run. */
+/**
+ * One fault simulates a stolen till, which is revoked and then started again. That fault lasts this much longer, so
+ * that the till has time to start and try to connect even in a short run.
+ */
 const THEFT_MS = 10_000;
 
 export class Faults {
@@ -150,7 +159,8 @@ export class Faults {
       repair: async () => {
         await this.#traffic.pause(till);
         await till.node.stop("SIGTERM");
-        // A node may end when it learns that it is revoked.
+        // Do not count the till's exits during this fault as crashes, because a node may exit when it learns that it is
+        // revoked.
         till.node.crashes.length = crashes;
       },
     };
@@ -167,7 +177,8 @@ export class Faults {
   }
 
   /**
-   * Stops a till once its sales are in the database, because no mesh can save an event whose only disk is taken away.
+   * Waits until all sales of a till are in the database, and then stops the till. Otherwise, a sale that exists only on
+   * the till's disk would be lost when a fault takes that disk away.
    */
   async #closeTill(till: Site): Promise<void> {
     await this.#traffic.pause(till);

@@ -1,4 +1,7 @@
-/** Prints the trial's progress, and runs its steps. A step that fails is recorded, and does not end the trial. */
+/**
+ * Runs the steps of the lab test in this directory, and prints the test's progress. A step that fails is recorded, and
+ * does not end the test.
+ */
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { timeOf } from "./judges.js";

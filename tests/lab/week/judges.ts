@@ -1,4 +1,7 @@
-/** Pure functions that compare the trial's own ledgers with what the mesh has stored or said. */
+/**
+ * Pure functions that compare the test's own lists of writes and outages with what the mesh has stored and what the
+ * console has reported.
+ */
 
 /** One attempt to append an event, or to set a key of a table. No id is sent twice. */
 export interface Write {
@@ -10,7 +13,10 @@ export interface Write {
 }
 
 export interface Verdict {
-  /** How many things were judged. A check that has judged nothing does not pass. */
+  /**
+   * The number of items, such as writes or samples, that the check has examined. A check that has examined nothing does
+   * not pass.
+   */
   readonly judged: number;
   readonly problems: readonly string[];
 }
@@ -64,8 +70,8 @@ export function agree(expected: Values, copies: Readonly<Record<string, Values>>
 }
 
 /**
- * Checks that the table has the newest value of each key. A value is the id of the write that has set it. The value is
- * outdated if another confirmed write began after that write was confirmed.
+ * Checks that the table has the newest value of each key. Each write stores its own id as the value. The value of write
+ * A is outdated if a write B to the same key began after A was confirmed, and B was confirmed too.
  */
 export function newestWins(writes: readonly Write[], table: Values): Verdict {
   const confirmed = writes.filter(({ confirmedMs }) => confirmedMs !== undefined);
@@ -92,7 +98,10 @@ export function neverGreen(outages: readonly Outage[], samples: readonly Console
   };
 }
 
-/** A console that always warns would pass `neverGreen`, so at least `share` of the samples must be green. */
+/**
+ * Checks that the console is green (shows no problem) in at least the fraction `share` of the samples. Without this
+ * check, a console that always warns would pass the test.
+ */
 export function oftenGreen(samples: readonly Pick<ConsoleSample, "isGreen">[], share: number): Verdict {
   const { length } = samples.filter(({ isGreen }) => isGreen);
   return {

@@ -1,4 +1,7 @@
-/** Writes the trial's report: `week.md` for people, and `week.json` for the README's generator. */
+/**
+ * Writes the report of `npm run test:week`, which injects a week's faults within an hour. `week.md` is for people, and
+ * `week.json` is for the README's generator.
+ */
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { cpus, loadavg, release, totalmem } from "node:os";

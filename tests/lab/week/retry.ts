@@ -1,8 +1,8 @@
 import { sleep } from "../../kit/wait.mjs";
 
 /**
- * Repeats `work` until it succeeds, and throws its last error after `limitMs`. It polls far less often than
- * `eventually`.
+ * Repeats `work` until it succeeds, and throws its last error after `limitMs`. It pauses 500 ms between attempts, which
+ * is far longer than the similar test helper `eventually` does.
  */
 export async function retry<T>(work: () => Promise<T>, limitMs = 120_000): Promise<T> {
   const endMs = Date.now() + limitMs;

@@ -1,6 +1,6 @@
 /**
- * Decides which fault strikes when. A fixed list has every kind of fault, and random faults fill the remaining time.
- * A run of less than an hour shortens the faults and the pauses, but leaves out nothing of the list.
+ * Decides which fault strikes when. A fixed list has every kind of fault, and random faults fill the remaining time. A
+ * run of less than an hour shortens the faults and the pauses, but still causes every fault on the list.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { sleep } from "../../kit/wait.mjs";
@@ -13,7 +13,10 @@ import type { Watch } from "./watch.js";
 
 const FAULT_MS = 45_000;
 const SHORTEST_FAULT_MS = 4_000;
-/** A fault of the fixed list outlasts its `noticeMs` by this time, during which the console must not be green. */
+/**
+ * The console has `noticeMs` to notice a fault. A fault from the schedule's fixed list then lasts this much longer, and
+ * during that time the console must not show the mesh as healthy.
+ */
 const JUDGED_MS = 15_000;
 const PAUSE_MS = 15_000;
 const GREEN_WAIT_MS = 60_000;
@@ -27,7 +30,7 @@ export interface Running {
 }
 
 export class Schedule {
-  /** The targets of each kind of fault. */
+  /** For each kind of fault, the names of the targets that it has struck so far. */
   readonly struck: Record<string, string[]> = {};
   readonly outages: Outage[] = [];
   readonly #running: Running;
@@ -72,7 +75,8 @@ export class Schedule {
       await sleep(PAUSE_MS * this.#scale);
     }
     for (const site of [office, restored!]) await journal.step(`backup: ${site.name}`, async () => faults.backUp(site));
-    // This fault is never shortened, so that each run judges the console.
+    // Even a short run keeps this fault at its full length, so that every run checks whether the console notices a
+    // fault.
     await this.#inflict(faults.cut(random.pick(hubs)), FAULT_MS);
     const list: (() => Fault)[] = [
       () => faults.kill(office),
@@ -98,7 +102,8 @@ export class Schedule {
     const what = this.#count(fault.kind, fault.target);
     const { noticeMs = Infinity } = fault;
     const isJudged = lastsMs > noticeMs;
-    // An alert that is left from the previous fault would hide that the console misses this fault.
+    // First wait until the console shows the mesh as healthy. Otherwise an alert from the previous fault could look as
+    // if the console had noticed this fault.
     const limitMs = Date.now() + GREEN_WAIT_MS * (isJudged ? 1 : this.#scale);
     while (!watch.isGreen && Date.now() < limitMs) await sleep(500);
     if (isJudged) watch.beforeFaults.push({ isGreen: watch.isGreen });
@@ -117,8 +122,8 @@ export class Schedule {
   }
 
   /**
-   * Kills leaves and workers during the other faults. The first truck is spared, because `#everyKind` cuts its uplink
-   * and fills its disk.
+   * Kills and restarts workers and the trucks' leaf nodes while the other faults run. The first truck is spared,
+   * because other faults (`#everyKind`) cut its uplink and fill its disk.
    */
   async #restartNowAndThen(random: Random): Promise<void> {
     const { chain, traffic, journal } = this.#running;

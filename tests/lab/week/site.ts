@@ -1,6 +1,6 @@
 /**
- * One machine of the trial. The directory `home` serves as the machine's root directory, and contains the files that
- * `mesh init --service` writes.
+ * One machine in the test that injects a week's faults within an hour. The directory `home` serves as the machine's
+ * root directory, and contains the files that `mesh init --service` writes.
  */
 import type { ChildProcess, SpawnOptions } from "node:child_process";
 import { once } from "node:events";
@@ -131,7 +131,7 @@ export class Site {
     return out;
   }
 
-  /** Like `mesh`, for commands that run in this machine's node. */
+  /** Like the method `mesh`, but adds `--node`, so that this machine's running node executes the command. */
   ask(...args: readonly string[]): Promise<string> {
     return this.mesh(...args, "--node", this.dataDir);
   }

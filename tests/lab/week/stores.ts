@@ -45,7 +45,8 @@ export async function idsInArchive(keeper: Site, topic: string): Promise<string[
 }
 
 /**
- * Stops both servers, and leaves a dump of the database and the bucket's files in `directory`, as far as that succeeds.
+ * Stops PostgreSQL and the S3 server. Saves a database dump and a copy of the bucket's files in `directory`, and
+ * ignores any failure to save them.
  */
 export async function keepAndStop({ database, bucket }: Stores, directory: string): Promise<void> {
   spawnSync("pg_dump", ["--file", join(directory, "database.sql"), "shop"], { env: database.env });

@@ -1,4 +1,7 @@
-/** Asks throughout the trial what an operator asks: is the console green, and are the topics complete? */
+/**
+ * Repeats an operator's checks throughout the test: does the console show the mesh as healthy, and are the topics
+ * complete?
+ */
 
 import { MESH_BIN } from "../../kit/mesh-command.mjs";
 import { sleep } from "../../kit/wait.mjs";
@@ -11,17 +14,17 @@ import type { Topic, Traffic } from "./traffic.js";
 const CONSOLE_EVERY_MS = 5_000;
 const COMPLETE_EVERY_MS = 15_000;
 /**
- * The trial asks up to this often whether a topic is complete until one fixed time, because events are often still in
- * transit at the first attempt.
+ * The test picks a point in time, and asks whether a topic is complete up to that point. It makes at most this many
+ * attempts for each point, because events are often still in transit at the first attempt.
  */
 const QUESTIONS_PER_TIME = 3;
 /**
- * The trial verifies the answer "complete" by reading the recent events. Each such read overlaps the previous read by
- * this time.
+ * When a keeper says that a topic is complete, the test verifies this by reading the topic's recent events. Each such
+ * read starts this long before the time up to which the topic was last verified.
  */
 const OVERLAP_MS = 120_000;
 
-/** Reads a topic through a site's node, and returns the trial's own id of each event. */
+/** Reads a topic through a site's node, and returns the id that the test has put into each event's body. */
 export async function readIds(site: Site, topic: Topic, sinceMs?: number): Promise<string[]> {
   const lines = await site.http.call(
     "GET",
@@ -40,8 +43,8 @@ export class Watch {
   /** The console's latest summary, such as "good: All 11 nodes are well". */
   sentence = "";
   /**
-   * Counts the answers to "is the topic complete?". A "yes" is counted under its topic, or under `unverified` if the
-   * following read has failed.
+   * Counts the answers to "is the topic complete?". The test verifies each "yes" by reading the topic. A "yes" is
+   * counted under the topic's name, or under `unverified` if that read has failed.
    */
   readonly answers = { no: 0, unverified: 0, sales: 0, readings: 0 };
   readonly wrongAnswers: string[] = [];
