@@ -144,12 +144,14 @@ async function bundle() {
     mainFields: ["module", "main"],
     external: ["@number0/iroh"],
     minifySyntax: true,
-    // Keep the line breaks. Node prints the source line of an uncaught error, and a minified line would have 200 kB.
+    // Keep the line breaks. Node.js prints the source line of an uncaught error, and a minified line would be 200 kB
+    // long.
     minifyWhitespace: false,
     legalComments: "none",
     banner: {
-      // Define require(), which some CommonJS dependencies call for Node's built-in modules. createRequire comes from
-      // getBuiltinModule, because webpack would remove an imported createRequire when a user bundles this package.
+      // Define require(), which some CommonJS dependencies call to load built-in modules of Node.js. createRequire
+      // comes from getBuiltinModule, because webpack would remove an imported createRequire when a user bundles this
+      // package.
       js: 'const require=process.getBuiltinModule("module").createRequire((import.meta.dirname??__dirname)+"/");',
     },
     metafile: true,
@@ -210,7 +212,7 @@ function examplesOutputs() {
   return exampleDirs().map((path) => join(path, "dist", "main.js"));
 }
 
-/** One compiler run checks all examples. The output of each goes to its own `dist`. */
+/** One compiler run checks all examples. Each example is then built into its own `dist` directory. */
 async function examples() {
   await run("tsc -p examples", [TSC, "-p", "examples"]);
   const { transform } = await import("esbuild");
@@ -255,7 +257,7 @@ function readStamp(path) {
   return existsSync(path) ? readFileSync(path, "utf8") : undefined;
 }
 
-/** Runs a Node script and prints its output only if it fails. */
+/** Runs a Node.js script, and prints its output only if the script fails. */
 function run(label, args, directory = ".") {
   const environment = { ...process.env };
   delete environment.NODE_ENV;

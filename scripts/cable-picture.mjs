@@ -67,8 +67,8 @@ function layCable() {
 }
 
 /**
- * Starts the program at one end of the cable. Returns its first output line, the times that it prints afterwards, and a
- * function that stops it.
+ * Starts the till or the office in its network namespace. Returns the program's first output line, the timestamps that
+ * it prints afterwards, and a function that stops it.
  */
 async function start(end, seed = "") {
   const program = [process.execPath, fileURLToPath(import.meta.url), end, seed];

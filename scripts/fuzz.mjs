@@ -22,12 +22,12 @@ import { parseReportFlags, Report } from "./lib/report.mjs";
 
 const NAMES = ["http", "otlp", "wire", "self-test"];
 /**
- * The cluster has enough nodes for every kind of answer, but few enough for a small machine. Rate limits are off,
- * because all requests come from one client.
+ * The cluster has enough nodes for the console's API to return every kind of answer, but few enough for a small
+ * machine. Rate limits are off, because all requests come from one client.
  */
 const CLUSTER = "--mesh mesh1 --types gateway=1,broker=2 --max-nodes 5 --no-traffic --max-rate 0".split(" ");
 const MAX_FAILURES = 10;
-/** Even a slow machine must send this many cases. */
+/** A run sends at least this many test cases, even if a slow machine then exceeds the run's time limit. */
 const MIN_CASES = 300;
 
 const flags = parseReportFlags(process.argv.slice(2));
@@ -82,7 +82,7 @@ async function fuzzNode() {
   }
 }
 
-/** Returns the options of a run. Its time limit starts with the first case. */
+/** Returns the options of one fuzzing run. The run's time limit counts from its first test case. */
 function runOptions() {
   let untilMs;
   const isEnough = ({ next, failures }) => {

@@ -1,6 +1,7 @@
 /**
- * Writes the reference pages and the type of the node's options from the code. Writes docs/measurements.md and the
- * figures of the README from docs/measurements.json. `--check` fails if a page differs. Needs a build.
+ * Generates the manual's reference pages and the TypeScript type of a node's options. Both are derived from the code.
+ * It also uses docs/measurements.json to generate docs/measurements.md and the figures of the README. `--check` fails
+ * if a generated file is out of date. Build the project before you run this script.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { commandReference } from "../packages/meshwork/dist/commands.js";

@@ -100,8 +100,8 @@ function write(directory, path, content) {
 }
 
 /**
- * Fills the temporary copy's node_modules with symlinks. Our packages point into the copy, and tools such as TypeScript
- * point to the real node_modules.
+ * Fills node_modules in the temporary copy of the repository with symlinks. The links for our packages point into the
+ * copy. The links for tools such as TypeScript point to the real node_modules.
  */
 function linkModules(copy) {
   const modules = join(copy, "node_modules");

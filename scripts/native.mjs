@@ -30,7 +30,8 @@ Builds the native library for this machine. The first build for a system takes t
 Names: ${Object.keys(TARGETS).join(", ")}
 `;
 /**
- * The targets that the release workflow builds on their own operating systems. The list of licences covers them too.
+ * The targets that the release workflow builds on macOS and Windows machines. The native library's list of third-party
+ * licences must also cover the dependencies of these targets.
  */
 const OTHER_TRIPLES = ["aarch64-apple-darwin", "aarch64-pc-windows-msvc"];
 

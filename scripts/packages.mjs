@@ -1,6 +1,6 @@
 /**
- * `npm run packages`: checks the packages to publish with publint, the contents of the `meshwork` tarball, and the hashes of the native libraries
- * in the repository.
+ * `npm run packages` runs publint on the packages that will be published. It also checks the contents of the `meshwork`
+ * tarball, and the hashes of the native libraries in the repository.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";

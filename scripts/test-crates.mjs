@@ -18,7 +18,8 @@ const SKIPPED = {
   // This test needs the internet.
   iroh: ["test_dns_lookup_ipv4_ipv6"],
   noq_proto: [
-    // These simulations take minutes without optimisation, and no patch touches congestion control.
+    // These tests of congestion control take minutes in an unoptimised build, and none of our patches changes that
+    // code.
     "congestion::bbr3",
     // This test expects the next timer to resend a QUIC path challenge. With patch 6 of packages/iroh-native/patches,
     // the packet loss timer fires first.

@@ -1,9 +1,10 @@
 /**
- * The `http-clients` suite of `npm run test:full`. Programs in Python, Go, Java and Chromium use a node that restarts, directly and
- * behind nginx. Then Schemathesis compares a node's answers with its `/openapi.json`. A test is skipped if a program that it needs is missing.
+ * The `http-clients` suite of `npm run test:full`. Programs in Python, Go, Java and Chromium use a node while it
+ * restarts. They connect both directly and through nginx. Then Schemathesis compares a node's answers with its
+ * `/openapi.json`. A test is skipped if a program that it needs is missing.
  *
- * `MESH_PYTHON` names the Python for the installation, and `MESH_CHROMIUM` names the browser. Arguments: `--json`, `--strict`,
- * `--out FILE`, and `-t PATTERN` or file names for vitest.
+ * `MESH_PYTHON` names the Python interpreter that installs the suite's packages, and `MESH_CHROMIUM` names the browser.
+ * Arguments: `--json`, `--strict`, `--out FILE`, and `-t PATTERN` or file names for vitest.
  */
 import { join } from "node:path";
 import { findChromium } from "./lib/chromium.mjs";

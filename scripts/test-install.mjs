@@ -219,7 +219,7 @@ async function attempt(id, work) {
   }
 }
 
-/** Starts a whole cluster, and checks that it serves its page and the page's script. */
+/** Starts a whole cluster, and checks that its console serves the web page and the page's script. */
 async function checkCluster(directory) {
   const child = spawn("npx", ["--no-install", "mesh", "up", "--json", "--port", "0"], {
     cwd: directory,

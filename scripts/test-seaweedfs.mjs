@@ -1,6 +1,7 @@
 /**
  * The `seaweedfs` suite of `npm run test:full` tests the archive against a real S3 server, which it installs from
- * conda-forge. If the server cannot be installed, the suite is skipped. `ARCHIVE_TRIAL_MIB` sets the size of the trial.
+ * conda-forge. If the server cannot be installed, the suite is skipped. The environment variable `ARCHIVE_TRIAL_MIB`
+ * sets how many MiB of events trial.test.ts writes.
  */
 import { join } from "node:path";
 import { CannotInstall } from "./lib/cached-programs.mjs";

@@ -1,6 +1,7 @@
 /**
- * The `tracing` suite of `npm run test:full`. A demo exports its traces to a real Jaeger, directly and through a real OpenTelemetry
- * Collector. The test looks for them with Jaeger's query API. If the programs cannot be built, the suite is skipped.
+ * The `tracing` suite of `npm run test:full`. A demo exports its traces to a real Jaeger, directly and through a real
+ * OpenTelemetry Collector. The test looks for the traces with Jaeger's query API. If Jaeger and the Collector cannot be
+ * built, the suite is skipped.
  */
 import { join } from "node:path";
 import { goTools } from "./lib/go-tools.mjs";

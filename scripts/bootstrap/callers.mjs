@@ -42,7 +42,8 @@ export function readProcess(pid) {
 
 function fromProc(pid) {
   const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-  // The name is in parentheses and may contain anything, so count the fields from the last parenthesis.
+  // The process's name is in parentheses and may itself contain spaces and parentheses, so count the fields from the
+  // last closing parenthesis.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return {
     pid,

@@ -14,7 +14,10 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"];
 const HEAD_LINES = 10;
 const TAIL_LINES = 30;
 const MAX_HALF_CHARS = 65_536;
-/** On Ctrl+C, the terminal and npm both send a signal. Within this time we forward only one. */
+/**
+ * On Ctrl+C, both the terminal and npm send a signal to this process. If the second signal arrives within this time, it
+ * is not forwarded to the child process.
+ */
 const DUPLICATE_SIGNAL_MS = 500;
 
 export class StepFailed extends Error {
@@ -95,7 +98,9 @@ function ended(child) {
   });
 }
 
-/** The exit code as a shell reports it: 128 plus the number of the signal. */
+/**
+ * Returns the exit code as a shell reports it. If a signal ended the process, the code is 128 plus the signal's number.
+ */
 export function exitCodeOf(code, signal) {
   if (signal !== null && signal !== undefined) return 128 + (constants.signals[signal] ?? 0);
   return code ?? 1;

@@ -17,7 +17,7 @@ export function cleanEnvironment(source) {
   return env;
 }
 
-/** The npm that started us, or else the `npm` on the path. */
+/** Returns the command that runs npm. It uses the npm that started this script, or else the `npm` in PATH. */
 export function npmCommand(source, execPath) {
   const running = source.npm_execpath ?? "";
   return /(^|[\\/])npm-cli\.c?js$/.test(running) ? [execPath, running] : ["npm"];

@@ -85,7 +85,8 @@ function parseOwners(text) {
 function isAlive({ pid, start }) {
   const now = readProcess(pid);
   if (now === undefined) return answersSignals(pid);
-  // Also accept a start time without a boot id, which earlier versions write.
+  // A process's start time normally ends with `@` and the machine's boot id. Also accept a start time without that
+  // ending, because earlier versions of this script omit it.
   return now.alive && (now.start === start || now.start.startsWith(`${start}@`));
 }
 

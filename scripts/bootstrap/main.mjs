@@ -91,7 +91,8 @@ async function prepare(job) {
       await runStep({ what: `installing dependencies (${reason})`, command, args, cwd: root, env, lock, quietMs: 0 });
       markInstalled(root);
     }
-    // `npm start` skips the types and the examples, which are only needed to change or import the code.
+    // For `npm start`, the build skips the TypeScript types and the examples. Only people who change or import the code
+    // need them.
     const args = ["scripts/build.mjs", ...(job === "start" ? ["--programs"] : [])];
     await runStep({ what: "building", command: process.execPath, args, cwd: root, env, lock, quietMs: 700 });
   } finally {

@@ -26,7 +26,10 @@ export class Attacker {
     void this.#acceptAll();
   }
 
-  /** Runs a case. Returns complaints if the victim's process has ended or accepts no connection. */
+  /**
+   * Runs a test case, and returns a list of problems. It reports a problem if the node under test has exited or accepts
+   * no connection.
+   */
   async do(one, note) {
     const isUsual = one.how === "stream" || one.how === "datagram";
     if (isUsual) this.#link ??= this.#connectAndGreet();
@@ -48,7 +51,7 @@ export class Attacker {
       this.#link = undefined;
     });
     const hello = encodeFrame(encodeHello({ ...helloOf(this.endpoint.id), topics: [topicOf(this.victim.mesh)] }));
-    // If the connection closes during the hello, the next case reconnects.
+    // If the connection closes while the hello message is sent, the next test case reconnects.
     if (link !== undefined) await send(link, { bi: true, chunks: [hello], ending: "finish", waitMs: 0 });
     if (link !== undefined) void serve(link);
     return link;

@@ -46,7 +46,10 @@ export class ConsoleSession {
     };
   }
 
-  /** Sends a case. Complains about an invalid answer, a broken connection, or no answer within ANSWER_TIMEOUT_MS. */
+  /**
+   * Sends the request of one test case, and returns a list of problems. A problem is an invalid answer, a broken
+   * connection, or no answer within ANSWER_TIMEOUT_MS.
+   */
   async judge(one, note) {
     const answer = await this.client.send(one);
     note(answer.status ?? answer.outcome);
@@ -57,15 +60,20 @@ export class ConsoleSession {
     return isLarge && ["ECONNRESET", "EPIPE"].includes(answer.reason) ? [] : [`the connection broke: ${answer.reason}`];
   }
 
-  /** Complains about answers that the OpenAPI document does not allow, and about the console's own 5xx errors. */
+  /**
+   * Returns the problems of an answer. It reports answers that the OpenAPI document does not allow, and all 5xx
+   * statuses except 502, 503 and 504.
+   */
   complaints({ method, target }, { status, contentType, body, complete }) {
     const paths = candidatesOf(target.split("?")[0]);
     if (status >= 500 && !ANSWERABLE_5XX.includes(status)) return [`answered ${status}: ${body.slice(0, 200)}`];
     if (isPage(paths[0])) return status < 500 ? [] : [`answered ${status}`];
-    // Node's HTTP parser itself rejects invalid HTTP, with an empty body.
+    // The HTTP parser of Node.js rejects invalid HTTP before the console sees it. The parser's response has an empty
+    // body.
     if (body === "" && [400, 431].includes(status)) return [];
     const verdicts = paths.map((path) => {
-      // The client left before the end, so the body is incomplete. Check only that the operation exists.
+      // The client disconnected before the response ended, so the body is incomplete. Check only that the OpenAPI
+      // document lists this method and path.
       if (!complete && this.contract.operationOf(method, path) !== undefined) return [];
       return this.contract.complaints({ method, path, status, contentType, body });
     });
@@ -74,7 +82,7 @@ export class ConsoleSession {
 
   /**
    * Reports whether the original console process still answers, and whether its memory or open handles have grown since
-   * `vitals.start()`.
+   * the fuzzer began to measure them.
    */
   async close(report) {
     await this.vitals.judge(report);

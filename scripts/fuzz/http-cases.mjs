@@ -36,8 +36,8 @@ export class HttpCases {
   #contract;
   #token;
   /**
-   * Names of current and former nodes. The list always has `NAMES` entries, so that a seed makes the same choices in
-   * every run.
+   * Names of current and former nodes. The list always has `NAMES` entries, so that the same random seed picks the same
+   * entries in every run.
    */
   #names;
 
@@ -46,7 +46,10 @@ export class HttpCases {
     this.#token = token;
   }
 
-  /** Uses the nodes' names and ids, and some prefixes and unknown names. */
+  /**
+   * Sets the node names that generated requests use: the names and ids of `nodes`, two incomplete names, and the name
+   * of a node that does not exist.
+   */
   setNames(nodes) {
     const names = [...nodes.flatMap(({ name, id }) => [name, id]), "mesh1.", "mesh1.broker.", "mesh9.none.aaaaaa"];
     this.#names = Array.from({ length: NAMES }, (_, i) => names[i % names.length]);

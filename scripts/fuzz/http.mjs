@@ -28,7 +28,8 @@ export async function fuzzHttp(session, report, order) {
         return statuses.filter((status) => status >= 500 && status !== 503).map((status) => `answered ${status}`);
       }
       if (!one.slow) return session.judge(one, note);
-      // Only two slow requests may wait for the launcher and other nodes. Further ones disconnect early.
+      // A slow request is one for which the console has to wait for the launcher or other nodes. If two slow requests
+      // are already running, the fuzzer disconnects each further one after 200 ms.
       const timeoutMs = slow >= MAX_SLOW ? 200 : one.timeoutMs;
       slow += 1;
       const complaints = await session.judge({ ...one, timeoutMs }, note);

@@ -94,7 +94,10 @@ async function pollViews(session, isSending) {
   }
 }
 
-/** Complains about views that do not match the OpenAPI document. A trace may have been evicted meanwhile. */
+/**
+ * Queries the console's API, and returns a complaint for each response that does not match the OpenAPI document. The
+ * console may evict a listed trace before this function requests it.
+ */
 async function checkViews(session) {
   const { traces, store } = await session.json("/api/traces?limit=20");
   const complaints = [];
@@ -122,7 +125,10 @@ function expositionComplaints(text) {
   ];
 }
 
-/** Sends `JSON_TRACES` with a separate trace id. */
+/**
+ * Checks that the console still accepts and shows a valid trace. It sends the sample request `JSON_TRACES` with a new
+ * trace id.
+ */
 async function checkValidTrace(session, report) {
   const traceId = Buffer.from(Array.from({ length: 16 }, (_, i) => i + 1)).toString("hex");
   const body = JSON.stringify(JSON_TRACES).replaceAll("ab".repeat(16), traceId);

@@ -19,7 +19,10 @@ const DOUBLES = [0, Number.NaN, Number.POSITIVE_INFINITY, -1].map((value) =>
   Buffer.from(Float64Array.of(value).buffer),
 );
 const FIXED = [...DOUBLES, Buffer.alloc(8, 0xff)];
-/** Field numbers of OTLP. Common ones occur more often. */
+/**
+ * The field numbers of OTLP from which the fuzzer picks. Common numbers are listed several times, so that they are
+ * picked more often.
+ */
 const NUMBERS = [1, 1, 1, 2, 2, 2, 3, 4, 5, 5, 7, 7, 9, 9, 11, 15];
 
 /** Makes one to three random changes to a message. Returns an unchanged copy if `bytes` is not valid protobuf. */

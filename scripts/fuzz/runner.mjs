@@ -1,4 +1,4 @@
-/** Runs the cases of a seed in several parallel lanes, and counts the results. */
+/** Runs the fuzz cases that a random seed generates, several at a time, and counts the results. */
 const MAX_TEXT = 500;
 
 export class Run {
@@ -11,7 +11,10 @@ export class Run {
     Object.assign(this, { suite, seed, only, isEnough, next: only ?? 0 });
   }
 
-  /** `judge(one, note)` returns complaints. A case without complaints passes. */
+  /**
+   * Runs the cases, `lanes` at a time. `judge(one, note)` runs the case `one`, calls `note` with each result to be
+   * counted, and returns a list of problems. The case passes if that list is empty.
+   */
   async each(lanes, caseOf, judge) {
     const lane = async () => {
       while (this.only === undefined ? !this.isEnough(this) : this.next === this.only) {

@@ -59,15 +59,15 @@ export async function findPlantedAnswers({ url, token }, report, seed) {
     await session.close(found);
     await proxy.close();
     for (const plant of plants) reportCheck(report, `found: ${plant.title}`, isFound(plant, found.ids), found);
-    // A case for another endpoint may also receive one of the proxy's faulty answers. Such a failure is not a false
-    // alarm.
+    // A test case that targets an endpoint without a planted fault may still receive one of the proxy's faulty answers.
+    // The fuzzer is right to report that case, so do not count it as a false alarm.
     const isPlanted = (at) => found.reasons[at].includes("planted");
     const others = found.ids.filter((id, at) => !plants.some((plant) => names(plant, id)) && !isPlanted(at));
     reportCheck(report, `${fuzz.name} finds nothing else`, others.length === 0, found);
   }
 }
 
-/** Checks that the wire fuzzer finds a planted crash. The victim's process has ended afterwards. */
+/** Checks that the wire fuzzer finds a deliberately injected crash. The crash ends the process of `nodes.victim`. */
 export async function findPlantedCrash(nodes, report, seed) {
   await nodes.victim.call("crashAt", { operation: "planted" });
   const found = new Findings();
@@ -87,7 +87,7 @@ export function judgePlantedGrowth(report) {
     }));
   const leak = (bound) => (i) => (i * 4 * bound) / 50;
   const held = leak(MAX_HEAP_GROWTH_BYTES);
-  /** Garbage that is collected at every tenth sample. */
+  /** Simulates a heap that fills with garbage, which is collected at every tenth sample. */
   const sawtooth = (i) => (i % 10) * MAX_HEAP_GROWTH_BYTES;
   const filling = (i) => Math.min(i, 10) * MAX_RSS_GROWTH_BYTES;
   const expected = [

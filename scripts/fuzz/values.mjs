@@ -84,7 +84,7 @@ function fittingNumber(random, schema) {
   return random.intBetween(least, Math.min(most, least + random.length(Math.max(1, most - least))));
 }
 
-/** A valid value with one change. */
+/** Generates a value that satisfies the schema, and then damages it with one random change. */
 export function brokenValue(random, schema, check, names) {
   const value = fittingValue(random, schema, check, names);
   if (typeof value !== "object" || value === null || random.chance(0.15)) return anyValue(random);

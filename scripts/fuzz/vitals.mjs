@@ -17,8 +17,9 @@ const MIN_SAMPLES = 10;
 const MB = 1_048_576;
 
 /**
- * How much the heap may grow during a run. The process's bounded stores are allowed to fill up, so twice their growth
- * is subtracted first. The factor is needed because a stored byte takes 1.7 bytes of heap.
+ * How much the heap may grow during a run. Stores with a size limit, such as the console's trace store, are allowed to
+ * fill up. Twice their growth is therefore subtracted from the heap's growth. The factor is needed because a stored
+ * byte takes 1.7 bytes of heap.
  */
 export const MAX_HEAP_GROWTH_BYTES = 32 * MB;
 /** The allowed growth of resident memory, which includes uncollected garbage. */
@@ -31,7 +32,10 @@ export class VitalSigns {
   #samples = [];
   #timer;
 
-  /** `read` returns the process's `heapBytes`, and `storedBytes` if it has bounded stores. */
+  /**
+   * `read` returns the process's `heapBytes`. If the process has stores with a size limit, such as the console's trace
+   * store, `read` also returns their size as `storedBytes`.
+   */
   constructor(pid, read) {
     this.#pid = pid;
     this.#read = read;

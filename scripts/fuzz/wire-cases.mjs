@@ -9,7 +9,10 @@ const KINDS = Object.entries(StreamTag);
 const OTHER_TAGS = [0x00, 0x06, 0x0f, 0x13, 0x7f, 0x80, 0xff];
 const MAX_FRAME_BYTES = 70_000;
 
-/** Returns a stream `{ id, index, how: "stream", bi, bytes, chunks, ending, waitMs }`, a datagram, or a connection with an unusual start. */
+/**
+ * Returns one fuzz case: a stream `{ id, index, how: "stream", bi, bytes, chunks, ending, waitMs }`, a datagram, or a
+ * new connection that begins with a fuzzed hello message or uses the plain gossip protocol.
+ */
 export function wireCaseOf(corpus, seed, index) {
   const random = new Random(seed, index);
   switch (random.weighted({ stream: 88, datagram: 6, hello: 4, gossipAlpn: 2 })) {

@@ -1,4 +1,7 @@
-/** Valid frames by stream tag, created with the real codecs and signed with the attacker's key. */
+/**
+ * Builds valid frames for each kind of stream, as input for the fuzzer. The frames are created with the real codecs,
+ * and signed with the key of the fuzzer's own node.
+ */
 import { createPrivateKey, sign } from "node:crypto";
 import { createBLAKE3 } from "hash-wasm";
 import * as protocol from "../../packages/protocol/dist/index.js";
@@ -12,7 +15,10 @@ export const topicOf = (mesh) => hashHex(text(mesh));
 const text = (value) => new TextEncoder().encode(value);
 const TRACEPARENT = `00-${"ab".repeat(16)}-${"cd".repeat(8)}-01`;
 
-/** Returns `{ tag: frames[] }`. On a stream, gossip frames must follow a header that names the gossip channel. */
+/**
+ * Returns sample frames for the fuzzer as `{ tag: frames[] }`, where the tag identifies the kind of stream. On a
+ * stream, gossip frames must follow a header that names the gossip channel.
+ */
 export function wireCorpus({ secretKey, id, victimId, topic }) {
   const privateKey = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, secretKey]), format: "der", type: "pkcs8" });
   const signed = (message) => sign(null, message, privateKey);
@@ -136,7 +142,10 @@ function syncFrames(id, victimId, envelope) {
   ].map(protocol.encodeSyncFrame);
 }
 
-/** The self-test plants a fault in the operation `planted`. */
+/**
+ * `fuzz self-test` makes the node crash on a request for the operation `planted`, to check that the fuzzer finds the
+ * crash.
+ */
 function requestFrames() {
   const operations = ["echo", "none", "mesh.directory", "planted"];
   return [

@@ -1,9 +1,9 @@
 /**
- * `fuzz wire`: three hostile peers send random and mutated frames with every tag to a node, over real iroh connections. The node
- * runs in a separate process. Meanwhile an honest member sends it echo requests.
+ * `fuzz wire`: three hostile peers send random and mutated frames to a node, on every kind of stream and over real iroh
+ * connections. The node runs in a separate process. Meanwhile an honest member sends echo requests to the node.
  *
  * The run fails in these situations:
- * - The node's process ends, writes to standard error, or grows (vitals.mjs).
+ * - The node's process ends, writes to standard error, or leaks memory or handles (vitals.mjs).
  * - The node accepts no connections.
  * - The honest member gets no answer, or is missing in the node's directory at the end.
  * - The node keeps connections or streams of peers that have left.
@@ -20,14 +20,14 @@ const ATTACKERS = 3;
 const ECHO_EVERY_MS = 500;
 const LEFT_OVER = 2;
 /**
- * Matches the names of the collections that must shrink when connections close. Bounded caches about peers (addresses,
- * tombstones, passive view) may keep their entries.
+ * Matches the names of a node's internal collections that must shrink when connections close. Bounded caches about
+ * peers (addresses, tombstones, candidate neighbours) may keep their entries.
  */
 const OF_CONNECTIONS = /connection|stream|lane|inbound|handler|pending|waiting|subscriber|buffer|channel/i;
 
 /**
  * `victim` and `honest` are nodes of one mesh that know each other (tests/kit/node-hosts.mjs). `isLong` says whether
- * the run is long enough to judge growth.
+ * the run is long enough to check the victim for leaks of memory or handles.
  */
 export async function fuzzWire({ victim, honest }, report, { isLong, ...order }) {
   const { host } = victim;
@@ -81,7 +81,10 @@ export async function fuzzWire({ victim, honest }, report, { isLong, ...order })
   );
 }
 
-/** The number of connections, and the sizes of the collections that belong to them. */
+/**
+ * Returns the victim's number of connections, and the sizes of its internal collections that hold data for these
+ * connections.
+ */
 async function connectionSizes(victim) {
   const { connections, sizes } = await victim.stats();
   return { connections, ...Object.fromEntries(Object.entries(sizes).filter(([name]) => OF_CONNECTIONS.test(name))) };

@@ -126,7 +126,10 @@ function optionRow(member) {
   ];
 }
 
-/** Returns a type as code, with a link if it uses a type of this page. */
+/**
+ * Formats a type as Markdown code. If it mentions a type that the API page documents, the result links to that type's
+ * section.
+ */
 function linked(type) {
   // Every optional member may be undefined, so the page does not repeat that.
   const text = type.parent.questionToken ? textOf(type).replace(/ \| undefined$/, "") : textOf(type);

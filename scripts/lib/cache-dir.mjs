@@ -1,4 +1,7 @@
-/** The cache that all checkouts share: tools for the suites, builds, and the stamps of suites that have passed. */
+/**
+ * Defines the cache directory that all checkouts share. It holds builds, the tools that test suites need, and files
+ * that record which suites have passed.
+ */
 import { homedir } from "node:os";
 import { join } from "node:path";
 

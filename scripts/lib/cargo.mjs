@@ -21,8 +21,9 @@ export function findCargo() {
 }
 
 /**
- * Builds with low priority and two jobs, because the machine has other work. An up-to-date build takes a second. cargo shows its progress on
- * standard error. Returns undefined, or why the build failed.
+ * Builds a crate with low priority and two parallel jobs, because the machine has other work. If nothing has changed,
+ * the build takes a second. cargo shows its progress on standard error. Returns undefined on success, and otherwise the
+ * reason for the failure.
  */
 export function buildCrate(cargo, directory, options = []) {
   touchIfChanged(directory);

@@ -11,7 +11,7 @@ const HOME_ASSISTANT = "2026.2.3";
  * Assistant would otherwise download it during the test.
  */
 const PAHO = "2.1.0";
-/** The last release that runs on Node 20. */
+/** The last release that runs on Node.js 20. */
 const NODE_RED = "4.1.18";
 const IS_SUITABLE_PYTHON = "import sys, ensurepip; sys.exit(sys.version_info < (3, 13, 2))";
 
@@ -29,7 +29,8 @@ export function homePrograms(log) {
 /** Returns the Python of a virtual environment that contains Home Assistant. */
 function homeAssistant(log) {
   const directory = join(CACHE_DIR, `homeassistant-${HOME_ASSISTANT}`);
-  // The environment only links to the Python that created it. If that Python is removed, the environment is created again.
+  // The virtual environment's `python` is only a symbolic link to the Python that created it. If that Python is
+  // removed, the environment is created again.
   if (!existsSync(pythonIn(directory))) {
     const python = suitablePython(log);
     log(`installing Home Assistant ${HOME_ASSISTANT} with ${python}`);

@@ -1,7 +1,10 @@
 /** Converts help texts and descriptions from the source code into Markdown for the generated reference pages. */
 import { posix } from "node:path";
 
-/** Returns the text. Throws if it is missing, so that no entry of a reference stays unexplained. */
+/**
+ * Returns `text`. Throws if it is missing or blank, so that every entry on a generated reference page has an
+ * explanation.
+ */
 export function required(text, subject) {
   if (!text?.trim()) throw new Error(`${subject} has no explanation; add one in the source`);
   return text;
@@ -12,7 +15,10 @@ export const code = (text) => `\`${text}\``;
 export const sentence = (text) =>
   `${text.replace(/^(?!iroh)[a-z]/, (letter) => letter.toUpperCase())}${/[.…]$/.test(text) ? "" : "."}`;
 
-/** Links the paths of pages, marks variables and flags as code, and escapes characters that Markdown would hide. */
+/**
+ * Converts plain text to Markdown. Paths of manual pages become links, and environment variables and flags are
+ * formatted as code. `<` and `*` are escaped, because Markdown would hide them.
+ */
 export function prose(text, directory = "docs") {
   const special = /(`[^`]*`)|(docs\/[\w/-]+\.md(?:#[\w-]+)?)|(\b(?:MESH|OTEL)_[A-Z_]+|--[a-z][a-z-]*)|[<*]/g;
   return text.replaceAll(special, (mark, quoted, path, name) => {

@@ -14,8 +14,8 @@ const VERSIONS = [
 ];
 
 /**
- * @param {any} report As `npm run bench` writes it.
- * @param {string[]} networks The section about meshes between networks.
+ * @param {any} report The report that `npm run bench` writes.
+ * @param {string[]} networks The lines of the page's section about meshes that span several networks.
  * @returns {string[]}
  */
 export function measurementsPage({ node, machine, measured }, networks) {
@@ -162,7 +162,10 @@ function missedLines(measured) {
   ];
 }
 
-/** Checks of one limit in several cases ("A: ≤ 1 s", "B: ≤ 1 s") become one row. */
+/**
+ * Returns one table row for each missed limit. Checks that have the same limit, such as "A: ≤ 1 s" and "B: ≤ 1 s",
+ * share a row.
+ */
 function limitsOf(checks) {
   const byLimit = new Map();
   for (const { id } of checks) {

@@ -21,7 +21,7 @@ export const PLATFORM = [process.platform, process.arch, libc()].filter((part) =
 const DIST = join(CRATE, "dist");
 /** @param {string} platform */
 export const libraryOf = (platform) => join(DIST, `${platform}.node`);
-/** Nodes of this checkout load this file. */
+/** The path of the native library that nodes load when they run from this checkout. */
 export const NATIVE_LIBRARY = libraryOf(PLATFORM);
 /** Returns the path of the stamp file that records the digest of a library's sources. */
 const stampOf = (library) => `${library}.sources`;
@@ -33,8 +33,9 @@ function libc() {
 }
 
 /**
- * Returns the patches in the order in which they are applied. Each patch's descriptive header is separated from its
- * diff, so that editing a header does not require a new build.
+ * Returns the source patches for the native library, in the order in which they are applied. Each patch is split into
+ * its descriptive header and its diff. Only the diff counts as a source of the library, so editing a header does not
+ * require a new build.
  */
 export function readPatches() {
   const paths = filesIn([join(CRATE, "patches")]).filter((path) => path.endsWith(".patch"));

@@ -4,7 +4,10 @@
  */
 import { filledIn, twoDigits } from "./measurements.mjs";
 
-/** Each row has a template, a limit, and the paths of the figures that fill the template. */
+/**
+ * Each row has a text template, the highest acceptable result (or ""), and the property paths of the measured figures
+ * that fill the template.
+ */
 const ROWS = [
   ["time to join through the relay from a site that blocks UDP: % ms", "", "withoutUdp.joinedMs"],
   [

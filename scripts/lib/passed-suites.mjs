@@ -29,9 +29,9 @@ export function stampOf({ name, inputs }, { checkout = ".", stamps = join(CACHE_
 }
 
 /**
- * Returns a digest of the Node version and of the names and contents of the files, including uncommitted files. The
- * digest also covers which files are uncommitted, because the suite `install` tests both the last commit and the
- * working tree.
+ * Returns a digest of the Node.js version and of the names and contents of the files that match `pathspecs`, including
+ * uncommitted files. The digest also covers which files are uncommitted, because the suite `install` tests both the
+ * last commit and the working tree.
  * @param {string} checkout
  * @param {readonly string[]} pathspecs
  */

@@ -38,7 +38,8 @@ export function withOriginalSources(lock) {
 }
 
 /**
- * Returns the directory with the sources of all crates, or why it failed.
+ * Writes patched copies of the crates to `target`. Returns `{ crates }`, the directory with the original sources of all
+ * crates, or `{ failure }` with an error message.
  * @param {string} cargo
  * @param {string} target gets a directory for each patched crate
  * @param {(crate: string) => void} [adapt] makes further changes in the directory of each crate

@@ -33,7 +33,7 @@ export function installPostgres() {
   return directory;
 }
 
-/** Returns the variables with which the programs in this directory run. */
+/** Returns the environment variables for running the PostgreSQL programs that were unpacked into `root`. */
 export function postgresEnvironment(root) {
   const [version] = readdirSync(join(root, "usr/lib/postgresql"));
   const libraries = `lib/${machine()}-linux-gnu`;

@@ -7,45 +7,53 @@
  * | `integration` | all other tests on real nodes, clusters and commands | 340 |
  * | `browser` | the console's page in Chromium, with a real cluster | 220 |
  * | `page` | the same page with a fake console | 50 |
- * | `install` | installation from a tarball and a git URL, on four versions of Node | 180 |
+ * | `install` | installation from a tarball and a git URL, on four versions of Node.js | 180 |
  * | `install-tarball` | the same without the git URL, if `install` is left out | 50 |
- * | `newer-node` | HTTP, MQTT and other code that uses Node's own interfaces, on the newest Node | 110 |
+ * | `newer-node` | HTTP, MQTT and other code that uses the built-in modules of Node.js, on the newest Node.js | 110 |
  * | `schedules` | logs, replicators, events and membership under random faults | 85 |
  * | `simulator` | membership, gossip and admission of whole meshes in the simulator | 80 |
  * | `lab` | the network lab, one fault, nodes behind NATs | 80 |
- * | `lint`, `types`, `rules`, `knip`, `documents`, `packages` | format, types, imports, dead code, generated pages, package contents | 70 |
+ * | `lint`, `types`, `rules`, `knip`, `documents`, `packages` | format, types, imports, dead code, generated pages,
+ * package contents | 70 |
  * | `native` | the native library itself, and meshes with both libraries | 25; 15 minutes if it must be built |
  * | `npm-package` | the transport on iroh's npm package | 50 |
  * | `fuzz` | hostile requests, telemetry and frames, ten seconds each | 30 |
  * | `differential` | random MQTT scripts at a hub and at Mosquitto, and at three hubs with cut links | 25 |
  * | `postgres` | sinks at a real PostgreSQL and PgBouncer, and their page of the manual | 40 |
- * | `shares` | each entrance of a node has a row of greedy inputs, and the checks find their planted faults | 35 |
+ * | `shares` | each stream, operation, route and packet that a node accepts has a flood test, and the checks detect
+ * deliberate bugs | 35 |
  * | `interop` | live Rust peers | 15 minutes if they must be built |
  *
  * | other suite | tests | minutes on two cores |
  * | --- | --- | --- |
- * | `unit-full`, `integration-full`, `browser-full`, `lab-full` | the same with more seeds, cases and nodes, and a soak of stored events | 18, 11, over 20, 38 |
+ * | `unit-full`, `integration-full`, `browser-full`, `lab-full` | the same with more seeds, cases and nodes, and a soak
+ * of stored events | 18, 11, over 20, 38 |
  * | `networks` | a mesh between networks | 8 |
- * | `manual` | all commands and programs of the manual, but those in `tests/integration/manual-notes.ts` | 15 |
- * | `native-check` | the delivered library comes from its sources; its Rust tests, and those of the patched crates | over 15 |
- * | `newer-node-full` | all unit and integration tests on the newest Node | |
+ * | `manual` | all commands and programs of the manual, except those in `tests/integration/manual-notes.ts` | 15 |
+ * | `native-check` | the delivered library comes from its sources; its Rust tests, and those of the patched crates |
+ * over 15 |
+ * | `newer-node-full` | all unit and integration tests on the newest Node.js | |
  * | `npm-package-full` | all unit tests on iroh's npm package | |
  * | `fuzz-full` | longer fuzzing | 30 |
  * | `differential-full` | 2,000 new MQTT scripts, and 200 at three hubs | |
  * | `postgres-full` | 100 kills of sinks, a half-open connection, and the alert for a stuck sink | |
  * | `tracing` | traces in a real Jaeger and OpenTelemetry Collector, built with Go | |
- * | `seaweedfs` | the archive in a real S3 server; 10 GiB through small keepers, which are killed like the store | 21, beside other work |
- * | `homes` | a real Home Assistant, a real Node-RED and 300 devices at two hubs, with restarts and a cut link | 1; 2 more to install |
- * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against `/openapi.json` | 3; 1 more to install |
- * | `shares-full` | all rows of greedy inputs, and 20 greedy users at a node with 512 MB | 20 |
- * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28; the libraries for armv7 and Windows load | |
- * | `chaos`, `chaos-blind` | all faults, and the check that they fail if nodes notice nothing | 5 each |
+ * | `seaweedfs` | the archive in a real S3 server; 10 GiB through small keepers, while the keepers and the S3 server
+ * get killed | 21, beside other work |
+ * | `homes` | a real Home Assistant, a real Node-RED and 300 devices at two hubs, with restarts and a cut link | 1; 2
+ * more to install |
+ * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against
+ * `/openapi.json` | 3; 1 more to install |
+ * | `shares-full` | all flood tests, and 20 greedy users at a node with 512 MB | 20 |
+ * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28; the libraries for armv7 and Windows
+ * load | |
+ * | `chaos`, `chaos-blind` | all faults, and a check that these tests fail if nodes detect no fault | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
  *
- * `.ci/run` runs `test`, and then the other CI_SUITES four at a time, or one at a time on a slow machine. Tests on
- * processes often wait, so other suites can use the processor meanwhile. On two cores, a run takes at least half of
- * its processor seconds, those of the build (40) included. A suite with `inputs` is left out while they are unchanged.
- * `interop` compiles for minutes, so it runs beside the others.
+ * `.ci/run` runs `test`, and then the other CI_SUITES four at a time, or one at a time on a slow machine. Tests that
+ * start real processes often wait, so other suites can use the processor meanwhile. On two cores, a run lasts at least
+ * half the sum of the processor seconds, including 40 for the build. A suite that lists its input files in `inputs` is
+ * skipped if they have not changed since it passed. `interop` compiles for minutes, so it runs beside the others.
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -53,12 +61,12 @@ import { CAPABILITIES, MESH_SIMULATIONS, SCHEDULES } from "../test/capabilities.
 import { CACHE_DIR } from "./cache-dir.mjs";
 import { NATIVE_LIBRARY } from "./native-library.mjs";
 
-/** The newest release of Node. */
+/** The newest release of Node.js. */
 export const NEWER_NODE = "26.15.1";
 /** The suite `install` tests the package on these Node.js versions, in addition to the version that runs the suite. */
 export const OTHER_NODES = ["22.24.0", "24.24.0", NEWER_NODE];
 const promtool = join(CACHE_DIR, "promtool", "usr", "bin", "promtool");
-/** Code that uses Node's own APIs directly, which a newer Node could break. */
+/** These paths use the APIs of Node.js directly, so a newer Node.js version could break them. */
 const NODE_PLACES = [
   "packages/transport/",
   "packages/telemetry/",

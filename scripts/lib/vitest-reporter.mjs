@@ -1,11 +1,14 @@
-/** A vitest reporter that writes all results to one JSON file. MESH_VITEST_RESULTS contains its path. */
+/**
+ * A vitest reporter that writes all results to one JSON file. The environment variable MESH_VITEST_RESULTS contains the
+ * file's path.
+ */
 import { writeFileSync } from "node:fs";
 import { relative, sep } from "node:path";
 
 export default class ResultsReporter {
   onTestRunEnd(modules, unhandledErrors, reason) {
     const results = [];
-    /** What tests/kit/file-cost.ts has measured, by file. */
+    /** The duration and CPU time of each test file, as measured by tests/kit/file-cost.ts. */
     const costs = {};
     for (const module of modules) {
       const file = relative(process.cwd(), module.moduleId).replaceAll(sep, "/");

@@ -61,7 +61,10 @@ const namesIn = (list) =>
     .map((entry) => entry.split(" as "))
     .map(([name, as = name]) => ({ name, as }));
 
-/** The file that defines an export of `file`, and its name there. Undefined if it is a type. */
+/**
+ * Follows the export `name` of `file` to its definition. Returns the defining file and the name that the value has in
+ * that file. Returns undefined if the export is a type.
+ */
 function originOf(file, name) {
   const text = textOf(file);
   if (new RegExp(`^export (async )?(function\\*?|const|let|class|abstract class|enum) ${name}\\b`, "m").test(text))

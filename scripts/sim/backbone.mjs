@@ -1,5 +1,6 @@
 /**
- * `npm run sim -- backbone`: closed meshes that call each other through a backbone, with churn, a split and removals (docs/simulation.md).
+ * `npm run sim -- backbone` simulates closed meshes that call each other through a backbone. Meanwhile, nodes come and
+ * go, the network splits, and members are revoked (docs/simulation.md).
  */
 const SIZES = [100, 1_000];
 /** The traffic limits. Each row applies to backbones with at least `meshes` meshes. */
@@ -10,7 +11,10 @@ const TRAFFIC = [
 const SPEAKER_GONE_MS = 5_000;
 const WHOLE_MS = 60_000;
 
-/** `meshes` selects one size. */
+/**
+ * Plans the simulation runs. By default, every backbone size in `SIZES` is simulated. If `meshes` is given, only a
+ * backbone with that many meshes is simulated.
+ */
 export function backbonePlan({ meshes, first = 1, seeds = 1 } = {}) {
   const sizes = meshes === undefined ? SIZES : [meshes];
   const numbers = Array.from({ length: seeds }, (_, at) => first + at);

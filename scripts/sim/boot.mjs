@@ -10,7 +10,8 @@ const COST = { connectionMs: 5, inputMs: 0.15, limitMs: 180_000 };
 const COMPLETE_MS = 120_000;
 /**
  * The simulated CPU costs for the scenario in which nodes die. `npm run bench -- nodes` runs the same scenario on real
- * nodes, with a limit of 60 s. These costs model a slower machine, so the limit here is longer.
+ * nodes, where the dead nodes must be removed within 60 s. These costs model a slower machine, so the simulation allows
+ * more time (`REMOVED_MS`).
  */
 const LOSS_COST = { connectionMs: 15, inputMs: 0.15, limitMs: 180_000 };
 const REMOVED_MS = 100_000;

@@ -1,6 +1,6 @@
 /**
- * Compares the time and memory of a run with the limits for two idle cores. The result is only informative, because
- * other processes may slow the run down.
+ * Compares the time and memory of a simulation run with the limits below, which assume a machine with two idle cores.
+ * The result is only informative, because other processes may slow the run down.
  */
 export const LIMITS = {
   gates: { seconds: 600 },
@@ -9,7 +9,10 @@ export const LIMITS = {
   backbone: { seconds: 600, peakBytes: 8e9 },
 };
 
-/** The limits apply only to a complete run (`isWhole`). */
+/**
+ * Compares a simulation's time and memory with `LIMITS`. The limits apply only if the command ran with no arguments
+ * other than `--workers` (`isWhole`).
+ */
 export function costOf(command, isWhole, used) {
   const limits = (isWhole ? LIMITS[command] : undefined) ?? {};
   const beside = (value, limit) => ({ value, ...(limit === undefined ? {} : { limit, holds: value <= limit }) });

@@ -44,7 +44,10 @@ export function gatesPlan() {
   return { tasks, judge };
 }
 
-/** Checks the results against the limits. With `--seed`, scenarios that do not use that seed have no results. */
+/**
+ * Checks the simulation results against the limits defined above. A scenario may have no results, because `--seed` runs
+ * only the scenarios that use the given random seed.
+ */
 function judge(finished, { check, table }) {
   const of = (group, match) =>
     finished.filter(

@@ -1,9 +1,9 @@
 /**
  * `npm run sim -- membership` checks the limits of docs/membership.md. All pairs of nodes have a latency of 10–50 ms.
  *
- * Each task boots one mesh and runs its cases in turn. Booting 1,000 nodes is expensive, so those nodes start with
- * complete directories, and all cases of that size share one mesh. With `sample`, only the short task list `SAMPLE`
- * runs.
+ * Each task boots one mesh and runs its test cases in turn. Booting a mesh of 1,000 nodes is expensive, so its nodes
+ * start with complete directories, and all test cases with 1,000 nodes share one mesh. With the option `sample`, only
+ * the short task list `SAMPLE` runs.
  */
 import { Histogram } from "../../packages/simulator/dist/index.js";
 import { worst } from "./replay.mjs";
@@ -37,7 +37,10 @@ const LIMITS = {
   absentMs: 5_000,
 };
 
-/** `nodes`, `seeds` and `only` (a case) select a part of the run. */
+/**
+ * Plans the simulation's tasks. `nodes` selects the tasks of one mesh size, and `only` selects one test case by name.
+ * `seeds` sets the number of random seeds with which each task runs.
+ */
 export function membershipPlan({ nodes, seeds, only, sample = false } = {}) {
   const tasks = [];
   for (const { seeds: most, cases, ...size } of sample ? SAMPLE : TASKS) {

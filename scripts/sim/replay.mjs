@@ -21,7 +21,7 @@ export function tasksOf(tasks, seed) {
   return seed === undefined ? tasks : tasks.filter(({ options }) => options.seed === seed);
 }
 
-/** The task with the largest value of `measure`. */
+/** Applies `measure` to the result of each run, and returns the task of the run with the largest value. */
 export function worst(runs, measure) {
   return runs.reduce((one, other) => (measure(other.result) > measure(one.result) ? other : one), runs[0])?.task;
 }

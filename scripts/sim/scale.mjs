@@ -20,7 +20,7 @@ const TARGETS = {
   maxRssBytes: LIMITS.scale.peakBytes,
 };
 
-/** `nodes` selects one size. */
+/** If `nodes` is given, only the mesh with that number of nodes is simulated. */
 export function scalePlan({ nodes } = {}) {
   const wanted = SIZES.filter((size) => nodes === undefined || size.nodes === nodes);
   return { tasks: wanted.map((size) => ({ kind: "scale", options: { seed: 1, ...size } })), judge };

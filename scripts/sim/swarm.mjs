@@ -3,7 +3,10 @@
  * form one connected mesh again.
  */
 
-/** With `isSafetyOnly`, the plan checks only the invariants, and not the recovery. */
+/**
+ * With `isSafetyOnly`, the plan checks only the invariants. It does not check that the nodes form one mesh again after
+ * the faults.
+ */
 export function swarmPlan({ first = 1, seeds = 100, observers = 0, isSafetyOnly = false } = {}) {
   const tasks = Array.from({ length: seeds }, (_, index) => ({
     kind: "swarm",

@@ -28,7 +28,7 @@ export function costOf(file) {
 }
 
 /**
- * Replaces the figures of the files that have run, and drops those of deleted files.
+ * Updates costs.json with the times of the test files that have run, and removes the entries of deleted test files.
  * @param {Record<string, Cost>} costs
  */
 export function recordCosts(costs) {

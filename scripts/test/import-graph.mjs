@@ -13,9 +13,10 @@ import ts from "typescript";
  */
 
 /**
- * Returns the files that use each file directly. Imports of types do not count, because no test can notice them.
+ * Maps each file to the files that use it directly. Imports of types do not count, because they have no effect when a
+ * test runs.
  * @param {ReadonlyMap<string, string>} sources The text of each source file, by its path.
- * @param {Readonly<Record<string, string>>} entries The source file behind each name of a package.
+ * @param {Readonly<Record<string, string>>} entries Maps each import name of a package to its source file.
  * @returns {Map<string, Set<string>>}
  */
 export function usersOfFiles(sources, entries) {
