@@ -9,7 +9,10 @@ import { repack } from "./lib/long-archive.mjs";
 import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "An archive in a bucket that is 50 ms away";
-/** `events` is the length of the history. In each of the `rounds`, both keepers get appends for four seconds. */
+/**
+ * `events` is the number of events in the archived history. In each of the `rounds`, a keeper with an archive and a
+ * keeper without one each receive appends for four seconds.
+ */
 export const options = { objects: 10_000, events: 1_000_000, rounds: 10 };
 
 const DELAY_MS = 50;

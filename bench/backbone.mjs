@@ -13,7 +13,7 @@ import { linkAll } from "../tests/networks/linked-sites.mjs";
 import { cpuSeconds } from "./lib/proc.mjs";
 import { mean, ownBytes, percentile, round } from "./lib/stats.mjs";
 
-/** The number of processes that the speakers of the other meshes share. */
+/** The benchmark fills the backbone with many speakers, and spreads them over this many processes. */
 const PROCESSES = 4;
 const SETTLE_MS = 20_000;
 /** How long to wait for unused connections to close. They close after 30 s without use. */

@@ -30,7 +30,10 @@ const FREEZES = 3;
 const ASSETS = "packages/dashboard/dist/assets";
 
 export const title = "Console: its cost, and how soon its page shows changes";
-/** In each of the `rounds`, two nodes join and are killed. `synthetic` is the number of synthetic members. */
+/**
+ * In each of the `rounds`, two nodes join and are killed. `synthetic` is the number of made-up members that the console
+ * shows in the load test.
+ */
 export const options = { rounds: 15, synthetic: 1_000 };
 
 export async function run({ log, options: { rounds, synthetic } }) {

@@ -1,4 +1,6 @@
-/** Measures how many small events a second pass through a group, with its keeper and each worker in a process of its own. */
+/**
+ * Measures how many small events a group processes per second. The keeper and each worker run in separate processes.
+ */
 import { fork } from "node:child_process";
 import { startNode } from "meshwork";
 import { killOnExit, temporaryDirectory } from "../tests/kit/leftovers.mjs";

@@ -93,7 +93,10 @@ async function measureCluster(log) {
   }
 }
 
-/** Reads the figures of all nodes, by name. The first request starts the subscriptions; figures arrive within two seconds. */
+/**
+ * Returns the statistics of all nodes, keyed by node name. The first request makes the console subscribe to the nodes'
+ * statistics, which then arrive within two seconds.
+ */
 const read = (cluster) =>
   eventually("figures of all nodes", async () => {
     const { nodes } = await cluster.api("/api/nodes");

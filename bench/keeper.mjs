@@ -12,8 +12,8 @@ export const title = "Keepers with many writers, and with a linked mesh that flo
 export const options = { rounds: 5, seconds: 3 };
 
 /**
- * The time of one signature check on the machine for which the CPU goal was set. The benchmark also times a signature
- * check on this machine, and scales the goal by the ratio of the two times.
+ * The goal for a keeper's CPU use was set on a machine where one signature check takes this long. The benchmark also
+ * times a signature check on the current machine, and scales the goal by the ratio of the two times.
  */
 const MICROSECONDS_PER_SIGNATURE = 53;
 

@@ -29,7 +29,7 @@ export async function run({ log, options: { leaves: count, seconds } }) {
     await sleep((seconds * 1_000) / 6);
     const alone = await costOf(keeper, seconds / 4);
     const leaves = await startLeaves(hosts, await keeper.invite({ type: "truck", uses: count }), count, log);
-    // The readings are spread evenly, so the keeper can rarely store two of them with one write.
+    // Spread the leaves' appends evenly over time. The keeper can then rarely store two events with one write.
     await Promise.all(
       leaves.map((leaf, at) => leaf.call("drive", { everyMs: EVERY_MS, afterMs: (at * EVERY_MS) / count })),
     );
@@ -75,7 +75,10 @@ async function costOf(keeper, seconds) {
   };
 }
 
-/** Stops the readings, and compares what each leaf has appended with what the keeper's reader has received. */
+/**
+ * Tells the leaves to stop appending, and compares what each leaf has appended with what the keeper's reader has
+ * received.
+ */
 async function parkAll(keeper, leaves) {
   const appended = await Promise.all(leaves.map((leaf) => leaf.call("park")));
   const isComplete = await eventually("every event arrives", async () => {

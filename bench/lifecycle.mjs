@@ -80,7 +80,7 @@ async function clusterRound(end, note) {
   await cluster.stop();
 }
 
-/** Opens event streams, as pages do. The console must close them when it stops. */
+/** Opens event streams to the console, as its web page does. The console must close these streams when it stops. */
 async function streamReaders({ url, token }) {
   const open = () => fetch(new URL("/api/stream", url), { headers: { authorization: `Bearer ${token}` } });
   const responses = await Promise.all(Array.from({ length: STREAM_READERS }, open));

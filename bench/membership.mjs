@@ -14,7 +14,10 @@ import { TwoMeshes } from "./lib/two-meshes.mjs";
  */
 const NOTICE_TIMEOUT_MS = 30_000;
 const FROZEN_MS = 2_000;
-/** The wait after a freeze, which is long enough for any obituary that the freeze could cause. */
+/**
+ * How long the benchmark waits after a node was frozen. If the freeze makes any node declare a death, that happens
+ * within this time.
+ */
 const AFTERMATH_MS = 6_000;
 
 export const title = "Membership: 18 node processes in two meshes; kills and freezes";
@@ -145,7 +148,7 @@ function countGone(watchers, concerns, sinceMs) {
   ).length;
 }
 
-/** The time from a newcomer's first neighbour until it lists all members. */
+/** Returns the time from when a new node gets its first neighbour until the new node's directory lists all members. */
 function completeAfterMs(newcomer, meshes) {
   const first = newcomer.changes.find(({ kind }) => kind === "first-neighbor");
   if (first === undefined) return Number.POSITIVE_INFINITY;

@@ -1,4 +1,7 @@
-/** Measures the throughput of a node's relay and what its clients cost. The clients speak the relay protocol on loopback. */
+/**
+ * Measures the throughput of a node's relay, and the CPU time and memory that the relay needs for its clients. The
+ * clients speak the relay protocol on loopback.
+ */
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";

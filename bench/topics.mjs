@@ -19,8 +19,8 @@ const TOPIC = "sales";
 const BODY = Buffer.alloc(200, "x");
 const IN_FLIGHT = [1, 64];
 /**
- * The batch sizes to try for queues that support batches. The events in flight form either one batch, or several
- * overlapping batches.
+ * The batch sizes to try for the compared systems that support batches. The 64 events in flight are sent either as one
+ * batch, or as two concurrent batches.
  */
 const BATCH_SIZES = [64, 32];
 const ARRIVALS = 200;
@@ -75,8 +75,8 @@ function turnsOf(stores, batches, seconds) {
 }
 
 /**
- * Returns the rates of all rounds. The order is reversed with each round, so that a temporarily slow disk affects all
- * setups alike.
+ * Returns each setup's rates, one for each round. The order of the setups is reversed with each round, so that a
+ * temporarily slow disk affects all setups alike.
  */
 async function compare(turns, rounds) {
   const rates = {};

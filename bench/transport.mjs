@@ -1,7 +1,12 @@
 /**
- * Compares the latency, throughput and idle cost of meshwork with its native library, with iroh's npm package, and in
- * earlier versions. It also measures js-libp2p and `node:tls`. The implementations alternate in short rounds, so the
- * ratios are meaningful even on a busy machine.
+ * Compares the latency, throughput and idle cost of these implementations:
+ * - meshwork on its native library
+ * - meshwork on iroh's npm package
+ * - earlier versions of meshwork
+ * - js-libp2p and `node:tls`
+ *
+ * The implementations alternate in short rounds, so the ratios between their results are meaningful even on a busy
+ * machine.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { NATIVE_LIBRARY } from "../scripts/lib/native-library.mjs";

@@ -20,12 +20,16 @@ export const title = "On the wire: IP packets of one box in both directions";
 export const options = { seconds: 240, backlog: 100_000 };
 
 const MESH_SIZES = [6, 18];
-/** The wait before counting. Connections that were opened only for joining close after 30 s. */
+/**
+ * How long the benchmark waits before it counts packets. Connections that were opened only for joining the mesh close
+ * after 30 s, and must not be counted.
+ */
 const SETTLE_MS = 45_000;
 const READINGS = { everyMs: 10_000 };
 /**
- * Each entry has a description, the name of the measured device, the name of an option, and a check. If the user sets
- * that option below its default, the run is too short and the check is skipped.
+ * Each entry has a description, the name of the measured device, the name of the option that sets the length of the
+ * measurement, and a check. If the user sets that option below its default, the run is too short and the check is
+ * skipped.
  */
 const LIMITS = [
   ["an idle leaf ≤ 20 MB a month", "leafIdle", "seconds", (box) => box.MBPerMonth <= 20],
@@ -68,7 +72,10 @@ export async function run({ log, options: chosen }) {
   }
 }
 
-/** Builds the network. Returns the name of each box, and a function that starts and measures it. */
+/**
+ * Builds the network. Returns a pair for each edge device: its name, and a function that starts and measures the
+ * device.
+ */
 async function prepare(stage, mosquitto) {
   const mqtt = new MqttBoxes(stage);
   if (mosquitto !== undefined) await mqtt.startBroker(mosquitto.program);

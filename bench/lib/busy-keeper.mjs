@@ -12,7 +12,7 @@ import { mean, round } from "./stats.mjs";
 const TOPIC = "readings";
 const WRITERS = 50;
 const PER_SECOND = 1_000;
-/** The warm-up time, during which the keeper compiles its code. */
+/** The warm-up time, during which the JIT compiler optimizes the keeper's code. */
 const SETTLE_MS = 15_000;
 const WINDOW_MS = 20_000;
 const CHECK_EVERY_MS = 500;

@@ -29,7 +29,8 @@ process.once("message", async (order) => {
 });
 
 async function strangers({ id, addresses, perSecond, seconds }) {
-  // Run at low priority, because real strangers are on other machines and take no CPU time from the node.
+  // Run at low priority. This process simulates unknown callers, which would really run on other machines and not
+  // compete with the node for the CPU.
   setPriority(constants.priority.PRIORITY_LOW);
   const endpoints = await Promise.all(
     Array.from({ length: IDENTITIES }, () => bindIrohEndpoint({ secretKey: randomBytes(32), alpns: [] })),

@@ -13,7 +13,7 @@ const LIMITS = { eventsPerSecond: 100 };
  */
 const FAILED = { writes: 20, events: 50 };
 
-/** Resolves with the milliseconds that one stored write and all failed ones take together. */
+/** Runs one successful write and a series of failing writes, and resolves with their total duration in milliseconds. */
 export async function measureFailedWrites() {
   const realms = { ownerOf: () => "a".repeat(64) };
   const folders = { keysIn: async () => [] };

@@ -13,7 +13,10 @@ const NODES = 9;
 const SETTLE_MS = 50_000;
 const WINDOW_MS = 90_000;
 
-/** Returns the CPU use of a node of either version in cores, and their ratio. */
+/**
+ * Returns an idle node's average CPU use, in cores, for this version and for the earlier version. It also returns the
+ * ratio of the two values.
+ */
 export async function compareIdle(log) {
   const hosts = new Hosts();
   try {

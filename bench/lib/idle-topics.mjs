@@ -17,7 +17,10 @@ const TOPICS = Array.from({ length: 64 }, (_, index) => `topic-${index}`);
 const SETTLE_MS = 50_000;
 const WINDOW_MS = 90_000;
 
-/** Returns what a node costs in either mesh: CPU in cores, memory in MB, and bytes a second on its connections. */
+/**
+ * Compares a mesh that has idle topics with a mesh that has no topics. Returns what a node costs in each mesh: CPU in
+ * cores, memory in MB, and bytes a second on its connections.
+ */
 export async function compareTopics(log, { settleMs = SETTLE_MS, windowMs = WINDOW_MS } = {}) {
   const hosts = new Hosts();
   try {

@@ -50,8 +50,8 @@ function installKafka() {
 }
 
 /**
- * Starts Kafka, or returns undefined if Java or Maven is missing. Each returned measuring function takes a number of
- * events and resolves with their rate.
+ * Starts Kafka, or returns undefined if Java or Maven is missing. The result has a function for each measurement. Each
+ * function takes the number of events to use, and resolves with the measured throughput.
  * @param {string} directory
  * @param {number} eventBytes
  * @param {(line: string) => void} log

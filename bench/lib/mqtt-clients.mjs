@@ -43,8 +43,8 @@ async function subscribe(socket, filter) {
 /** Returns how many QoS 1 messages the broker confirms per second, summed over all connections. */
 export async function publishingRate(port, { connections, inFlight, payload, seconds }) {
   const sockets = await Promise.all(Array.from({ length: connections }, (_, index) => open(port, `bench-${index}`)));
-  // Brokers confirm in order, so packet ids are reused in a cycle. The buffer holds two cycles, so the next packets to
-  // send are always one contiguous slice.
+  // Brokers confirm packets in order, so packet ids become free in order and can be reused in a fixed cycle. The buffer
+  // holds the packets of two cycles, so the next packets to send are always one contiguous slice.
   const ids = Array.from({ length: 2 * inFlight }, (_, index) => (index % inFlight) + 1);
   const packets = Buffer.concat(ids.map((id) => publishPacket("bench/speed", id, payload)));
   const packetBytes = packets.length / ids.length;

@@ -23,7 +23,10 @@ export async function openConsole(browser, { url, token }) {
   return { page, faults, close: () => context.close() };
 }
 
-/** Runs in the page. `rings` holds the wall-clock time when each card was first painted in each state. */
+/**
+ * Runs in the browser. The page shows each node as a card, whose ring indicates the node's state. For each node and
+ * state, `rings` holds the wall-clock time at which that ring was first painted.
+ */
 function watchPage() {
   const state = { rings: {}, firstViewMs: null, frames: null };
   globalThis.meshworkBench = state;
@@ -56,7 +59,7 @@ function watchPage() {
   });
 }
 
-/** Resolves with the time when this card was first painted in this state. */
+/** Resolves with the time at which the page first painted the node `name` in the state `ring`. */
 export async function ringSeenAt(page, name, ring, timeoutMs) {
   const key = `${name} ${ring}`;
   await page.waitForFunction((key) => globalThis.meshworkBench.rings[key] > 0, key, {

@@ -14,8 +14,8 @@ import { round } from "./stats.mjs";
 const EARLIER = "957e41d9";
 const TOPIC = "readings";
 /**
- * The number of sensors. A thousand nodes would overload the machine, so fewer sensors append more often: twice a
- * second. At that rate, each event still gets its own batch.
+ * The number of sensors, each of which is a node. A thousand sensors would overload the machine, so the benchmark uses
+ * fewer sensors and lets them append more often: twice a second. At that rate, each event still gets its own batch.
  */
 const SENSORS = 200;
 const EVERY_MS = 500;
@@ -25,8 +25,9 @@ const IDLE_MS = 15_000;
 const WINDOW_MS = 45_000;
 
 /**
- * Returns the CPU time per event in µs, minus the idle load, and its ratio to that of the earlier keeper. Returns
- * undefined if the repository lacks the earlier commit.
+ * Returns the keeper's CPU time per event in µs, without the CPU time that it uses when idle. Also returns that time
+ * divided by the time of an older keeper, built from the commit `EARLIER`. Returns undefined if the repository lacks
+ * that commit.
  */
 export async function measureSensors() {
   if (!hasCommit(EARLIER)) return undefined;

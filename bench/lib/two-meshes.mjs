@@ -37,7 +37,7 @@ export class TwoMeshes {
     return watcher.mesh !== node.mesh;
   }
 
-  /** Sends SIGKILL. Resolves with the time just before it. */
+  /** Kills the node with SIGKILL. Resolves with a timestamp taken just before the signal was sent. */
   async kill(node) {
     this.nodes = this.nodes.filter((other) => other !== node);
     return node.host.kill();

@@ -17,7 +17,10 @@ const BOXES_PER_SIZE = 3;
  */
 const PAUSE_MS = 33_000;
 
-/** Resolves with the size and the costs for each name in `sizes`. */
+/**
+ * `sizes` maps names to history sizes. For each name, the result has the size, and the median costs of starting and
+ * appending on an edge device with that history.
+ */
 export async function measureBoxes(sizes) {
   const keeperDir = temporaryDirectory();
   // Alternate between the history sizes. The keeper is slower while it warms up, and that must not affect only one

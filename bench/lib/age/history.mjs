@@ -1,9 +1,10 @@
 /**
- * Writes the logs that a keeper and a box (an edge device) would have after running for a long time. Real nodes would
- * need days to restart often enough, so this module builds the batches itself and passes them to `Log.take`.
+ * Writes the logs that a keeper and a box (an edge device) would have after running for a long time. Such logs span
+ * many restarts, for which real nodes would need days. So this module builds the batches itself and stores them with
+ * `Log.take`.
  *
- * Signing every batch would take most of the run time. A batch therefore has a real signature only if a node may verify
- * it.
+ * Signing every batch would take most of the run time. A batch therefore has a real signature only if a node might
+ * verify it.
  */
 import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { mkdirSync } from "node:fs";
@@ -18,8 +19,8 @@ export const READING = Buffer.alloc(200, "x");
 export const SILENT_KEY = "truck/silent";
 export const ACTIVE_KEY = "truck/0";
 /**
- * The number of events at the end of a keeper's history that a read with `since` returns. It is the same for every
- * history size.
+ * The benchmark's read with the option `since` returns this many of the keeper's newest events. The number is the same
+ * for every history size.
  */
 export const NEW_EVENTS = 1_000;
 

@@ -1,6 +1,7 @@
 /**
- * Compares the costs of each enlarged history with the costs of the usual history, and presents them as ratios, as
- * goals and as a table.
+ * Compares a node's costs, such as memory and start time, between a history of typical size and histories with ten
+ * times as many events, writers, restarts or keys. It reports the results as ratios, as pass/fail checks and as a
+ * table.
  */
 import { round } from "../stats.mjs";
 import { GROWTH } from "./sizes.mjs";
@@ -23,8 +24,8 @@ const LABELS = {
   appendReadKB: "append after a pause, kB read",
 };
 /**
- * The numbers of events and restarts grow in every mesh as time passes. When one of them grows tenfold, a cost may grow
- * at most by the factor `MAX_RATIO`.
+ * The numbers of events and restarts grow in every mesh as time passes. When one of these numbers grows tenfold, a
+ * node's costs, such as its memory and its start time, may grow at most by the factor `MAX_RATIO`.
  */
 const AGE_FACTORS = ["events", "restarts"];
 const MAX_RATIO = 2;
@@ -40,7 +41,8 @@ const mapValues = (object, change) =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]));
 
 /**
- * Rounds the costs of each history. For each enlarged history, also divides its costs by those of the usual history.
+ * Rounds the costs, such as memory and start time, that were measured for each size of history. Also divides the costs
+ * for each larger history by the costs for the history of typical size (`usual`).
  */
 export function withRatios(measured) {
   const ratiosOf = (costs) => mapValues(costs, (value, cost) => round(value / measured.usual.costs[cost], 2));
@@ -68,7 +70,10 @@ export function goalsOf(figures) {
   return goals;
 }
 
-/** Returns the lines of a table for each role, with a row for each cost and a column for each size. */
+/**
+ * Returns the lines of two tables: one for the keeper and one for the writer. Each table has a row for each cost, such
+ * as memory, and a column for each size of history that was measured.
+ */
 export function tableOfAges(figures) {
   const line = (label, cells) => label.padEnd(34) + cells.map((cell) => cell.padStart(22)).join("");
   const headingOf = (name) => (name === "usual" ? name : `${GROWTH} × ${name}`);

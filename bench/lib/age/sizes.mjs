@@ -8,9 +8,10 @@ export const GROWTH = 10;
 const scaled = (count, scale) => Math.max(1, Math.round(count * scale));
 
 /**
- * Returns the sizes of the keeper's histories, with the number of events multiplied by `scale`. `restarts` counts the
- * incarnations of each writer. A history needs at least writers × restarts events, because each incarnation has an
- * event. Writers and restarts are therefore each multiplied by the square root of `scale`.
+ * Returns the sizes of the event histories with which the benchmark measures a keeper. The number of events is
+ * multiplied by `scale`. `restarts` counts the incarnations of each writer. A history needs at least writers × restarts
+ * events, because each incarnation has an event. Writers and restarts are each multiplied by the square root of
+ * `scale`, so that their product scales like the number of events.
  */
 export function keeperSizes(scale, factors) {
   const root = Math.sqrt(scale);

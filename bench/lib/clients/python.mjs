@@ -13,7 +13,10 @@ export const PYTHON_LIBRARIES = { "nats-py": "2.11.0", requests: "2.32.5" };
 const LIBRARIES = Object.entries(PYTHON_LIBRARIES).map((pair) => pair.join("=="));
 const PROGRAM = fileURLToPath(new URL("./append.py", import.meta.url));
 
-/** The directory of the libraries. Undefined if they cannot be installed. */
+/**
+ * Installs the Python libraries unless they are cached, and returns their directory. Returns undefined if they cannot
+ * be installed.
+ */
 export function pythonLibraries() {
   const directory = join(CACHE_DIR, `python-${LIBRARIES.join("-").replaceAll("==", "-")}`);
   if (existsSync(directory)) return directory;

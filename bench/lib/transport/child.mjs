@@ -16,7 +16,7 @@ const WORK = {
     peer = await start(source, order);
     return peer.address;
   },
-  /** Sends requests for `ms`, `inFlight` at a time. */
+  /** Sends requests for `ms` milliseconds, and keeps `inFlight` requests running at a time. */
   async requests({ ms, inFlight }) {
     const body = new Uint8Array(REQUEST_BYTES).fill(7);
     const latenciesMs = [];
@@ -31,7 +31,7 @@ const WORK = {
     });
     return { latenciesMs, seconds: (performance.now() - startMs) / 1_000 };
   },
-  /** Sends data on one stream for `ms`, and waits until the other end has received all of it. */
+  /** Sends data on one stream for `ms` milliseconds, and waits until the other end has received all of it. */
   async bulk({ ms }) {
     const chunk = new Uint8Array(CHUNK_BYTES).fill(7);
     let chunks = 0;

@@ -22,7 +22,8 @@ export async function findContestants() {
   const skipped = [];
   for (const commit of RELEASED_COMMITS) {
     if (!hasCommit(commit)) skipped.push({ id: commit, reason: "the repository does not contain this commit" });
-    // Version 0.1 needs no matching native library, because it used only the npm package.
+    // Skip a version that cannot use the current native library. Version 0.1 (`RELEASED_COMMIT`) is exempt from this
+    // check, because it used only iroh's npm package.
     else if (commit !== RELEASED_COMMIT && interfaceOf(commit) !== interfaceOf("HEAD"))
       skipped.push({ id: commit, reason: "it needs a native library of its own" });
     else

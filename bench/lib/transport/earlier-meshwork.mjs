@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { build } from "esbuild";
 import { hostOfCommit, sourcesOf } from "../../../tests/kit/earlier-version.mjs";
 
-/** Returns the path of the module. */
+/** Builds the package `meshwork` of the commit if necessary, and returns the path of its `index.js`. */
 export async function meshworkOfCommit(commit) {
   const directory = dirname(await hostOfCommit(commit));
   const module = join(directory, "library", "index.js");

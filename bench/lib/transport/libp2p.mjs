@@ -1,6 +1,6 @@
 /**
- * Measures js-libp2p over TCP with noise and yamux. Requests share one stream, and replies arrive in order. libp2p-requests.mjs opens a stream for each
- * request instead.
+ * Measures js-libp2p over TCP, with Noise encryption and the yamux multiplexer. Requests share one stream, and replies
+ * arrive in order. libp2p-requests.mjs opens a stream for each request instead.
  */
 import { once } from "node:events";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ const BULK = "/bench/bulk";
 /** Stream limits above what the benchmark needs. The default is 32 for incoming and 64 for outgoing streams. */
 export const MANY_STREAMS = { maxInboundStreams: 1_024, maxOutboundStreams: 1_024 };
 
-// js-libp2p is written for Node 22. This is the only polyfill that it needs on Node 20.
+// js-libp2p is written for Node.js 22. This is the only polyfill that it needs on Node.js 20.
 Promise.withResolvers ??= () => {
   const parts = {};
   parts.promise = new Promise((resolve, reject) => Object.assign(parts, { resolve, reject }));

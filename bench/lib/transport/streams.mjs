@@ -4,7 +4,10 @@
  */
 import { CHUNK_BYTES, REQUEST_BYTES } from "./sizes.mjs";
 
-/** Returns a function that takes the number of bytes that arrived, and calls `send` with one byte for each complete chunk. */
+/**
+ * Returns a function to call with the number of bytes that have just arrived. That function confirms each complete
+ * chunk by passing one byte to `send`.
+ */
 export function confirmChunks(send) {
   let open = 0;
   return (count) => {

@@ -51,7 +51,10 @@ export class MqttBoxes {
     await eventually("the subscriber listens", () => this.#counts.has("ready"));
   }
 
-  /** Measures a client that stays connected after its first reading. With `everyMs`, it publishes further readings. */
+  /**
+   * Measures the traffic of a client that publishes one message and then stays connected. If `everyMs` is set, the
+   * client publishes further messages at that interval.
+   */
   async steady(uplink, { everyMs = 0 } = {}) {
     const { publish, arrived } = this.#truck(uplink);
     publish();

@@ -8,7 +8,10 @@ import { eventually, sleep } from "../../../tests/kit/wait.mjs";
 const OTHER_MEMBERS = 4;
 const BACKLOG_LIMIT_MS = 300_000;
 
-/** Measures a leaf that follows a table. With `everyMs`, it also appends readings. */
+/**
+ * Measures the traffic of a leaf that has a table open. If `everyMs` is set, the leaf also appends an event at that
+ * interval.
+ */
 export async function steadyLeaf(stage, uplink, { everyMs = 0, sendEveryMs = 0 } = {}) {
   const { keeper, leaf, arrived } = await startFleet(stage, uplink, { sendEveryMs });
   const changeTable = async (key) => {

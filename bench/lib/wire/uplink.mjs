@@ -9,7 +9,10 @@ import { round } from "../stats.mjs";
 
 export const SECONDS_A_MONTH = 30 * 86_400;
 const DELAY = { delayMs: 30 };
-/** How long counting continues after a delivery, so that the confirmation and its acknowledgements are included. */
+/**
+ * Packets are counted for this long after a delivery, so that the count includes the receiver's confirmation and the
+ * transport's acknowledgements.
+ */
 const AFTERMATH_MS = 2_000;
 const LISTED_SIZES = 10;
 /** Returns nftables rules that count packets by direction and size. */
@@ -54,8 +57,9 @@ export class Uplink {
   }
 
   /**
-   * Measures steady traffic for about `seconds`. If the box sends every `cycleMs`, the count runs from one delivery to another,
-   * so that it covers whole cycles. `arrived` returns how many readings the cloud has received.
+   * Measures steady traffic for about `seconds`. If the edge device sends every `cycleMs`, the measurement starts and
+   * ends at a delivery, so that it covers whole cycles. `arrived` returns how many sensor readings the cloud has
+   * received.
    */
   async rate(seconds, { cycleMs = 0, arrived = () => 0 } = {}) {
     const hasCycles = cycleMs > 0 && cycleMs <= seconds * 1_000;
