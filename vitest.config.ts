@@ -28,7 +28,7 @@ export default defineConfig({
     server: { deps: { external: [BUILT_PACKAGES] } },
     sequence: { sequencer: SlowestFirst },
     pool: "forks",
-    // The tests wait for timers and disks for most of their time, so two cores can serve five files.
+    // The tests mostly wait for timers and disks, so five test files can run in parallel on two cores.
     maxWorkers: 5,
     // Loading every module again for each file would take longer than the tests themselves.
     isolate: false,
