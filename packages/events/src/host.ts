@@ -88,8 +88,8 @@ export interface Randomness {
 export type KeeperRef = Pick<DirectoryEntry, "id" | "name">;
 
 /**
- * The live members of the meshes in which this node takes part, this node included. A home also lists its leaves here,
- * and a keeper of the roster lists the leaves of all homes.
+ * The live members of the meshes in which this node takes part, this node included. If this node is the home of leaves,
+ * those leaves are listed too. If this node keeps the roster, all leaves are listed.
  */
 export interface Members {
   byId(id: string): DirectoryEntry | undefined;
@@ -141,7 +141,10 @@ export interface TopicAccess {
   credentialOf(mesh: string, id: string): Uint8Array | undefined;
   /** Returns the topics that this mesh lets the guest read. */
   topicsFor(guest: Guest): readonly string[];
-  /** Whether the link to the guest's mesh lets this mesh's nodes of the given type keep the guest's topics. */
+  /**
+   * Whether this mesh's nodes of the given type may be keepers for the topics of the guest's mesh. The link between the
+   * two meshes decides this.
+   */
   mayKeepFor(guest: Guest, type: string): boolean;
   /** Returns an error message that tells the guest which offer is missing from the link between the two meshes. */
   missingOffer(guest: Guest, offer: string): string;
@@ -154,7 +157,10 @@ export interface EventTracing {
   begin(event: TopicEvent): () => void;
 }
 
-/** The node at the other end of a request or stream. Its `type` can be trusted only if it has a pass for this mesh. */
+/**
+ * The node at the other end of a request or stream. The field `type` can be trusted only if that node has a pass for
+ * this mesh.
+ */
 export interface Peer {
   readonly id: string;
   readonly name: string | undefined;

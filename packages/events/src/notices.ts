@@ -55,7 +55,10 @@ export type Notice =
   | { kind: "tenant-full"; realm: string; error: MeshError }
   /** This node is closing, and `count` of its events have not reached any keeper. */
   | { kind: "unsent-events"; topic: string; count: number }
-  /** This keeper is closing, and some of its events may not have been copied to the other keeper. */
+  /**
+   * This keeper is closing, and some of its events may not have been copied to the keeper that the field `keeper`
+   * names.
+   */
   | { kind: "copies-not-passed-on"; topic: string; keeper: string; reason: string }
   /**
    * This keeper has stopped leading a group because of an error. If `stepsBack` is true, the error came from its disk,
@@ -70,8 +73,8 @@ export type Notice =
   /** The handler of a group has failed for the event with this id. */
   | { kind: "job-failed"; topic: string; group: string; id: string; attempt: number; error: unknown }
   /**
-   * The `labels` callback of `derive` has thrown for an event that deletes a key, so the key is not deleted in the
-   * derived topic.
+   * A source event deletes a key, but the deletion was not copied to the derived topic. The program's `labels`
+   * callback, which computes the key in the derived topic, has thrown for that event.
    */
   | { kind: "deletion-not-derived"; topic: string; source: string; eventId: string; error: unknown }
   /**

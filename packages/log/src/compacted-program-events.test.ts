@@ -23,8 +23,8 @@ async function survivorsOf(authors: readonly Author[]): Promise<number[]> {
     return log.append(encodeEvent({ key, body: Buffer.alloc(20), ...(isOfProgram && { isOfProgram }) }));
   };
   for (const author of authors) await append("group/fraud", author === "program");
-  // Add events that supersede each other, because a compaction skips the newest file and runs only if it frees enough
-  // bytes.
+  // Add many events with the same key. They start new files, which matters because a compaction skips the newest file.
+  // They also give the compaction something to delete, because it runs only if it frees enough bytes.
   for (let n = 0; n < 30; n++) await append("filler");
   const bytesBefore = log.bytes;
   expect(await log.compact()).toBeLessThan(bytesBefore);

@@ -18,7 +18,7 @@ interface Event {
   readonly timeMs: number;
 }
 
-/** Makes the batches of writers that restart, and that are sometimes restored from a backup. */
+/** Generates batches for simulated writers. The writers restart at random, and are sometimes restored from a backup. */
 class Fleet {
   readonly #random: Random;
   readonly #lasts = new Map<string, Batch[]>();
@@ -60,8 +60,8 @@ class Fleet {
 }
 
 /**
- * Reads the log in the way that a keeper serves a reader. Returns the names of the events that were not yet in
- * `position`.
+ * Reads the log in the way that a keeper serves a reader. Returns a string `writer/incarnation/number` for each event
+ * that was not yet in `position`.
  */
 async function namesIn(log: Log, position: Position, key?: string): Promise<string[]> {
   const names: string[] = [];
@@ -84,9 +84,9 @@ async function search(log: Log, beginning: Beginning): Promise<string[]> {
 const KEYS = [undefined, "a", "a/b", "a/b/c", "b/b", "b/1/2/3/4/5", "rare/1"];
 const FILTERS = [undefined, undefined, "a", "a/#", "a/+", "+/b", "b/1/2/3/4/+", "rare/1", "rare/#", "none", "#"];
 /**
- * Returns a clock that advances at each call, so that the test's events arrive strictly before its read requests. The
- * test needs this order because a read always includes the events that arrived at or after the time of its request,
- * even if it would otherwise skip them.
+ * Returns a clock that advances at each call. A read never skips an event that arrived at or after the time at which
+ * the read was requested. The test checks which events a read skips, so its events must arrive at a strictly earlier
+ * time.
  */
 const ticking = (): NonNullable<LogOptions["clock"]> => {
   let nowMs = 0;

@@ -294,8 +294,8 @@ test("a writer that leaves out ever more events is refused, until the missing on
   let refused = 0;
   for (const batch of batches) if (batch.first % 2 === 0 && (await office.take([batch])) !== undefined) refused++;
   expect(refused).toBe(5);
-  // Copy twice, as real nodes would retry. The log of `office` refuses batches while it has too many gaps. That can
-  // still happen during the first copy, until other batches have filled the gaps.
+  // Copy twice, as real nodes would retry. The log of `office` refuses batches while it has too many gaps. It may
+  // therefore refuse some batches of the first copy, before other batches of that copy have filled the gaps.
   await copyLog(till, office);
   await office.take([batches[0]!]);
   await copyLog(till, office);

@@ -53,13 +53,16 @@ import { REAL_CLOCK } from "./time/clock.js";
 
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 /**
- * The size of an index block. A search always reads whole blocks of a log file. Smaller blocks would enlarge the index
- * of a topic with many writers.
+ * An index divides its log file into blocks of this size. A search always reads whole blocks. Smaller blocks would
+ * enlarge the index of a topic with many writers.
  */
 const INDEX_BLOCK_BYTES = 256 * 1024;
 const LEAST_BLOCKS = 8;
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
-/** If many nodes have written within `RECENT_MS`, even an urgent write waits `GATHER_MS` for further events. */
+/**
+ * If events of many writers have arrived within `RECENT_MS`, the log waits `GATHER_MS` for further events before it
+ * writes to disk. It does so even if somebody is waiting for the write.
+ */
 const RECENT_MS = 100;
 const GATHER_MS = 10;
 /**
@@ -131,7 +134,10 @@ class OwnItem implements Queued {
     this.#series = series;
   }
 
-  /** Call this right before the write. If it returns false, the item must not be written, and `done` reports why. */
+  /**
+   * Call this method right before writing the item to disk. If the method returns false, the item must not be written,
+   * and `done` reports why.
+   */
   admit(): boolean {
     this.#withdrawnBy = this.#series?.error;
     return this.#withdrawnBy === undefined;
@@ -176,13 +182,14 @@ export class Log implements PositionGate {
   #writtenLast = 0;
   #run: Run | undefined;
   /**
-   * The last events of this node that a keeper has, one for each branch. If the node has lost its disk, it continues
+   * For each branch of this node's log, the last event that a keeper has. If this node has lost its disk, it continues
    * numbering after these events.
    */
   #keptEnds: readonly End[] = [];
   /**
    * Whether events are pushed to keepers before they are on the local disk, which is the normal case. After a failed
-   * write, it is false until a write succeeds. Otherwise keepers would keep storing events whose appends have failed.
+   * disk write, this flag is false until a write succeeds. If it stayed true, keepers would keep storing events whose
+   * appends have failed.
    */
   #pushesEarly = true;
   readonly #handles: ReadHandles;
@@ -366,7 +373,10 @@ export class Log implements PositionGate {
     });
   }
 
-  /** Like `append`, but with a callback instead of a promise. Also takes many events, which get consecutive numbers. */
+  /**
+   * Like `append`, but with a callback instead of a promise. This method also accepts several events at once, which get
+   * consecutive numbers.
+   */
   add(events: Uint8Array | PackedEvents, staysUntilStored: boolean, done: Appended, series?: Series): void {
     if (events instanceof Uint8Array && events.length > MAX_EVENT_BYTES) {
       const why = `an event of ${events.length} bytes, at most ${MAX_EVENT_BYTES}`;
@@ -384,8 +394,8 @@ export class Log implements PositionGate {
 
   /**
    * Numbers and signs the events, passes their batches to `send`, and stores them only after `send` has resolved. Other
-   * appends wait meanwhile, but batches from other nodes do not. Resolves with the incarnation and number of the last
-   * event.
+   * appends wait meanwhile, but the log goes on storing batches from other nodes. Resolves with the incarnation and
+   * number of the last event.
    */
   appendAfter(events: readonly Uint8Array[], send: (batches: readonly Batch[]) => Promise<void>): Promise<EventName> {
     return this.#turns.run(async () => {
@@ -475,8 +485,9 @@ export class Log implements PositionGate {
 
   #checkNames({ id, writer, incarnation, first, last }: Batch): void {
     const missing = countOf(this.seen.missing(writer, incarnation, first, last));
-    // Batches are stored whole. So if the log has only some of this batch's event ids, a cloned process has used the
-    // same ids for other events. For each duplicate id, readers get only the event that arrived first.
+    // Batches are stored whole, so the log normally has all of a batch's event ids or none. If it has only some, a
+    // cloned process has used the same ids for other events. For each duplicate id, readers get only the event that
+    // arrived first.
     if (missing > 0 && missing <= last - first) this.#options.onCopied(id);
   }
 
@@ -612,7 +623,10 @@ export class Log implements PositionGate {
     return new MeshError("MESH_E_DATA_DIR", `topic ${this.#options.topic}: ${(cause as Error).message}`, { cause });
   }
 
-  /** Returns the events that a reader skips if it wants only the last events, or only the events since a time. */
+  /**
+   * A reader may want only the last events, or only the events since a time. Resolves with a position that lists the
+   * events that such a reader skips.
+   */
   async leftOut(beginning: Beginning & HistoryOptions): Promise<Position> {
     const { archive } = this;
     const askedAtMs = this.#options.clock.nowMs() - (beginning.askedMsAgo ?? 0);
@@ -634,8 +648,8 @@ export class Log implements PositionGate {
   }
 
   /**
-   * Searches the log's files for the events that a reader skips. `asked` holds the events that the log had seen at the
-   * time of the reader's request. Events that arrive later are never skipped.
+   * Searches the log's files for the events that a reader skips because of its option `last` or `since`. `asked` holds
+   * the events that the log had seen at the time of the reader's request. Events that arrive later are never skipped.
    */
   async #leftOut(beginning: Beginning, asked: Position): Promise<LeftOut> {
     for (let seen = asked, failures = 0; ; seen = this.seen.copy()) {
@@ -702,8 +716,8 @@ export class Log implements PositionGate {
   }
 
   /**
-   * Searches for events that the log claims to hold, but that a read has not found. Events that turn out to be lost
-   * then count as missing.
+   * Call this if a read has not found events that the log claims to hold. The log scans the files that should contain
+   * these events. If events turn out to be lost, the log records that it lacks them.
    */
   reportUnread(events: Position): Promise<void> {
     return this.#files.reportUnread(events);
@@ -727,7 +741,10 @@ export class Log implements PositionGate {
     return withSpareRoom(this.#options.disk, () => this.#files.trim(maxBytes, keptElsewhere));
   }
 
-  /** Like `trim`, for a keeper with an archive. `settled` holds the events that the archive has stored permanently. */
+  /**
+   * Deletes the oldest files like `trim`, at a keeper with an archive. `settled` holds the events that the archive has
+   * stored permanently.
+   */
   trimArchived(maxBytes: number, settled: Position): Promise<number> {
     return withSpareRoom(this.#options.disk, () => this.#files.trimArchived(maxBytes, settled));
   }
@@ -746,18 +763,24 @@ export class Log implements PositionGate {
 
   /**
    * Deletes the oldest files whose events are all older than `maxAgeMs`. If `settled` is set, a file is deleted only if
-   * that position contains all of its events.
+   * `settled` contains all of the file's events.
    */
   expire(maxAgeMs: number, settled?: Position): Promise<void> {
     return this.#files.expire(maxAgeMs, settled);
   }
 
-  /** Like `expire`, for a node that only writes. A file stays until a keeper has confirmed all of its events. */
+  /**
+   * Deletes old files like `expire`, at a node that writes the topic but does not keep it. A file stays until a keeper
+   * has confirmed all of the file's events.
+   */
   expireConfirmed(maxAgeMs: number, confirmed: Confirmed): Promise<void> {
     return this.#files.expireConfirmed(maxAgeMs, confirmed);
   }
 
-  /** Marks events that this log has never had as deleted, so that the log does not accept them from other nodes. */
+  /**
+   * Marks the events as deleted, although this log has never had them. The log then does not accept them from other
+   * nodes.
+   */
   forgo(events: Position): Promise<void> {
     const forgoing = this.#files.forgo(events);
     return this.archive === undefined
@@ -773,8 +796,8 @@ export class Log implements PositionGate {
    * stay, and so do events that are not older than `minAgeMs`. Nothing changes if little space would be freed.
    *
    * Resolves with the remaining size of the log, not counting events that arrived during the compaction. A compaction
-   * may have to leave some files for the next compaction, for example because the new files must fit into `roomBytes`.
-   * The promise then resolves with the size of only the compacted files (`compactedBytes`).
+   * may have to leave some files for the next compaction, for example because it may write only `roomBytes` of new
+   * files. The promise then resolves with the total size of the files that compactions have written (`compactedBytes`).
    */
   compact(minAgeMs = 0, roomBytes = Number.POSITIVE_INFINITY): Promise<number> {
     return withSpareRoom(this.#options.disk, () => this.#files.compact(minAgeMs, roomBytes));
@@ -809,8 +832,8 @@ export class Log implements PositionGate {
  * A group has at most `MAX_KEYS` keys. All events without a key together count as one key. Events that are passed as
  * `PackedEvents` never have a key.
  *
- * A group is also limited to `BATCH_BYTES`. A stream sends about that much data without waiting for its reader. The
- * next batch can therefore arrive while the reader processes the current batch.
+ * A group is also limited to `BATCH_BYTES`, which is about how much data a network stream sends ahead of its reader.
+ * The whole next batch can therefore arrive while the reader processes the current batch.
  */
 function groupsOf(events: readonly OwnItem["events"][]): readonly (readonly OwnItem["events"][])[] {
   const hasLabels =

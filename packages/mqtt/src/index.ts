@@ -69,7 +69,8 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
     drain: (drainMs) => broker.sessions.drain(drainMs),
     close: async () => {
       server.close();
-      // The broker appends its last events at once, before the node closes its topics.
+      // End the broker without waiting for the listeners to close. The broker must append its last events before the
+      // node closes its topics.
       await Promise.all([listeners.close(), broker.end()]);
     },
   });

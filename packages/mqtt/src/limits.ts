@@ -1,4 +1,7 @@
-/** The limits of a hub. An operator changes them with `--mqtt-limit`, and each refusal names its limit. */
+/**
+ * The limits of a hub. An operator changes them with `--mqtt-limit`. When a limit is exceeded, the hub's error message
+ * names that limit.
+ */
 import { listItems, MeshError, type PoolName, type Quantity, readQuantity, type Share } from "@meshwork/protocol";
 import { PacketError, Reason } from "./packets/packet.js";
 

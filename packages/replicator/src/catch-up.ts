@@ -19,8 +19,8 @@ import { ReturningEvents } from "./returning-events.js";
 import type { Keeper } from "./topic-core.js";
 
 /**
- * A keeper considers itself caught up once its pulls have delivered no events for this long. The time is long enough
- * for the mesh to declare an unreachable keeper dead.
+ * If a keeper's pulls have not finished, but have delivered no events for this long, the keeper stops waiting and
+ * considers itself caught up. The time is long enough for the mesh to declare an unreachable keeper dead.
  */
 const STALLED_MS = 20_000;
 /**
@@ -29,8 +29,9 @@ const STALLED_MS = 20_000;
  */
 const ADOPTION_MS = 5_000;
 /**
- * While writers wait for the catch-up, the keeper checks at this interval whether its directory of members is complete.
- * It has to poll, because the directory sends no notification for that.
+ * A keeper cannot tell that it has caught up with all other keepers until its directory of members is complete. While
+ * writers wait for the catch-up, the keeper checks the directory at this interval. It has to poll, because the
+ * directory does not announce that it is complete.
  */
 const CHECK_MS = 250;
 
@@ -53,8 +54,9 @@ export class CatchUp {
   /** Maps each current keeper to whether a pull from it has ended without an error. */
   #isPulled = new Map<string, boolean>();
   /**
-   * Each other keeper's last answer to a pull, which says which events that keeper holds and which it has deleted. An
-   * answer is kept after its keeper has left, because this keeper may still have to apply those deletions.
+   * Maps each other keeper to its last answer to a pull. The answer says which events that keeper holds and which it
+   * has deleted. An answer stays here after its sender has left, because this keeper may still have to apply the
+   * sender's deletions to the local log.
    */
   readonly #answers = new Map<string, KeeperAnswer>();
   /** Whether other keepers have reported deletions that this log has not applied yet. */
@@ -63,8 +65,9 @@ export class CatchUp {
   /** A keeper is new if it had no events of other writers when it started. */
   #isNew: boolean;
   /**
-   * The time from which a stall of the catch-up is measured. It is reset when a pull brings events or another keeper
-   * appears. If it is still undefined, `isComplete` sets it to the current time.
+   * The time at which this keeper's catch-up last made progress. Progress means that a pull brought events or that
+   * another keeper appeared. `isComplete` uses this time to detect a stall, and sets it to the current time if it is
+   * undefined.
    */
   #progressAtMs: number | undefined;
   /**
@@ -150,9 +153,10 @@ export class CatchUp {
   }
 
   /**
-   * A new keeper with retention limits must learn which events the other keepers have deleted before it answers a push.
-   * Otherwise a writer of an earlier version would see those events as missing, and upload them again. Returns a
-   * promise for that wait, or undefined if the keeper can answer at once.
+   * Before a new keeper with retention limits answers a push, it must learn which events the other keepers have
+   * deleted. Otherwise a writer that runs an earlier version of meshwork would see that this keeper lacks those events,
+   * and push them again. Returns a promise that resolves when the keeper may answer, or undefined if it may answer at
+   * once.
    */
   beforePush(): Promise<void> | undefined {
     const { limits, clock } = this.#options;
@@ -163,8 +167,9 @@ export class CatchUp {
   }
 
   /**
-   * Returns the batches that are not too old for this keeper. The age limit is not applied to pulled batches, because
-   * they have not expired at the other keeper.
+   * Returns the batches to store, leaving out those that are too old for this keeper's retention limits. Pushed batches
+   * are checked against the limits on age and size. Pulled batches are checked only against the size limit, because the
+   * keeper that sent them does not consider them expired.
    */
   wantedOf(
     batches: readonly Batch[],
@@ -216,9 +221,9 @@ export class CatchUp {
   #adopt(): void {
     const { log, limits, onAdopted, omit } = this.#options;
     const own = omit === "adopt-deleted" ? undefined : limits?.();
-    // Apply other keepers' deletions only when all keepers have answered, because one of them may still hold the
-    // events. A compacting keeper must also finish its pulls first, so that it has the newer values that superseded the
-    // deleted events.
+    // This keeper marks events as deleted if other keepers have deleted them. It first waits until all keepers have
+    // answered, because one of them may still hold the events. If the topic is compacted, this keeper also waits until
+    // its pulls have finished, so that it has the newer events that replaced the deleted events.
     if (!(own?.compacts ? this.#hasPulledAll : this.#haveAllAnswered)) return;
     this.#mustAdopt = false;
     const hasNewerValues = ({ held }: KeeperAnswer) => !own?.compacts || log.seen.contains(held);

@@ -58,8 +58,8 @@ export interface Network {
 }
 
 /**
- * A request to a keeper lists at most this many incarnations of a writer. The keeper needs only the incarnations that
- * it has missed, and should never have missed this many.
+ * A request to a keeper lists at most this many incarnations of a writer. That should be enough, because the keeper
+ * needs only the incarnations that it has not heard of yet.
  */
 export const NAMED_INCARNATIONS = 10_000;
 /**
@@ -69,9 +69,9 @@ export const NAMED_INCARNATIONS = 10_000;
 const MAX_LISTED = 1_000_000;
 
 /**
- * Encodes a position together with each writer's earlier incarnations. The receiver needs them to see how the
- * position's events continue the events that it already has. In contrast, a position for a program lists only a
- * writer's most recent incarnations.
+ * Encodes a position together with each writer's earlier incarnations. The receiver needs these incarnations to work
+ * out where the position's events lie in the writer's log, relative to the events that the receiver has. In contrast, a
+ * position that is returned to a program lists only a writer's most recent incarnations.
  */
 export function encodeWithLineages(position: Position, receiverHas?: Position): Uint8Array {
   const ends = [...position.writers].reduce((sum, writer) => sum + position.endsOf(writer).length, 0);
@@ -81,10 +81,11 @@ export function encodeWithLineages(position: Position, receiverHas?: Position): 
 /**
  * Encodes which events this log has, of one writer or of all writers. A writer can receive this message after each of
  * its events, so the message for one writer is simplified to keep it short. For example, if only the events 3 and 7 are
- * deleted, the message reports 1 to 7 as deleted. That is safe, because a writer queries the exact state before it
- * deletes anything.
+ * deleted, the message reports 1 to 7 as deleted. That is safe, because a writer asks exactly which events the keeper
+ * has before it deletes any from its own disk.
  *
- * Omit `receiverHas` if the receiver already knows the writers' earlier incarnations.
+ * `receiverHas` lists the events that the receiver has. If it is given, the message also includes the writers' earlier
+ * incarnations. Omit it if the receiver already knows them.
  */
 export function encodeHas(log: Log, writer?: string, receiverHas?: Position): TopicSeen {
   const seen = writer === undefined ? log.seen : log.seen.onlyWriter(writer);
@@ -107,8 +108,8 @@ function upToLast(position: Position, writer: string): Position {
 }
 
 /**
- * Encodes the events that a reader skips. The result also lists each writer's earlier incarnations. That list goes back
- * only as far as the writer's first event that the reader does not skip.
+ * Encodes the position of the events that a reader skips. The result also lists each writer's earlier incarnations, but
+ * only back to the incarnation of the first event that the reader wants from that writer.
  */
 export function encodeSkipped(skipped: Position, seen: Position): Uint8Array {
   const wanted = seen.without(skipped);
@@ -226,8 +227,8 @@ export function adoptIncarnations(log: Log, theirs: Position, mayLearn?: () => b
 }
 
 /**
- * Copies from the position `theirs` into the log which incarnations came before a writer's `latest` incarnations.
- * Copies nothing if the change would make this log's positions impossible for other nodes to decode.
+ * Tells the log which incarnations came before a writer's `latest` incarnations. This ancestry is copied from the
+ * position `theirs`. Copies nothing if the change would make this log's positions impossible for other nodes to decode.
  */
 function adoptLineages(
   { seen }: Log,
@@ -245,7 +246,10 @@ function adoptLineages(
   for (const incarnation of latest) seen.incarnations.adopt(theirs.incarnations, writer, incarnation, mayLearn);
 }
 
-/** Like `adoptIncarnations`, but for the writers of batches that this log is about to store. */
+/**
+ * Tells the log which incarnations came before those of `batches`, which the log is about to store. This ancestry is
+ * copied from the position `theirs`.
+ */
 export function adoptIncarnationsOf(
   log: Log,
   theirs: Position,
@@ -337,8 +341,9 @@ export class Outbox {
 const WINDOW_BYTES = 2 * 2 ** 20;
 /**
  * If this many bytes are queued for the reading program, the stream is probably delivering a long history. The program
- * then waits until `GATHERED_BYTES` have arrived, but for at most `GATHER_MS`. Larger chunks save time, because a chunk
- * needs only one signature check per writer. One check takes as long as processing 300 events.
+ * then waits until `GATHERED_BYTES` have arrived, but for at most `GATHER_MS`. That saves CPU time, because all batches
+ * that the program takes together need only one signature check per writer. One check takes as long as processing 300
+ * events.
  */
 const HISTORY_BYTES = 64 * 1024;
 const GATHERED_BYTES = 2 ** 20;
@@ -356,7 +361,10 @@ export class Chunks {
   #changed = () => {};
   #taken = () => {};
   readonly #share: Share | undefined;
-  /** Accounts for the memory of the waiting batches, and of the batches that the program has taken most recently. */
+  /**
+   * Charges the reader's share for the memory of the queued batches, and of the batches that the program has most
+   * recently taken from the queue.
+   */
   readonly #memory: Hold | undefined;
   #takenBytes = 0;
 

@@ -14,7 +14,9 @@ import type { EventNames, Wait } from "./topic-core.js";
 export interface CopyGroup {
   readonly wait: Extract<Wait, { readonly kind: "copies" }>;
   readonly waiting: ((isMet: boolean) => void)[];
-  /** How many of these appends have not been written yet, and therefore have no event numbers. */
+  /**
+   * How many appends of this `CopyGroup` have not been written to the disk yet, and therefore have no event numbers.
+   */
   unnamed: number;
   names: EventNames | undefined;
   /**
@@ -51,7 +53,10 @@ export class Copies {
     this.#open.clear();
   }
 
-  /** Returns the `CopyGroup` for an event that is about to be appended. Calls `begin` if that `CopyGroup` is new. */
+  /**
+   * Appends that share one wait for copies form a `CopyGroup`. Returns the `CopyGroup` for an event that is about to be
+   * appended, and calls `begin` if that `CopyGroup` is new.
+   */
   of(count: number, timeoutMs: number, nowMs: number, begin: (group: CopyGroup) => void): CopyGroup {
     const name = `${count} ${timeoutMs}`;
     const known = this.#open.get(name);

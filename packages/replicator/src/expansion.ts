@@ -38,7 +38,10 @@ export class Expansion {
     this.#take = take;
   }
 
-  /** Resolves when `take` has consumed all complete frames of the chunk. Do not push the next chunk before then. */
+  /**
+   * Decodes all complete frames of the chunk, and passes their content to the constructor's callback `take`. Resolves
+   * when the callback has consumed them. Do not push the next chunk before then.
+   */
   async push(chunk: Uint8Array): Promise<void> {
     const { decoder } = this;
     const { clock, share, onHeld } = this.#options;

@@ -54,9 +54,9 @@ export class FrameEncoder {
   }
 
   /**
-   * Compresses bytes into frames. If the bytes end with a confirmation request (`QUESTION`), the request is sent
-   * uncompressed in a frame of its own. The keeper's transport searches short chunks for the request's four bytes, and
-   * may delay a chunk in which it does not find them.
+   * Compresses bytes into frames. If the bytes end with a confirmation request (the four bytes `QUESTION`), the request
+   * is sent uncompressed in a frame of its own. The reason is that the keeper's transport may delay a short chunk of
+   * incoming data unless it finds these four bytes in the chunk. Compression would hide them.
    */
   encode(bytes: Uint8Array): Buffer {
     const asks = QUESTION.equals(bytes.subarray(-QUESTION.length));
@@ -83,7 +83,10 @@ export class FrameEncoder {
   }
 }
 
-/** Decompresses the frames of one stream. It buffers only the dictionary, one chunk, and one incomplete frame. */
+/**
+ * Decompresses the frames of one stream. It buffers only the compression dictionary, the latest chunk of received
+ * bytes, and one incomplete frame.
+ */
 export class FrameDecoder {
   readonly #dictionary = new Dictionary();
   readonly #counts: FrameCounts;
@@ -98,7 +101,7 @@ export class FrameDecoder {
     this.#counts = counts;
   }
 
-  /** Whether `next` has used up the last chunk. */
+  /** Whether all bytes of the most recently received chunk have been consumed. */
   get isDrained(): boolean {
     return this.#chunk.length === 0;
   }
@@ -135,8 +138,8 @@ export class FrameDecoder {
   }
 
   /**
-   * Frees the received bytes. Call this when the stream fails, because the error object can keep the decoder from being
-   * garbage-collected.
+   * Frees the received bytes. Call this when the stream fails. The stream's error object can hold a reference to this
+   * decoder, and would then keep those bytes in memory.
    */
   discard(): void {
     this.#chunk = NOTHING;

@@ -11,8 +11,8 @@ import { TokenBuckets } from "@meshwork/protocol";
 
 export const GROWTH = {
   /**
-   * The maximum number of new branches that one stream may add. A branch results from a restored backup, so a stream
-   * rarely adds more than one.
+   * The maximum number of new branches that a peer may add to a log through one stream of events. A branch arises when
+   * a writer is restored from a backup, which is rare, so one stream seldom adds more than one.
    */
   branchesOfStream: 4,
   branchesAtOnce: 100,

@@ -50,8 +50,8 @@ export class HoldBack {
   /** Whether the writer is currently holding back its events from this keeper. */
   isHolding = false;
   /**
-   * While the keeper is catching up with other keepers, this is the time of its first answer on the writer's current
-   * push stream. Otherwise it is undefined.
+   * The time of the keeper's first answer on the stream through which this writer now pushes to it. The field is set
+   * only while that keeper is still catching up with other keepers.
    */
   #sinceMs: number | undefined;
   /**
@@ -98,12 +98,13 @@ export class HoldBack {
     const ahead = others.filter(({ confirmed }) => confirmed === undefined || !seen.contains(confirmed));
     const overdue = needs.filter((need) => nowMs >= dueAtMs(need));
     const complete = others.filter(({ isComplete }) => isComplete).length;
-    // In two cases, the writer starts pushing to this keeper and keeps doing so:
+    // The writer stops holding back its events from this keeper for good in two cases:
     // - The keeper has nothing left to pull, because no other keeper has more of this writer's events.
-    // - A program has waited too long for confirmations, and needs more copies than the caught-up keepers can confirm.
+    // - A program has waited too long for confirmations, and needs more copies than there are keepers that have caught
+    //   up.
     //
-    // If a program has waited too long although enough keepers have caught up, the writer pushes to this keeper only
-    // until that wait ends.
+    // A program may also wait too long although enough keepers have caught up. The writer then pushes to this keeper
+    // too, but only while that program waits.
     this.#isReleased ||= (others.length > 0 && ahead.length === 0) || overdue.some(({ keepers }) => keepers > complete);
     const untilMs =
       this.#sinceMs === undefined || this.#isReleased || overdue.length > 0
@@ -118,9 +119,11 @@ export class HoldBack {
 
   /**
    * Decides whether a leaf holds its events back from a keeper that is still catching up. Returns the time at which to
-   * decide again. The leaf pushes once a program has waited `AWAITED_MS` for a confirmation. That wait is counted from
-   * the keeper's first answer at the earliest, so that the leaf has time to switch to another keeper. If the leaf is
-   * closing, the program's whole wait counts.
+   * decide again.
+   *
+   * The leaf pushes anyway once a program has waited `AWAITED_MS` for a confirmation. Only the time since the keeper's
+   * first answer counts, so that the leaf has a chance to switch to another keeper. If the leaf is closing, the time
+   * before that answer counts too.
    */
   decideForLeaf(needs: readonly Need[], isClosing: boolean, nowMs: number): number {
     const dueOf = (need: Need) => (isClosing ? dueAtMs(need) : Math.max(need.sinceMs, this.#sinceMs ?? 0) + AWAITED_MS);
@@ -132,7 +135,7 @@ export class HoldBack {
 }
 
 /**
- * Returns the time at which a waiting program forces the writer to push. At least half of the program's timeout is left
- * for the push.
+ * Returns the time at which the writer must stop holding back its events, because a program has waited too long for a
+ * confirmation. At least half of the program's timeout is then left for the push.
  */
 const dueAtMs = ({ sinceMs, untilMs }: Need): number => sinceMs + Math.min(AWAITED_MS, (untilMs - sinceMs) / 2);

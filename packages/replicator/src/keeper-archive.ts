@@ -17,8 +17,8 @@ export interface KeeperArchive {
    */
   beforeStore(batches: readonly Batch[], way: "pushed" | "pulled"): Promise<void> | undefined;
   /**
-   * Resolves when all events that are now in the archive have been added to the log's `seen`, the position of the
-   * events that the log has or once had.
+   * Resolves when the log's position `seen` includes all events that are now in the archive. `seen` lists the events
+   * that the log has or once had.
    */
   catchUp(): Promise<void>;
 }

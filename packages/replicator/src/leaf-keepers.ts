@@ -17,8 +17,9 @@ import { type MeshError, setNewest } from "@meshwork/protocol";
 import type { Keeper } from "./topic-core.js";
 
 /**
- * After a program has asked for several copies, a leaf keeps pushing to the extra keepers for this long. At one event
- * every ten seconds, pushing for this long uses about as much traffic as reconnecting to these keepers.
+ * A leaf normally pushes to one keeper, and to extra keepers when a program asks for several `copies`. Afterwards, the
+ * leaf keeps pushing to the extra keepers for this long. At one event every ten seconds, those pushes use about as much
+ * traffic as reconnecting to the keepers would.
  */
 const LINGER_MS = 300_000;
 const FIRST_AVOID_MS = 30_000;
@@ -76,7 +77,8 @@ export class LeafKeepers {
   }
 
   /**
-   * Records the end of a push stream as a failure, because a leaf's push stream stays open unless something is wrong.
+   * Called when the stream on which this leaf pushes events to the keeper `id` has ended. That stream normally stays
+   * open, so its end counts as a failure of the keeper, unless the connection was lost.
    */
   pushEnded(id: string, error: unknown): void {
     const trouble = isLostConnection(error) ? undefined : this.#troubleOf(id);

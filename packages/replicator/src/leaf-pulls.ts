@@ -1,7 +1,7 @@
 /**
  * Makes a keeper pull from all other keepers before it answers a leaf's non-live read. A leaf asks only one keeper, and
- * would otherwise miss events that only the other keepers have. Thousands of leaves can ask at once, so all reads that
- * arrive during one round of pulls share the next round.
+ * would otherwise miss events that only the other keepers have. Thousands of leaves can ask at once, so the keeper does
+ * not pull separately for each read. All reads that arrive during one round of pulls wait together for the next round.
  *
  * Each `TopicServer` owns one instance. At most one round runs and one round waits, and both end when the replicator
  * stops.
@@ -10,8 +10,8 @@ import { MeshError } from "@meshwork/protocol";
 import type { Replicator } from "./replicator.js";
 
 /**
- * The timeout for pulling from all other keepers before a leaf's read is answered. It is long enough to detect a dead
- * keeper, and short enough that the leaf can still ask another keeper.
+ * Before a keeper answers a leaf's read, it pulls from all other keepers. This is the timeout for those pulls. It is
+ * long enough to detect a dead keeper, and short enough that the leaf still has time to ask another keeper.
  */
 const ROUND_MS = 10_000;
 /**

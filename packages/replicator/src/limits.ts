@@ -13,8 +13,9 @@ export interface KeeperAnswer extends KeeperHas {
 }
 
 /**
- * If a keeper deletes events whenever its disk is full, it reports this value as its `maxBytes`. The value is lower
- * than any real limit, because a disk can fill up at any size of the topic.
+ * If a keeper deletes events whenever its disk is full, it reports this value to other nodes as the topic's size limit
+ * (`maxBytes`). The value is lower than any real limit, because the disk can fill up and force a deletion even while
+ * the topic is tiny.
  */
 const ANY_SIZE = 1;
 
@@ -36,8 +37,9 @@ export function decodeLimits({ maxAgeMs, maxBytes, compacts = false }: TopicSeen
 }
 
 /**
- * Whether a keeper with the limits `own` deletes everything that a keeper with the limits `theirs` deletes. It is
- * unknown which limit caused a deletion, so every limit in `own` must be at least as tight as in `theirs`.
+ * Whether a keeper with the limits `own` deletes everything that a keeper with the limits `theirs` deletes. The other
+ * keeper does not report whether it deleted an event for age or for size, so both limits in `own` must be at least as
+ * tight as in `theirs`.
  */
 function deletesAsMuch(own: TopicLimits | undefined, theirs: TopicLimits | undefined): boolean {
   if (own === undefined || theirs === undefined || own.compacts !== theirs.compacts) return false;
@@ -47,7 +49,10 @@ function deletesAsMuch(own: TopicLimits | undefined, theirs: TopicLimits | undef
   return isAsTight("maxAgeMs") && (bothYield || isAsTight("maxBytes"));
 }
 
-/** Returns the events that no keeper holds any more, and that a keeper with the limits `own` would have deleted too. */
+/**
+ * Returns a position that lists the events that none of the answering keepers holds any more. It lists an event only if
+ * a keeper with the retention and compaction settings `own` would have deleted the event too.
+ */
 export function deletedForAll(own: TopicLimits | undefined, answers: readonly KeeperAnswer[]): Position {
   const deleted = new Position();
   for (const { seen, limits } of answers) if (deletesAsMuch(own, limits)) deleted.merge(seen);

@@ -11,15 +11,15 @@ const ANSWER_MS = 30_000;
 export interface KeeperLoss {
   /** The id of the keeper. */
   readonly keeper: string;
-  /** The events that the keeper has or had. */
+  /** This position lists the events that the keeper holds, or has held and since deleted. */
   readonly seen: Position;
   /** The number of events that retention has deleted before the reader could read them (`TopicSeen.dropped`). */
   readonly dropped: number | undefined;
 }
 
 /**
- * Asks each keeper how many events after `position` retention has deleted. The answers include this node's, if it is a
- * keeper. Rejects if a keeper does not answer.
+ * Asks each keeper how many of the events after `position` it has deleted because of retention. If this node is a
+ * keeper, the result also includes its own count. Rejects if a keeper does not answer.
  */
 export async function askForLosses(
   { replicator, server }: { readonly replicator: Replicator; readonly server: TopicServer },

@@ -18,8 +18,10 @@ export const countEvents = (batches: readonly Batch[]): number =>
 /**
  * Splits batches into portions. A reading program gets one portion at a time. Portions are small for two reasons: event
  * objects take more memory than encoded events, and the garbage collector spends time on copying each object that is in
- * use. If there are no batches, the result is one empty portion. It tells the program's read loop that the keeper is
- * still searching for events.
+ * use.
+ *
+ * If there are no batches, the result is one empty portion. The empty portion tells the program's read loop that the
+ * keeper is still searching for events.
  */
 export function portionsOf(batches: readonly Batch[]): readonly (readonly Batch[])[] {
   const portions: Batch[][] = [[]];
@@ -72,8 +74,8 @@ export async function* inPortions<T>(
   for (const portion of inParts(whole, () => most)) {
     const events = countEvents(portion);
     const bytes = EVENT_OBJECT_BYTES * events;
-    // A group's events are charged to a separate pool. They stay in memory until their jobs end, and would otherwise
-    // use up the pool that other reads need.
+    // A group's events are charged to a separate pool, `groupJobs`. They stay in memory until their jobs end. In the
+    // pool `readEvents`, they would use up the memory that other reads need.
     const mayWait = events > FEW_EVENTS && pool !== "groupJobs";
     const hold = mayWait ? await share?.queue("readEvents", bytes, signal) : share?.count(pool ?? "readEvents", bytes);
     try {
@@ -83,8 +85,9 @@ export async function* inPortions<T>(
     } finally {
       hold?.release();
     }
-    // Yield an empty list, because the consumers' loop variables still refer to the previous events. Those events can
-    // then be garbage-collected while the next events wait for memory.
+    // The consumers' loop variables still refer to the previous events. Yield an empty list to overwrite those
+    // variables. The previous events can then be garbage-collected while this read waits for memory for the next
+    // events.
     if (mayWait) yield [];
     measure();
   }

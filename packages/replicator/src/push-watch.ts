@@ -24,14 +24,15 @@ export function whenIdle(clock: Clock, usedAtMs: () => number, end: () => void):
 
 interface LeafLane {
   readonly sendEveryMs: number;
-  /** Returns the events that the keeper should confirm before the next check. */
+  /** Returns a position that lists the events that the keeper should confirm before `whenUnconfirmed` checks again. */
   readonly offered: () => Position;
   readonly confirmed: () => Position;
 }
 
 /**
  * Watches a leaf's push stream, which stays open even while it is idle. Calls `end` if events stay unconfirmed for too
- * long. In that case the keeper has not accepted the events, and the leaf resends them only on a new stream.
+ * long, which means that the keeper has not accepted them. The stream must then end, because the leaf resends events
+ * only on a new stream.
  */
 export function whenUnconfirmed(
   clock: Clock,

@@ -10,9 +10,9 @@ import type { Keeper, LaneKind } from "./topic-core.js";
 const CODE = "MESH_E_NOT_ADMITTED";
 
 /**
- * Returns the keeper's refusal that an error contains, or undefined for any other error. Only a refusal from the
- * keeper's handler is returned. A refusal before the handler runs is ignored, because it can just mean that the keeper
- * does not know this node yet.
+ * If a request has failed because the keeper's handler refused it with MESH_E_NOT_ADMITTED, returns that refusal.
+ * Returns undefined for any other error. A keeper can also refuse a request before the handler runs. Such a refusal is
+ * ignored, because it can just mean that the keeper has not heard of this node yet.
  */
 export function refusalIn(error: unknown): MeshError | undefined {
   const { code, handlerCode, detail = "" } = (error ?? {}) as Partial<MeshError>;
@@ -22,8 +22,8 @@ export function refusalIn(error: unknown): MeshError | undefined {
 }
 
 /**
- * Returns the keeper's refusal that a reader's error contains, if any. Unlike `refusalIn`, it also recognises that the
- * keeper has closed the connection because it no longer admits this node.
+ * If a read has failed because the keeper refused this node, returns that refusal, and otherwise undefined. Unlike
+ * `refusalIn`, it also returns a refusal if the keeper has closed the connection because it no longer admits this node.
  */
 export function readerRefusalIn(error: unknown): MeshError | undefined {
   const { cause } = (error ?? {}) as { readonly cause?: unknown };
@@ -56,7 +56,7 @@ export class Refusals {
 
   /** Returns the first keeper's refusal if all keepers refuse, and undefined otherwise. */
   ofAll(lane: LaneKind, keepers: readonly Keeper[]): MeshError | undefined {
-    // Fast path: every append calls this method.
+    // Return early if no keeper has refused. This method must be fast, because every append calls it.
     if (this.#byLane.size === 0) return undefined;
     const found = keepers.map(({ id }) => this.#byLane.get(`${lane} ${id}`));
     return found.includes(undefined) ? undefined : found[0];

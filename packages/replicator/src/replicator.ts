@@ -3,8 +3,8 @@
  * passes in a real log, clock and network, and the simulator passes in simulated ones.
  *
  * Two invariants hold in addition to those of `TopicCore`. First, a keeper confirms only what is on its disk
- * (`TopicServer` enforces that). Second, each answer to a push is checked for duplicated event ids, which arise when
- * this machine is cloned together with its memory.
+ * (`TopicServer` enforces that). Second, a writer checks each answer of a keeper for signs that another machine uses
+ * the writer's event ids. Two machines use the same ids if one was cloned from the other together with its memory.
  *
  * The code that opens the topic owns the replicator, and ends it with `close` or `stop`. A replicator has at most three
  * streams (query, push and pull) to each keeper.
@@ -73,8 +73,8 @@ import {
 import { Unproven, type UnprovenOptions } from "./unproven.js";
 
 /**
- * If a leaf's keeper is still catching up after this time, the leaf switches to the next keeper. If a program is
- * waiting for a confirmation, the leaf switches after only `HELD_CHECK_MS`.
+ * A leaf waits this long for its keeper to catch up with the other keepers, and then switches to another keeper. If a
+ * program on the leaf is waiting for a keeper to confirm an event, the leaf switches after only `HELD_CHECK_MS`.
  */
 const HELD_MS = 30_000;
 const HELD_CHECK_MS = 1_000;
@@ -82,14 +82,15 @@ const HELD_CHECK_MS = 1_000;
 const RESUME_WAIT_MS = 1_000;
 const MAX_REQUEST_BYTES = 256 * 1024;
 /**
- * A push request normally lists the incarnations that the keeper lacks. If the keeper has not yet reported which events
- * it has, the request lists up to this many incarnations of each branch.
+ * The request that opens a push stream normally lists the writer's incarnations that the keeper lacks. Until the keeper
+ * has reported which events it has, this node cannot tell which incarnations those are. The request then lists up to
+ * this many of the newest incarnations of each branch.
  */
 const FIRST_NAMED = 100;
 /**
- * Both numbers are fractions of `maxOwnBytes`, the most that a writer may store of a topic. Above `TRIMMED_SHARE`, a
- * writer begins to delete events that a keeper holds, so that appends need not wait for space. Above `FULL_SHARE`, it
- * also deletes events that the keeper once had but has deleted.
+ * Both numbers are fractions of `maxOwnBytes`, the size limit of a writer's own log. When the log grows beyond
+ * `TRIMMED_SHARE`, the writer begins to delete events that a keeper holds, so that appends need not wait for space.
+ * Beyond `FULL_SHARE`, the writer also deletes events that a keeper has received but no longer holds.
  */
 const TRIMMED_SHARE = 0.8;
 const FULL_SHARE = 0.9;
@@ -133,7 +134,10 @@ export interface ReplicatorOptions {
   readonly mayFindKeepers: () => boolean;
   /** Returns the names of the current keepers. If there are none, it returns the name of the last keeper seen. */
   readonly lastSeen: () => readonly string[];
-  /** Searches the linked mesh for keepers. It should pass the result to `keepersAre`. */
+  /**
+   * If the topic's keepers are in a linked mesh, the replicator calls this function to search for them. The function
+   * should pass the keepers that it finds to `Replicator.keepersAre`.
+   */
   readonly search: () => void;
   readonly onFailed: (keeper: string, error: unknown) => void;
   /**
@@ -147,8 +151,8 @@ export interface ReplicatorOptions {
    */
   readonly onCopied: () => void;
   /**
-   * The simulator uses `omit` to switch off the code that enforces one invariant, and `trace` to see the decisions of
-   * `TopicCore`.
+   * These two options are for simulation tests. `omit` switches off the code that enforces the given invariant. `trace`
+   * receives each decision of the replicator's state machine (`TopicCore`).
    */
   readonly omit?: Invariant | undefined;
   readonly trace?: ((event: CoreEvent, decisions: readonly Decision[]) => void) | undefined;
@@ -169,8 +173,8 @@ interface Answer {
 
 export interface AppendHooks {
   /**
-   * Called when the event is on the local disk. From then on it will reach the keepers, even if too few copies are
-   * confirmed in time.
+   * Called when the event is on the local disk. From then on, the event will reach the keepers sooner or later, even if
+   * the append times out while it waits for `copies` confirmations.
    */
   readonly onStored?: ((name: EventName) => void) | undefined;
   /** If true, no keeper gets the event before it is on the local disk. */
@@ -218,7 +222,10 @@ export class Replicator {
    * could delete the file that is in use.
    */
   #trimming: Promise<void> = Promise.resolve();
-  /** Resolves when the search for this node's earlier events has ended. Undefined until an append starts the search. */
+  /**
+   * Before its first append, this node asks the keepers which of its events they already have. This promise resolves
+   * when that query has ended. Undefined until an append starts the query.
+   */
   #resuming: Promise<void> | undefined;
   #askingAgain: Promise<void> | undefined;
   readonly #copies = new Copies();
@@ -289,7 +296,10 @@ export class Replicator {
     return this.#core.states;
   }
 
-  /** Returns the events that the keeper last reported as seen. */
+  /**
+   * Returns the position that the keeper last reported. It lists all events that the keeper has seen, including events
+   * that it has since deleted.
+   */
   toldBy(keeper: string): Position | undefined {
     return this.#core.toldBy(keeper);
   }
@@ -391,9 +401,9 @@ export class Replicator {
   }
 
   /**
-   * Sends the events that a keeper lacks, even while the local disk is still syncing them. If only this node's own
-   * events are pushed, the stream stays open for new events. The timers in `push-watch.ts` end it when it is idle or
-   * stuck.
+   * Sends the events that a keeper lacks, without waiting for them to be synced to the local disk. Normally only this
+   * node's own events are pushed, and the stream then stays open for new events. The timers in `push-watch.ts` end the
+   * stream when it is idle or stuck.
    */
   async #push(
     { keeper, has, wasRefused, needsProbe }: OpenLane,
@@ -414,8 +424,8 @@ export class Replicator {
     let own: Position | undefined;
     let mayWaitMs = 0;
     /**
-     * The events that were already waiting in a leaf's log. The leaf sends them at once instead of buffering them for
-     * `sendEveryMs`. Undefined once they are sent.
+     * The unsent events that were in a leaf's log when this stream opened, or when `sendNow` was last called. The leaf
+     * sends them at once instead of buffering them for `sendEveryMs`. Undefined once they are sent.
      */
     let backlog: Position | undefined;
     let endsBacklog = false;
@@ -441,8 +451,8 @@ export class Replicator {
         encoder = new FrameEncoder(this.frameCounts);
       own = theirs.seen;
       mayWaitMs = leaf?.sendEveryMs || (seen.mayWaitMs ?? 0);
-      // Send the buffered events now if the keeper allows no delay. A keeper allows no delay while it serves a live
-      // read.
+      // The keeper's answer says how long this node may buffer events before it sends them. If that time is 0, send the
+      // buffered events now. A keeper answers with 0 while it serves a live read.
       if (mayWaitMs === 0) void outbox.flush()?.catch(() => {});
       if (log.leaveCopiedIncarnation(own)) this.options.onCopied();
       onReport({ seen: theirs.seen, held: theirs.held, isCatchingUp: seen.isCatchingUp });
@@ -471,9 +481,9 @@ export class Replicator {
       lane.sendNow();
     }
     let usedAtMs = clock.nowMs();
-    // A leaf regularly checks that the keeper confirms its events, and otherwise ends the stream. This function returns
-    // the events that must be confirmed by the next check. No confirmation is required while a backlog is being sent,
-    // because sending it may take hours.
+    // A leaf regularly checks that the keeper confirms the leaf's events. If the keeper does not, the leaf ends the
+    // stream. This function returns a position that lists the events that must be confirmed by the next check. The
+    // position is empty while a backlog is being sent, because sending it may take hours.
     const expected = () => (backlog === undefined ? ownEvents() : new Position());
     const stopWatching =
       leaf === undefined
@@ -503,17 +513,17 @@ export class Replicator {
         if (this.#core.holdsBack(keeper)) break;
         const offers = pushesAll ? batches : batches.filter((batch) => batch.id === id);
         if (offers.length === 0) continue;
-        // If the keeper refused events last time, the local disk may have damaged a signature. So sign the batches
-        // again.
+        // If the keeper refused events in the last push, the cause may be a signature that was corrupted on the local
+        // disk. So sign the batches again.
         const toPush = wasRefused ? offers.map((batch) => log.signedAgain(batch)) : offers;
         if (mustProbe) {
           mustProbe = false;
           await probe(toPush.shift()!);
           if (end.signal.aborted) break;
         }
-        // The backlog consists of the events that were already waiting in a leaf's log. It is finished when all these
-        // events have been sent. It is also finished when the log has nothing more to send, because the log may have
-        // deleted or lost some of them.
+        // The backlog consists of the events that were already waiting in a leaf's log. It is normally finished when
+        // all these events have been sent. But the log may have deleted or lost some of them. The backlog is therefore
+        // also finished when the log has nothing more to send.
         endsBacklog = backlog !== undefined && (position.contains(backlog) || position.contains(ownEvents()));
         const isFull = outbox.add(toPush);
         if (endsBacklog) [backlog, endsBacklog] = [undefined, false];
@@ -530,9 +540,9 @@ export class Replicator {
   }
 
   /**
-   * Waits for the push stream to end (`ended`) while this node holds its events back, because the keeper is still
-   * catching up with the other keepers. A leaf may switch to another keeper during this wait, because otherwise its
-   * events would reach no keeper at all.
+   * This node holds its events back while `keeper` is still catching up with the other keepers. Meanwhile, this method
+   * waits for the push stream to end (`ended`). A leaf may switch to another keeper during this wait, because otherwise
+   * the leaf's events would reach no keeper at all.
    */
   #whileHeld(keeper: string, ended: Promise<void>): Promise<void> {
     const { leafKeepers } = this;
@@ -547,7 +557,10 @@ export class Replicator {
     return ended.finally(() => cancel());
   }
 
-  /** Asks a keeper which events it has. The question normally covers all writers. */
+  /**
+   * Asks a keeper which events it has, normally of all writers. A leaf, or a node that may not read the topic, asks
+   * only about its own events.
+   */
   async #query(open: Open): Promise<KeeperHas> {
     const { topic, log, leaf } = this.options;
     const request = { topic, after: encodePosition(log.seen), live: false, isKeeper: true };
@@ -557,13 +570,13 @@ export class Replicator {
     };
     const own = log.seen.onlyWriter(this.#writer);
     const askForOwn = () => ask(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts: encodeForRequest(own) }));
-    // A leaf asks only about its own events. Asking about all writers takes a read request, whose answer would list
-    // thousands of other leaves, followed by their events.
+    // A leaf asks only about its own events. To ask about all writers, it would have to send a read request. The keeper
+    // would answer with a position that lists thousands of other leaves, and would then send their events.
     if (leaf !== undefined && own.writerCount === log.seen.writerCount) return askForOwn();
     return ask(TOPIC_OPERATIONS.read, encodeTopicRead(request)).catch((error) => {
       if (refusalIn(error) === undefined) throw error;
-      // The keeper does not let this node read the topic. Ask only about this node's own events, so that the node still
-      // learns which of them it may delete.
+      // The keeper does not let this node read the topic. Ask only which of this node's own events the keeper has. The
+      // node needs that answer before it may delete those events from its disk.
       return askForOwn();
     });
   }
@@ -582,8 +595,8 @@ export class Replicator {
       const seen = log.seen.copy();
       const digest = digestOf(seen);
       const theirs = await network.request(keeper, TOPIC_OPERATIONS.compare, encodeTopicCompare({ topic, digest }));
-      // Equal digests mean that both keepers have seen the same events. They do not show which events the other keeper
-      // still holds, so report an empty `held`.
+      // Equal digests mean that both keepers have seen the same events. But the other keeper may have deleted some of
+      // them since. `held` lists the events that it is known to still store, so report an empty `held`.
       if (digest.equals(theirs)) {
         onReport({ seen, held: new Position() });
         this.#unproven.delete(keeper);
@@ -641,8 +654,8 @@ export class Replicator {
   }
 
   /**
-   * Throws if pulls have skipped events that could not be proven authentic, and neither this log nor the reader's
-   * position has these events.
+   * A pull skips events that cannot be proven authentic. This method throws if a reader would miss such an event,
+   * because the event is neither in this node's log nor in the reader's `position`.
    */
   checkPulls(position: Position): void {
     for (const unproven of this.#unproven.values()) unproven.check(this.options.log.seen, position);
@@ -653,8 +666,9 @@ export class Replicator {
   }
 
   /**
-   * Stores events from other nodes. `isUrgent` means that somebody waits for them. If the log leaves out some batches,
-   * the promise resolves with the reason.
+   * Stores events from other nodes. `isUrgent` means that somebody is waiting for the events to reach the disk.
+   * Normally the promise resolves with undefined. If the log refuses some of the batches, it resolves with an error
+   * that says why.
    */
   store(batches: readonly Batch[], isUrgent = true, mayGrow?: MayGrow): Promise<MeshError | undefined> {
     if (batches.length === 0) return Promise.resolve(undefined);
@@ -694,8 +708,9 @@ export class Replicator {
   }
 
   #hurryLeaf(keepers: LeafKeepers, wait: Wait): void {
-    // An append that waits for copies needs no flush here. Its event is written next, and the leaf's buffered events
-    // are sent together with that event.
+    // A leaf normally sends its buffered events at once when a caller begins to wait. That is not needed if the caller
+    // is an append that waits for copies. The append's event is about to be written and sent, and the buffered events
+    // are sent along with it.
     if (wait.kind === "copies") keepers.wantCopies(wait.count);
     else if (wait.kind === "handed-over" || this.#waits.has(wait))
       for (const { outbox } of this.#lanes.values()) void outbox?.flush()?.catch(() => {});
@@ -717,9 +732,10 @@ export class Replicator {
   }
 
   /**
-   * Like `append`, but with a callback instead of a promise, because programs append hundreds of thousands of events a
-   * second. `done` receives the incarnation and the number of the last event. If the events are stored but lack copies,
-   * `done` receives these values together with the error. After every other error, the number is 0.
+   * Like `append`, but with a callback instead of a promise. A callback is cheaper, and programs append hundreds of
+   * thousands of events a second. `done` receives the incarnation and the number of the last event. If the events are
+   * on the local disk but too few keepers have confirmed them, `done` receives an error as well. After every other
+   * error, the event number is 0.
    */
   add(events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     const { log, keeps, maxOwnBytes } = this.options;
@@ -765,9 +781,9 @@ export class Replicator {
     if (this.#stoppedBy !== undefined) throw this.#stoppedBy;
     if (keeps) return;
     const refusal = this.refusals.ofAll("push", this.#keepers);
-    // Before its first write, a node asks the keepers for its earlier events, and `#resuming` caches that query. Clear
-    // it if all keepers refuse this node's pushes. The next append then asks again, and learns whether they still
-    // refuse.
+    // Before its first write, a node asks the keepers which of its events they already have. `#resuming` caches that
+    // query. If all keepers refuse this node's pushes, clear `#resuming`. The next append then repeats the query, and
+    // the answers show whether the keepers still refuse.
     if (refusal !== undefined) this.#resuming = undefined;
     if (refusal !== undefined) throw refusal;
     await this.#makeSpace(timeoutMs);
@@ -797,9 +813,9 @@ export class Replicator {
       }
       if (group.unnamed > 0) return;
       if (group.names !== undefined) return this.handle({ kind: "named", wait: group.wait });
-      // The appends in `group` wait together for the keepers' confirmations. None of them was stored, so cancel the
-      // wait, and let no later append join the group. The start of a disk write normally closes the group, but the log
-      // refuses an oversized event without starting a write.
+      // The appends in `group` share one wait for the keepers' confirmations. All these appends have failed, so cancel
+      // the wait. Also call `seal`, so that no later append joins the cancelled wait. The start of a disk write
+      // normally triggers `seal`, but no write starts if the log refuses an event as too large.
       this.#copies.seal();
       this.#giveUp(group.wait);
     };
@@ -856,8 +872,8 @@ export class Replicator {
   }
 
   /**
-   * Asks the keepers whether they still refuse this node's events, because nothing tells this node when their rules
-   * change.
+   * Asks the keepers whether they still refuse this node's events. The node has to ask, because a keeper does not
+   * announce that its access rules have changed.
    */
   async #askAgain(): Promise<void> {
     const end = new AbortController();
@@ -889,8 +905,8 @@ export class Replicator {
   }
 
   /**
-   * Frees space by deleting events that a keeper has. Throws MESH_E_TOPIC_FULL if the log stays too large because no
-   * keeper has stored its events.
+   * Frees space in this node's log by deleting events that a keeper has already stored. Throws MESH_E_TOPIC_FULL if the
+   * log stays too large because the remaining events have not reached a keeper.
    */
   async #makeSpace(timeoutMs: number): Promise<void> {
     const { log, name, maxOwnBytes, lastSeen, clock } = this.options;
@@ -917,8 +933,9 @@ export class Replicator {
   }
 
   /**
-   * Pulls from all keepers again. If this keeper has a new retention limit, it then marks as deleted the events that
-   * the other keepers have deleted.
+   * Makes this keeper catch up again, by pulling from all other keepers. While it catches up, it marks as deleted the
+   * events that the other keepers have deleted, unless its own retention limits are higher than theirs. Call this after
+   * events were lost, or after a rule has shortened the retention.
    */
   catchUpAgain(): void {
     this.catchUp.beginAgain();
@@ -928,7 +945,8 @@ export class Replicator {
   /**
    * Recovers events that the local disk has lost. Other keepers may have these events, and so may the nodes that wrote
    * them. The writers believe that this keeper still has the events, so they would not push them by themselves. The
-   * keeper therefore sends a hash of its own position to each writer, which makes the writer push again.
+   * keeper therefore sends a hash of its own position to each writer. The writer then checks which events the keeper
+   * lacks, and pushes them again.
    */
   lost(events: Position): void {
     const { topic, log, keeps, network, idsOf } = this.options;
@@ -936,17 +954,19 @@ export class Replicator {
     if (!keeps) return;
     const body = encodeTopicCompare({ topic, digest: digestOf(log.seen) });
     for (const id of idsOf([...events.writers])) {
-      // Ignore a failure. A writer that runs an earlier version of meshwork refuses this request. After its next
-      // append, it still pushes the events that this keeper has lost.
+      // Ignore a failure. A writer that runs an earlier version of meshwork refuses this request. Such a writer still
+      // pushes the lost events to this keeper, but only after its next append.
       network.request(id, TOPIC_OPERATIONS.compare, body).catch(() => {});
     }
   }
 
   /**
-   * Asks all keepers which earlier incarnations of this writer the incarnations in a reader's position continue from.
-   * Without an answer, the reader would receive events that it has already read. An unreachable keeper is therefore
-   * asked again until the mesh declares it dead. The method also waits while this node may still discover more keepers.
-   * It gives up after `CLARIFY_MS`.
+   * A reader's position names incarnations of `writer`, and each of them can continue an earlier incarnation. This
+   * method asks all keepers for those earlier incarnations, and records them in `position`. Without them, this node
+   * cannot tell that the position also covers their events, and the reader would receive those events again.
+   *
+   * An unreachable keeper is asked repeatedly, until the mesh declares it dead. The method also waits while this node
+   * may still discover more keepers. It gives up after `CLARIFY_MS`.
    */
   async clarify(position: Position, writer: string, signal: AbortSignal): Promise<void> {
     if (this.options.omit === "clarify-incarnations") return;
@@ -1014,9 +1034,9 @@ const NO_ANSWER_CODES: readonly (string | undefined)[] = [
 type Open = (operation: string, body: Uint8Array) => Promise<Channel>;
 
 /**
- * Encodes a position for a request to a keeper. For each branch, it lists up to `named` incarnations, and stops at the
- * incarnations that the keeper already has. If the result exceeds `MAX_REQUEST_BYTES`, the short default encoding is
- * used instead.
+ * Encodes a position for a request to a keeper. For each branch, it lists up to `named` incarnations, newest first. It
+ * leaves out older incarnations that the keeper already knows (`keeperHas`). If the result exceeds `MAX_REQUEST_BYTES`,
+ * it lists at most three incarnations of each branch instead.
  */
 export function encodeForRequest(position: Position, keeperHas?: Position, named = NAMED_INCARNATIONS): Uint8Array {
   const bytes = encodePosition(position, named, keeperHas);

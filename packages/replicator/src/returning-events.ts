@@ -1,14 +1,14 @@
 /**
  * Stops writers from bringing back events that are too old for this keeper. A keeper normally copies the other keepers'
- * lists of deleted events. It cannot copy the list of a keeper that has tighter limits or runs an earlier version.
- * Writers then see the events on that list as missing here, and push them again. This class checks the timestamps of
- * these batches, and drops the expired batches.
+ * lists of deleted events, so that nobody sends it those events. It cannot copy the list of a keeper that has tighter
+ * retention limits or runs an earlier version. Writers then see the events on that list as missing here, and push them
+ * again. This class checks the timestamps of the pushed batches, and drops the expired batches.
  *
- * The limit `bytes` deletes events in the order of their arrival, so old events that come back would displace newer
- * events. A keeper near that limit therefore also drops old events that another keeper has deleted.
+ * The retention limit `bytes` deletes events in the order of their arrival, so old events that come back would displace
+ * newer events. A keeper near that limit therefore also drops old events that another keeper has deleted.
  *
- * An event is dropped only if some keeper once had it. An event that arrives for the first time is stored regardless of
- * its age. Its writer may have been offline, or may have a wrong clock.
+ * An event is dropped only if some keeper once had it. An event that no keeper has had is stored regardless of its age,
+ * because its writer may have been offline or may have a wrong clock.
  *
  * Each `CatchUp` owns one instance, which holds only two positions.
  */
@@ -40,8 +40,8 @@ export class ReturningEvents {
   }
 
   /**
-   * Returns the batches to store. If some batches are too old, it returns a promise, which resolves after the log has
-   * marked them as deleted.
+   * Returns the batches to store, without those that are too old. If it drops any batch, the result is a promise, which
+   * resolves after the log has marked the dropped events as deleted.
    */
   withoutOld(
     batches: readonly Batch[],

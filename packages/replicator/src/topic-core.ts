@@ -45,8 +45,8 @@ import type { Invariant } from "./invariants.js";
 export interface Keeper {
   readonly id: string;
   /**
-   * The boot nonce changes when the keeper restarts. It is undefined for a keeper in a linked mesh, because this node
-   * does not have that mesh's directory.
+   * A value that changes whenever the keeper restarts. This node learns it from the directory. It is undefined for a
+   * keeper in a linked mesh, because this node does not have that mesh's directory.
    */
   readonly boot?: string | undefined;
   /** The keeper's name, for use in messages to people. */
@@ -59,7 +59,9 @@ export interface Keeper {
 }
 
 export interface KeeperHas {
-  /** The events that the keeper has or once had. It does not store any of them again. */
+  /**
+   * The events that the keeper has or once had. If the keeper receives one of these events again, it does not store it.
+   */
   readonly seen: Position;
   /** The events that are on the keeper's disk now. */
   readonly held: Position;
@@ -81,7 +83,8 @@ export interface EventNames extends EventName {
 
 /**
  * A condition that a program waits for, until `untilMs` at the latest. A `copies` wait lasts until `count` keepers have
- * the events. Its function `of` returns the events' numbers, or undefined while the events are not written yet.
+ * the events that the program has appended. The function `of` returns the numbers of those events, or undefined until
+ * they are written to this node's log.
  */
 export type Wait = { readonly untilMs: number } & (
   | { readonly kind: "copies"; readonly count: number; readonly of: () => EventNames | undefined }
@@ -128,8 +131,8 @@ export interface OpenLane {
   readonly kind: LaneKind;
   readonly keeper: string;
   /**
-   * The events that the keeper has or once had. If this is set, the node pushes the events of all writers, rather than
-   * only its own events.
+   * A push normally sends only this node's own events, and this field is then undefined. If a push must send the events
+   * of all writers, this position lists the events that the keeper has or once had.
    */
   readonly has: Position | undefined;
   /**
@@ -188,7 +191,8 @@ export interface TopicCoreOptions {
 interface Lane {
   isOpen: boolean;
   /**
-   * The sequence number of this query, push or pull. The core numbers them all in the order in which it starts them.
+   * The sequence number of this query, push or pull. `TopicCore` uses one counter for all three kinds, and numbers them
+   * in the order in which they start.
    */
   number: number;
   failures: number;
@@ -203,13 +207,13 @@ interface View {
   /** The events that the keeper has, according to its own answers. Undefined if they are unknown. */
   has: KeeperHas | undefined;
   /**
-   * The events that the keeper has or once had, according to its last report. This position is kept for status reports,
-   * and may be outdated after a failure.
+   * The events that the keeper has or once had, according to its last report. This position is kept so that the node
+   * can show the keeper's status. It may be outdated after a query, push or pull has failed.
    */
   lastReported: Position | undefined;
   /**
-   * Whether this node knows which events the keeper has of every writer. If false, the field `has` covers only this
-   * node's events.
+   * Whether this node knows, for every writer, which events the keeper has. If false, the field `has` covers only the
+   * events that this node has written.
    */
   knowsAll: boolean;
   /** Whether the open push stream sends the events of all writers, rather than only this node's events. */
@@ -219,17 +223,17 @@ interface View {
    */
   isInSync: boolean;
   /**
-   * True if the keeper has sent a digest that differs from this log's digest. The next pull then sends no digest back,
-   * because a differing digest makes its receiver pull. Two keepers whose logs never become equal would otherwise
-   * trigger each other's pulls for ever.
+   * True if the keeper has sent a digest of its log that differs from the digest of this node's log. A pull normally
+   * sends this node's digest, and the keeper pulls in return if the digests differ. If this flag is set, the next pull
+   * sends no digest. Two keepers whose logs never become equal would otherwise trigger each other's pulls for ever.
    */
   isMismatchKnown: boolean;
   /** Whether this node has asked the keeper for a confirmation since it last sent the keeper an event. */
   isAsked: boolean;
   askedAtMs: number;
   /**
-   * The time at which a leaf sends its next confirmation request. The request is skipped if the leaf has sent no events
-   * since its previous request.
+   * The time at which a leaf next asks this keeper to confirm the leaf's events. The leaf skips the request if it has
+   * sent no events since its previous request.
    */
   askAtMs: number;
   queriedAtMs: number;
@@ -267,8 +271,8 @@ const ASK_MS = 10_000;
 /** A leaf adds a confirmation request to the events that it sends, if its last such request is at least this old. */
 const LEAF_ASK_MS = 55_000;
 /**
- * A leaf normally sends a confirmation request together with events. If no further events are sent within this time, it
- * sends the request alone.
+ * A leaf normally waits until it sends further events before it asks a keeper to confirm the earlier events. If it
+ * sends no further events within this time, it sends the confirmation request alone.
  */
 const LONE_ASK_MS = 80_000;
 /**
@@ -289,8 +293,8 @@ export class TopicCore {
   readonly #waits = new Map<Wait, number>();
   /**
    * A wait of kind `everything` lasts until this node has pulled from every keeper. For each such wait, this map holds
-   * the keepers that remain. A pull counts only if it started after the wait began, in which case its sequence number
-   * is higher than `above`.
+   * the keepers from which this node still has to pull. A pull counts only if it started after the wait began. Pulls
+   * are numbered in the order in which they start, and `above` is the last number that was assigned before the wait.
    */
   readonly #pendingPulls = new Map<Wait, { readonly above: number; readonly keepers: Set<string> }>();
   #lanesOpened = 0;
@@ -326,8 +330,8 @@ export class TopicCore {
     for (const wait of this.#waits.keys())
       if (mayEnd(event, wait) || nowMs >= wait.untilMs) this.#answer(wait, nowMs);
       else this.#isDue(wait.untilMs, nowMs);
-    // Decide about held-back events only after the finished waits have been removed above. A waiting program can force
-    // a push, and a wait that has just ended must not do so.
+    // A writer holds its events back from a keeper that is catching up, but a waiting program can force a push. Decide
+    // this only after the loop above has removed the finished waits, so that a finished wait forces no push.
     for (const view of this.#views.values()) if (view.holdBack.isActive) this.#holdBack(view, nowMs);
     if (this.#isDue(this.#searchAtMs, nowMs)) this.#search(nowMs);
     const decisions = this.#decisions;
@@ -342,7 +346,7 @@ export class TopicCore {
 
   /**
    * Whether the open push stream must hold its events back, because the keeper is still pulling from other keepers.
-   * When the answer changes, `TopicCore` replaces the stream with a new one.
+   * When the result of this method changes, `TopicCore` replaces the stream with a new one.
    */
   holdsBack(keeper: string): boolean {
     return this.#views.get(keeper)?.holdBack.isHolding === true;
@@ -360,7 +364,7 @@ export class TopicCore {
     });
   }
 
-  /** Returns the events that the keeper has or once had, according to its last report. */
+  /** Returns a position that lists the events that the keeper has or once had, according to its last report. */
   toldBy(keeper: string): Position | undefined {
     return this.#views.get(keeper)?.lastReported;
   }
@@ -439,7 +443,8 @@ export class TopicCore {
     // the new process already, because that process can answer before this node learns of the restart.
     for (const lane of LANES) view.lanes[lane].isOpen = known.lanes[lane].isOpen;
     view.isAsked = false;
-    // Cancel a push that is holding events back, because such a push never resumes sending.
+    // Cancel a push stream that is holding events back while the keeper catches up. Such a stream never starts sending,
+    // so a new stream must replace it.
     if (known.holdBack.isHolding) this.#cancelPush(view);
     if (this.#omits("trust-only-answers")) Object.assign(view, { has: known.has, knowsAll: known.knowsAll });
     this.#views.set(keeper.id, this.#omits("isolate-failures") ? { ...view, lanes: known.lanes } : view);
@@ -481,22 +486,24 @@ export class TopicCore {
 
   #reported(view: View, lane: LaneKind, has: KeeperHas, nowMs: number): void {
     const { self, keeps } = this.#options;
-    // Only a writer that is not a keeper holds events back. Between keepers, holding back would save no traffic,
-    // because the keeper that is catching up would pull the same events from this node.
+    // To save traffic, a writer holds its events back from a keeper that is still pulling from other keepers. A writer
+    // that is a keeper itself does not hold back, because the other keeper would pull the same events from it anyway.
     if (lane === "push" && !keeps && !view.pushesAll && !this.#omits("hold-back-confirmed")) {
       const { isCatchingUp = false, seen } = has;
       const before = isCatchingUp ? view.lastReported?.onlyWriter(self) : undefined;
       view.holdBack.answered(isCatchingUp, before !== undefined && !seen.contains(before), nowMs);
     }
     const known = view.has;
-    // On a push stream, the keeper reports only this node's events.
+    // On the stream through which this node pushes, the keeper reports only which of this node's events it has. Keep
+    // its earlier report for all other writers.
     const isPartial = lane === "push" && known !== undefined;
     view.has = isPartial ? withWriterReplaced(known, self, has) : has;
     view.lastReported = view.has.seen;
     view.knowsAll ||= lane !== "push";
     if (view.lanes.push.failures > 0 && !this.#mayLackEvents(view)) view.lanes.push.failures = 0;
-    // Free space by deleting the events that the keeper reports, but only if this report answers a query that was sent
-    // after the log became full. An older answer could list events that the keeper has lost since.
+    // Free space in this node's log by deleting the events that the keeper says it has. Do so only if the keeper is
+    // answering a query that was sent after the log became full. An older answer could list events that the keeper has
+    // lost since.
     if (lane === "query" && this.#fullAtMs <= view.queriedAtMs) this.#trim(view, has);
   }
 
@@ -646,8 +653,8 @@ export class TopicCore {
     const { keeps, log, self } = this.#options;
     if (keeps && !this.#isClosing) return false;
     const hasOthers = (events: Position) => events.writerCount > (events.endsOf(self).length > 0 ? 1 : 0);
-    // Check `log.seen` first, because `log.held` has to be computed. Nearly all writers have seen only their own
-    // events, and so skip that computation.
+    // `log.held`, the events that the log has now, has to be computed. So first check `log.seen`, which also includes
+    // deleted events. Nearly all writers have never had events of other writers, and thus skip the computation.
     return hasOthers(log.seen) && hasOthers(log.held);
   }
 
@@ -718,8 +725,8 @@ function withWriterReplaced(known: KeeperHas, writer: string, has: KeeperHas): K
 }
 
 /**
- * Whether this `CoreEvent` can end the wait. Without this filter, a writer with many waits would spend most of its time
- * checking every wait after every `CoreEvent`.
+ * Whether this input of the state machine can end a program's wait for keepers. Without this filter, a writer with many
+ * waits would spend most of its time checking every wait after every input.
  */
 function mayEnd(event: CoreEvent, wait: Wait): boolean {
   if (event.kind === "wait" || event.kind === "named") return event.wait === wait;
@@ -746,8 +753,8 @@ function newView(keeper: Keeper, nowMs: number): View {
 }
 
 /**
- * Schedules a comparison with the keeper for `atMs`, unless an earlier one is already scheduled. A pull that has failed
- * keeps its back-off.
+ * Schedules a pull for `atMs`, which compares this node's log with the keeper's log. If a pull is already scheduled for
+ * an earlier time, that time stays. If the last pull has failed, the time of its retry stays too.
  */
 function compareAt(view: View, atMs: number): void {
   const lane = view.lanes.pull;

@@ -50,9 +50,10 @@ const NO_KEEPER_MS = 5_000;
 /**
  * The assumed travel time of a read request to the keeper.
  *
- * A live read with `last` must also return every event that arrives after the program's call. The request therefore
- * tells the keeper how long ago that call was, including this travel time. If the answer takes longer than assumed, the
- * read repeats its request and assumes twice the measured time. It stops repeating once the assumed time has reached
+ * A live read with `last` must also return every event that arrives after the program has called `read`. The request
+ * therefore tells the keeper how long ago that call was, including this travel time. If the keeper's answer takes
+ * longer than the assumed time, the keeper may have skipped some of those events. The reader then repeats the request,
+ * with twice the measured time as the travel time. It stops repeating once the assumed time has reached
  * `MAX_TRAVEL_MS`.
  */
 const TRAVEL_MS = 10;
@@ -62,8 +63,9 @@ export interface Reading extends Pacing {
   /** The events that the program already has. The position grows with each event that is read. */
   readonly position: Position;
   /**
-   * Where the read begins. The option `last` is used only until a keeper or the local log has first answered; a retry
-   * then continues from `position`. The option `sinceMs` applies to the whole read.
+   * Where the read begins: at the last few events (`last`), or at a time (`sinceMs`). Once a keeper or the local log
+   * has chosen the starting point, retries ignore `last` and continue from `position`. `sinceMs` also applies to
+   * retries.
    */
   readonly beginning: Beginning | undefined;
   readonly live: boolean;
@@ -114,7 +116,7 @@ export interface TopicReaderOptions<T> {
   readonly mesh: () => { readonly isKnown: boolean; readonly isAlone: boolean };
   /** Called repeatedly while the topic has no keeper, once a live reader has waited for longer than `NO_KEEPER_MS`. */
   readonly onNoKeeper: () => void;
-  /** Returns the reason if this node may no longer read the topic in a linked mesh. */
+  /** Returns an error if the topic is in a linked mesh and this node is no longer allowed to read it. */
   readonly refusal?: () => MeshError | undefined;
 }
 
@@ -283,7 +285,10 @@ export class TopicReader<T> {
     }
   }
 
-  /** The events of this node that are on its disk, in a form that can be compared with a program's position. */
+  /**
+   * A position that lists the events that this node has written and still has on its disk. It is detached from the
+   * log's list of incarnations, so that it can be compared with a program's position.
+   */
   get #own(): Position {
     return this.#log.heldOf(writerOf(this.#replicator.options.id)).rebasedOn(new Incarnations());
   }
@@ -305,9 +310,9 @@ export class TopicReader<T> {
       const { keeper } = await this.#replicator.wait(wait, signal);
       if (keeper === undefined) {
         not.clear();
-        // A live read normally waits for a keeper that has this node's own events. If no keeper has confirmed them in
-        // time, perhaps because of full disks, read them from the local log instead. Then read the events of other
-        // nodes from any keeper.
+        // A live read normally waits for a keeper that has this node's own events. If no keeper has confirmed those
+        // events within `NO_KEEPER_MS`, read them from the local log instead. The keepers' disks may be full, for
+        // example. Then read the events of other nodes from any keeper.
         if (!reading.beginning?.last && clock.nowMs() - startedAtMs > NO_KEEPER_MS && having.writerCount > 0) {
           having = new Position();
           yield* this.readDisk({ ...rest, live: false });
@@ -326,8 +331,8 @@ export class TopicReader<T> {
         }
       } catch (error) {
         if (signal.aborted) return;
-        // A connection that fails with MESH_E_NOT_ADMITTED counts as a refusal of the read only if some keeper has
-        // already refused the read itself.
+        // The read fails for good once every keeper has refused it. A keeper may also reject the whole connection, with
+        // MESH_E_NOT_ADMITTED. Count that error as a refusal only if some keeper has already refused the read request.
         const isClosed = refusing.size > 0 && (error as MeshError).code === "MESH_E_NOT_ADMITTED";
         const refusal = isClosed ? (error as MeshError) : readerRefusalIn(error);
         if (refusal !== undefined) refusing.add(keeper);
@@ -344,7 +349,7 @@ export class TopicReader<T> {
 
   /**
    * On a leaf, switches to the next keeper after a failed read. Returns false, and does nothing, if this node is not a
-   * leaf or only the connection was lost.
+   * leaf, or if the read failed because the connection was lost.
    */
   #avoidOnLeaf(keeper: string, error: unknown): boolean {
     const { leafKeepers } = this.#replicator;
@@ -361,8 +366,8 @@ export class TopicReader<T> {
     yield* this.#askEach(reading, (keeper, signal) => this.#readFrom(keeper, { ...reading, signal }));
     const { seen, readable, archive } = this.#log;
     const hasAll = reading.position.rebasedOn(new Incarnations(seen.incarnations)).contains(readable);
-    // Read the local log if it has events that the reader still lacks. With an archive, always read the local log,
-    // because only a local read reports events that the archive has lost.
+    // Read the local log if it has events that the reader still lacks. If this node's log has an archive, read the log
+    // in any case. The archive may have lost events, and only a local read tells the reader about that loss.
     if (!hasAll || archive !== undefined) yield* this.readDisk(reading);
   }
 
@@ -386,9 +391,10 @@ export class TopicReader<T> {
   }
 
   /**
-   * Yields the `last` newest events that match the key filter. This takes two reads, because a keeper orders events by
-   * arrival, and a writer that was offline delivers old events late. The first read gets the matches that arrived last.
-   * No wanted event can be older than the oldest of these matches, so the second read begins at that time.
+   * Yields the newest events by timestamp that match the key filter, at most `last` of them. This takes two reads,
+   * because a keeper orders events by arrival, and a writer that was offline delivers old events late. The first read
+   * gets the same number of matching events, but those that arrived most recently. The newest events cannot be older
+   * than the oldest event of that first read, so the second read begins at that event's timestamp.
    */
   async *#readLastOfKey(
     reading: Reading,
@@ -449,7 +455,8 @@ export class TopicReader<T> {
         if (failed.size === 0 && (asked.size > 0 || isOnlyKeeper) && isKnown) return;
         const isHopeless = asked.size === 0 && isAlone && idleTimeout.silentMs > NO_KEEPER_MS;
         if (isHopeless || idleTimeout.isOver(progress)) throw unanswered();
-        // Try again after a pause: the directory may still be filling, or a failed keeper may soon be removed from it.
+        // Try again after a pause. By then, this node may have learned of more keepers, or a keeper that does not
+        // answer may have been removed from the directory.
         const backsOff = this.#replicator.leafKeepers !== undefined && failed.size > 0;
         const leftMs = timeoutMs - idleTimeout.silentMs;
         await this.#pause(
@@ -526,8 +533,9 @@ export class TopicReader<T> {
       client,
       frames: offerOf(network),
     };
-    // A keeper may normally skip its hash checks, because the reader retries if it finds damage. For a read with
-    // `last`, the keeper must check the hashes, because a retry could select different events.
+    // A keeper may normally send batches without checking their hashes, because the reader checks them and repeats the
+    // read if a batch is damaged. If the read asks for the `last` few events, the keeper must check the hashes, because
+    // a repeated read could select different events.
     const unchecked = !this.#hasSeenDamage && reading.beginning?.last === undefined;
     const body = encodeTopicRead({
       ...request,
@@ -553,8 +561,8 @@ export class TopicReader<T> {
         channel.destroy();
         return yield* this.#readFrom(keeper, reading, onAnswer, 2 * tookMs);
       }
-      // With `last: 0`, the program wants only new events. Skip the events that this node already had at the time of
-      // the call, even if they have reached the keeper only since then.
+      // With `last: 0`, the program wants only new events. Skip the events that this node already had when the program
+      // started the read, even if they reached the keeper after that moment.
       if (last === 0 && live && reading.seenBefore !== undefined)
         position.merge(reading.seenBefore.rebasedOn(new Incarnations()));
       // The keeper lists in `skipped` the events before the read's starting point. Count them as read only if the
@@ -597,8 +605,8 @@ export class TopicReader<T> {
   }
 
   /**
-   * Reports to the keeper how many events of this stream the program has consumed. It checks every `everyMs`, and
-   * reports only a changed number. Returns a function that sends a final report and ends the stream.
+   * Reports to the keeper how many events of this stream the program has consumed. It checks the count every `everyMs`,
+   * and sends a report only if the count has changed. Returns a function that sends a final report and ends the stream.
    */
   #reportTaken(channel: Channel, everyMs: number, taken: () => number): () => void {
     const { after } = this.#replicator.options.clock;
@@ -628,8 +636,8 @@ export class TopicReader<T> {
   }
 
   /**
-   * Reads from the local disk the events that this node has appended since the program called `read`. If these events
-   * reached the keeper before the read request did, the keeper has skipped them as old.
+   * Reads from the local disk the events that this node has appended since the program called `read`. These events may
+   * have reached the keeper before the read request did. The keeper then takes them for history, and may skip them.
    */
   async *#appendedSince(reading: Reading): AsyncGenerator<readonly T[]> {
     const since = this.#log.held.without(reading.seenBefore ?? new Position());
@@ -639,9 +647,9 @@ export class TopicReader<T> {
   }
 
   /**
-   * Returns the options that define where a read begins, for a request that is sent now. A live read also gets the
-   * events that arrived between the program's call and now. A read that is not live gets the last events that exist
-   * now.
+   * Returns the options that define where a read begins, for a request that is sent now. For a live read, they include
+   * how long ago the program started the read, so that it also gets the events that have arrived since. For a read that
+   * is not live, the starting point is chosen among the events that exist now.
    */
   #beginningNow({ beginning, askedAtMs, live, key }: Reading, travelMs = 0): Beginning | undefined {
     const askedMsAgo = Math.ceil(this.#replicator.options.clock.nowMs() - askedAtMs + travelMs);
@@ -795,8 +803,9 @@ async function* atMost<T>(
 }
 
 /**
- * Copies the incarnations of these batches, and their predecessors, from `known` to the position. A position lists the
- * last incarnations of each writer, including those whose events the reader never got.
+ * Copies the incarnations of these batches, and the incarnations before them, from `known` to `position`. The earlier
+ * incarnations are needed because a position lists each writer's last few incarnations, even those from which the
+ * reader got no event.
  */
 function learnIncarnations(position: Position, known: Position, batches: readonly Span[]): void {
   for (const { writer, incarnation } of batches) {

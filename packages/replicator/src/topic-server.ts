@@ -57,14 +57,14 @@ const MAY_WAIT_MS = 250;
  */
 const BULK_BYTES = 16 * 1024;
 /**
- * For a reader with a key filter, the keeper filters and sends this many batches at a time. If the stream is full after
- * a slice, the keeper does other work until the stream has room.
+ * For a reader with a key filter, the keeper filters and sends this many batches at a time. If the stream to the reader
+ * is then full, the keeper does other work until the stream has room.
  */
 const SLICE_BATCHES = 200;
 /**
  * For a read with a key filter, the keeper reports which events it has left out. It sends a report once these events
- * amount to this many bytes per writer. Each report lists the writers' ids, so frequent reports could use more bytes
- * than the matching events.
+ * amount to this many bytes per writer. The threshold is per writer because each report lists the writers' ids. More
+ * frequent reports could use more bytes than the events that match the filter.
  */
 const LEFT_OUT_BYTES_OF_WRITER = 16 * 1024;
 /**
@@ -97,15 +97,16 @@ export interface ReaderHooks {
   readonly onFile?: (name: string) => void;
   readonly onSent?: (batches: readonly Batch[]) => void;
   /**
-   * Called with the number of sent events that the reader's program has consumed. Earlier versions do not report this.
+   * Called with the number of sent events that the reader's program has consumed. Readers that run an earlier version
+   * of meshwork do not report this number.
    */
   readonly onTaken?: (events: number) => void;
 }
 
 export interface TopicServerOptions {
   /**
-   * Whether retention currently deletes this topic's oldest events, even if they hold the newest value of a key. False
-   * for a compacted topic.
+   * Whether a retention limit currently applies, so that the topic's oldest events get deleted. Always false for a
+   * compacted topic.
    */
   readonly dropsEvents?: () => boolean;
 }
@@ -116,7 +117,10 @@ interface PushOptions {
    * which decompresses the frames.
    */
   readonly isFramed?: boolean;
-  /** True if the writer is a leaf. A leaf is not notified of new live readers, because its uplink is metered. */
+  /**
+   * True if the writer is a leaf. When a live reader appears, the keeper tells other writers to send their buffered
+   * events. It does not tell a leaf, to save traffic on the leaf's metered uplink.
+   */
   readonly isLeaf?: boolean | undefined;
 }
 
@@ -175,10 +179,11 @@ export class TopicServer {
   }
 
   /**
-   * Confirms the events that each writer has sent, and ends each writer's stream. A keeper calls this before it leaves.
-   * On streams that open later, the keeper confirms each event without waiting for the writer to request a
-   * confirmation. Resolves when all writers have received their confirmations. Returns undefined if no writer is
-   * connected.
+   * Confirms the events that each writer has sent, and ends each writer's stream. Resolves when all writers have
+   * received their confirmations. Returns undefined if no writer is connected.
+   *
+   * A keeper calls this before it leaves the mesh. If a writer opens a stream after this call, the keeper confirms each
+   * event on that stream without waiting to be asked.
    */
   confirmAll(): Promise<unknown> | undefined {
     this.#isClosing = true;
@@ -196,8 +201,9 @@ export class TopicServer {
   }
 
   /**
-   * Serves a stream on which a writer pushes events. `theirs` is the position that the writer sent when it opened the
-   * stream, as decoded by `Log.admit`.
+   * Serves a stream on which a writer pushes events. The writer opens the stream with a position, from which this
+   * keeper learns the incarnations of the events to come. `theirs` is that position, already decoded and validated by
+   * `Log.admit`.
    */
   async acceptPush(
     channel: Channel,
@@ -208,8 +214,8 @@ export class TopicServer {
   ): Promise<void> {
     const { log, omit } = this.#replicator.options;
     const { catchUp, archive } = this.#replicator;
-    // A new keeper delays pushes until it knows which events are already archived or deleted. A node without events to
-    // push is answered at once, because it only asks which events this keeper has.
+    // A new keeper delays pushes until it knows which events are already archived or deleted. It does not delay a node
+    // that has no events to push. Such a node opens the stream only to learn which events this keeper has.
     const waiting = theirs.writerCount > 0 ? (archive?.whileBehind() ?? catchUp.beforePush()) : undefined;
     if (waiting !== undefined) await waiting;
     if (this.#endedBy !== undefined) throw this.#endedBy;
@@ -228,7 +234,8 @@ export class TopicServer {
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
       const { position, deleted } = encodeHas(log, writer, writerHas);
       const seen = deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs };
-      // Tell the writer only in the first answer that it may compress. `writerHas` is set only for that answer.
+      // Only the keeper's first answer tells the writer that compression is allowed. `writerHas` is set only for that
+      // answer.
       if (isFramed && writerHas !== undefined) Object.assign(seen, { isFramed });
       return sendSeen(channel, isCatchingUp ? { ...seen, isCatchingUp } : seen);
     };
@@ -240,8 +247,8 @@ export class TopicServer {
     const stopWaiting = isCatchingUp ? catchUp.whenComplete(onComplete) : undefined;
     const splitter = new BatchSplitter({ isFromKeeper: false });
     /**
-     * Chunks are numbered as they arrive. All chunks up to the number `wanted` must be written without delay, including
-     * those that have not reached the log yet.
+     * The chunks of bytes from the writer are numbered as they arrive. All chunks up to the number `wanted` must be
+     * written to disk without delay, including chunks that have not been passed to the log yet.
      */
     let received = 0;
     let wanted = 0;
@@ -319,9 +326,9 @@ export class TopicServer {
   }
 
   /**
-   * Decides whether to accept a batch that is pushed by a node other than its writer. A writer that is already in this
-   * keeper's log is always accepted. A new writer is accepted only if the topic has more than `OWN_PLACES` free writer
-   * slots.
+   * Decides whether to accept a batch that is pushed by a node other than its writer. The batch is always accepted if
+   * this keeper has seen events of that writer before. Otherwise the writer needs one of the topic's `MAX_WRITERS`
+   * slots. The last `OWN_PLACES` slots are reserved for writers that push their own events.
    */
   #hasSlotFor({ writer }: Batch): boolean {
     const { seen } = this.#replicator.options.log;
@@ -345,9 +352,9 @@ export class TopicServer {
     signal.addEventListener("abort", stop);
     const takenReader = new TakenReader();
     let hasReported = false;
-    // Receive the reader's progress reports. If the reader ends its half of the stream after a report, it has left, and
-    // the read stops. If it ends its half without any report, the read continues, because readers of earlier versions
-    // end their half at once.
+    // Receive the reader's progress reports. If the reader ends its half of the stream after a report, the reader has
+    // left, so stop the read. If the reader ends its half without any report, continue the read. Readers that run an
+    // earlier version of meshwork end their half at once, although they still want the events.
     const readingReports = channel.read((chunk) => {
       const events = takenReader.push(chunk);
       if (events !== undefined) hooks.onTaken?.(events);
@@ -425,8 +432,8 @@ export class TopicServer {
     const unchecked = isUnchecked === true && key === undefined;
     const options = { live, signal, clarify, onFile, share, key, onSkipped, unchecked, beginning };
     // A read normally includes archived events, but a request with `isKeeper` does not. Keepers set that flag when they
-    // pull, and writers set it when they query this keeper. Each such query would otherwise download an archived
-    // object.
+    // pull. Writers also set it, when they start a read only to learn which events this keeper has. Without the flag,
+    // each such read would make this keeper download an archive object.
     for await (const found of isKeeper ? log.read(position, options) : log.readHistory(position, options)) {
       if (isWanted !== undefined) await sendWanted(found, isWanted);
       else if (found.length > 0) {
@@ -440,7 +447,10 @@ export class TopicServer {
     if (request.isLeaf && !live && last !== 0) this.#replicator.checkPulls(position);
   }
 
-  /** Compares another keeper's digest with the digest of this log, and answers with the digest of this log. */
+  /**
+   * Checks whether another keeper has seen the same events as this keeper, by comparing digests (hashes) of their
+   * positions. Returns this keeper's digest.
+   */
   compare(body: Uint8Array, from: string): Uint8Array {
     const own = digestOf(this.#replicator.options.log.seen);
     if (!own.equals(decodeTopicCompare(body).digest))
@@ -448,7 +458,10 @@ export class TopicServer {
     return own;
   }
 
-  /** Tells another keeper all incarnations of one writer that this keeper knows. */
+  /**
+   * Answers another keeper's request for the incarnations of one writer. The answer lists all of those incarnations
+   * that this keeper knows.
+   */
   incarnations(body: Uint8Array): Uint8Array {
     const { log } = this.#replicator.options;
     const [writer = ""] = log.admit(decodeTopicGive(body).starts).writers;
@@ -457,8 +470,8 @@ export class TopicServer {
 }
 
 /**
- * Returns how often a reader should report its progress. A leaf reports rarely. It does not report at all if its read
- * has `looks`, which means that keepers do not record the read's progress.
+ * Returns how often a reader should report its progress. A leaf reports rarely. A leaf does not report at all if it
+ * reads with the option `looks`, which tells keepers not to record the read's progress.
  */
 function reportsWantedOf({ live, isKeeper, isLeaf, looks }: TopicRead): { takenEveryMs?: number } {
   if (!live || isKeeper || (isLeaf && looks)) return {};

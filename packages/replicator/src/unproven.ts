@@ -1,13 +1,14 @@
 /**
- * Remembers the events that one read or one pull has left out because their keeper could not prove them authentic. A
- * non-live read fails if it still lacks any of these events at its end. The program would otherwise believe that it has
- * read the whole topic.
+ * Remembers the events that one read or one pull has dropped as unproven. An event is unproven if the keeper that sent
+ * it could not show the writer's pass or a valid signature. A non-live read fails if it still lacks any of these events
+ * at its end. The program would otherwise believe that it has read the whole topic.
  *
- * Only the last unproven batch of each incarnation is remembered. If another keeper proves that batch, any earlier
- * events that are still missing appear in the reader's `missed` count.
+ * Only the last unproven batch of each incarnation is remembered. If another keeper later sends that batch with valid
+ * proof, earlier unproven events no longer make the read fail. If they are still missing, the reader sees them in the
+ * field `missed`.
  *
- * A read owns its instance. The replicator keeps a pull's instance until the next pull from the same keeper. An
- * instance holds the metadata of at most `MAX_WRITERS` batches.
+ * Each read owns one `Unproven`. The replicator owns the `Unproven` of a pull, and keeps it until the next pull from
+ * the same keeper. An `Unproven` holds the metadata of at most `MAX_WRITERS` batches.
  */
 import { type Batch, MAX_WRITERS, type Position } from "@meshwork/log";
 import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
@@ -33,8 +34,8 @@ export class Unproven {
   readonly #options: UnprovenOptions;
   readonly #entries = new Map<string, Entry>();
   /**
-   * A batch that could not be proven authentic, and that did not fit into the map of such batches. If this is set, the
-   * read always fails.
+   * A batch that could not be proven authentic, and that did not fit into the full map `#entries`. If this field is
+   * set, `check` always throws, because it can no longer tell whether all such batches have arrived with a proof later.
    */
   #overflow: Entry | undefined;
 
@@ -86,8 +87,9 @@ export class Unproven {
 }
 
 /**
- * A keeper can end a leaf's read with MESH_E_UNPROVEN_EVENTS, which arrives wrapped in the error of the call. Returns
- * the unwrapped error in that case, and undefined for any other error.
+ * A keeper can end a leaf's read with MESH_E_UNPROVEN_EVENTS. The leaf receives that code inside another error, in the
+ * field `handlerCode`. In that case, this function returns the keeper's original error. For any other error, it returns
+ * undefined.
  */
 export function unprovenIn(error: unknown): MeshError | undefined {
   const { handlerCode, detail = "" } = (error ?? {}) as Partial<MeshError>;

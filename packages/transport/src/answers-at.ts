@@ -2,10 +2,11 @@
  * Checks whether a given node answers at a given address. This is needed if a host name resolves to the addresses of
  * several nodes.
  *
- * iroh sends to all known addresses of a peer at once and takes the first answer. If another node answers first, the
- * dial fails with `wrong-id`, and iroh remembers the wrong address for another minute. Each check therefore uses a
- * temporary endpoint with its own key. The caller gives the node's real endpoint only the address at which the right
- * node answered. Eight checks at once take 0.2 to 1 s.
+ * iroh sends to all addresses that it has for a peer at once, and takes the first answer. If another node answers
+ * first, the dial fails with `wrong-id`, and the dialling endpoint remembers the wrong address for another minute. To
+ * keep wrong addresses away from this node's real endpoint, each check uses a temporary endpoint with its own key. The
+ * caller then dials from the real endpoint, using only the address that passed the check. Eight checks at once take 0.2
+ * to 1 s.
  */
 
 import { bindIrohEndpoint } from "./bind-iroh.js";

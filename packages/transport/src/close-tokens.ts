@@ -24,7 +24,7 @@ export function reasonToken(reason: LinkCloseReason): string {
   if (reason.by === "timeout" || reason.by === "lost") return reason.by;
   const token = closeToken(reason.code);
   if (reason.code === CloseCode.notAdmitted) return token;
-  // Trust a peer's close code only if the reason string matches it. Other implementations also close with code 0, but
-  // send their own reason string.
+  // Trust a peer's close code only if the reason string is meshwork's name for that code. Other implementations also
+  // close with code 0, but send their own reason string.
   return reason.by === "local" || reason.reason === token ? token : "peer";
 }

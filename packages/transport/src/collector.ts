@@ -7,8 +7,8 @@ export type Collect = (options?: { readonly type: "minor" | "major"; readonly ex
 let found: Collect | undefined;
 
 /**
- * Returns V8's `gc` function. It exists only in contexts that are created while the flag `--expose-gc` is set. If the
- * program has not set that flag, this code sets it.
+ * Returns V8's `gc` function. That function exists only in JavaScript contexts that are created while the flag
+ * `--expose-gc` is set. If the program has not set that flag, this code sets it temporarily.
  */
 export function findCollector(): Collect {
   found ??= (runInNewContext("globalThis.gc") as Collect | undefined) ?? exposeCollector();

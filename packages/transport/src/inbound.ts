@@ -1,8 +1,8 @@
 /**
  * Reads what a peer sends on a connection. It routes streams and datagrams by their tag, a byte that says what they
  * carry. Unidirectional streams, bidirectional streams and datagrams each have their own loop, and each stream is
- * handled independently. A loop must stop when it receives `null`: the connection is closed, and asking again would
- * spin.
+ * handled independently. A loop must stop when it receives `null`, which means that the connection is closed. Otherwise
+ * it would keep receiving `null` in a busy loop.
  *
  * Connections with the protocol `/iroh-gossip/1` use no tags. There, every unidirectional stream is gossip, and a
  * bidirectional stream violates the protocol.
@@ -102,7 +102,8 @@ export class Inbound {
     tag: number,
     rest: Uint8Array | undefined,
   ): void {
-    // Treat a unidirectional probe stream like a stream with an unknown tag, because it cannot carry an answer.
+    // Only unidirectional probe streams get here. They cannot carry an answer to the probe, so refuse them like streams
+    // with an unknown tag.
     const handler = tag === StreamTag.probe ? undefined : this.#options.handlerOf(tag);
     if (handler === undefined) {
       this.#options.counters.unknownTags += 1;

@@ -18,9 +18,15 @@ export const DEFAULT_LIMITS = {
   /** The maximum number of nodes that may redeem a ticket at the same time, and how long each of them may take. */
   maxGuests: 64,
   guestMs: 10_000,
-  /** Two connections dialled from opposite ends within this time count as one simultaneous dial. */
+  /**
+   * If two nodes connect to each other within this time, the two connections count as simultaneous. Both nodes then
+   * keep the connection that was dialled by the node with the smaller id.
+   */
   simultaneousMs: 2_000,
-  /** How long a connection that was replaced may finish its streams. */
+  /**
+   * When another connection to the same peer replaces a connection, the replaced connection gets this much time to
+   * finish its streams.
+   */
   drainMs: 2_000,
   maxConnectionsPerPeer: 4,
   maxConnections: 1_024,
@@ -31,7 +37,10 @@ export const DEFAULT_LIMITS = {
   maxLeafConnections: 4_096,
   /** A connection is closed after this time without frames, unless `Transport.hold` keeps it open. */
   idleMs: 30_000,
-  /** Like `idleMs`, for a connection with an open stream other than gossip and probes. */
+  /**
+   * A connection that has an open stream is closed after this time without frames, instead of after `idleMs`. Streams
+   * for gossip and liveness probes do not count as open streams here.
+   */
   idleWithStreamsMs: 300_000,
   /** A connection is closed if one write makes no progress for this time. */
   stallMs: 5_000,
@@ -57,7 +66,8 @@ export const DEFAULT_LIMITS = {
   maxGossipTopics: 256,
   /**
    * The number of probe streams that a peer may have open on one connection. Nodes use these streams to check whether a
-   * member is alive. An honest node opens at most half as many to all its peers together.
+   * member is alive. An honest node stays within half of this limit, even when its probe streams to all peers are added
+   * up.
    */
   maxProbeStreams: 128,
   /**
@@ -76,7 +86,10 @@ export const DEFAULT_LIMITS = {
   openTimeoutMs: 5_000,
   /** A connection is closed if its peer violates the protocol more often than this. */
   maxViolationsPerConnection: 100,
-  /** How long, and for how many ids, we remember that a peer speaks only `/iroh-gossip/1`. */
+  /**
+   * This node remembers which peers speak only iroh's gossip protocol (`/iroh-gossip/1`), and not meshwork's protocol.
+   * It remembers each such peer for `foreignMemoryMs`, and at most `maxForeign` peers.
+   */
   foreignMemoryMs: 600_000,
   maxForeign: 1_024,
   maxKnownPeers: 32_768,

@@ -51,7 +51,10 @@ export interface TransportOptions {
   readonly limits?: Partial<TransportLimits>;
   /** The pools to which the streams of peers are charged. Default: the transport creates its own pools. */
   readonly shares?: Shares;
-  /** Whether a peer that is in no directory may connect from this socket address. Default: every address is allowed. */
+  /**
+   * Whether a peer that is in none of this node's member lists may connect from this socket address. Default: every
+   * address is allowed.
+   */
   readonly mayStrangerCall?: (address: string) => boolean;
   /**
    * Finds further addresses of a peer that does not answer at the addresses that the transport has stored. Never
@@ -205,7 +208,10 @@ export class Transport {
     return this.#addresses.peers();
   }
 
-  /** Forgets a peer that will not be dialled again. Other entries are removed only when the address book is full. */
+  /**
+   * Forgets the addresses of a peer that will not be dialled again. Without this call, a peer's addresses are removed
+   * only when the address book is full.
+   */
   forgetAddresses(peerId: string): void {
     this.#addresses.forget(peerId);
   }
@@ -317,14 +323,18 @@ export class Transport {
   }
 
   /**
-   * Monotonic time of the peer's last sign of life on its open connections; undefined without a connection.
-   * A sign of life is a byte of any kind, or a QUIC acknowledgement. Each call requests an acknowledgement, which the next call sees.
+   * Returns the monotonic time of the peer's last sign of life on its open connections, or undefined without a
+   * connection. A sign of life is any received data, or a QUIC acknowledgement. Each call also asks the peer for an
+   * acknowledgement, so that the next call can return a newer time.
    */
   lastHeardMs(peerId: string): number | undefined {
     return this.#registry.lastHeardMs(peerId);
   }
 
-  /** Reads the counters of the connection to a peer. Unlike `lastHeardMs`, it sends nothing. */
+  /**
+   * Reads the counters of the connection to a peer. This method sends nothing, whereas `lastHeardMs` asks the peer for
+   * an acknowledgement.
+   */
   countersOf(peerId: string): UplinkCounters | undefined {
     const current = this.#registry.current(peerId);
     return current && { ...current.link.stats(), unheardMs: current.lastUsedMs - current.lastHeardMs };
@@ -388,7 +398,7 @@ export class Transport {
 
   async #open<T>(peerId: string, tag: number, open: (connection: PeerConnection) => Promise<T>): Promise<T> {
     const isSelf = peerId === this.id && this.#closing === undefined;
-    // A peer that is in no directory is not a member, so a connection to it needs to carry only calls.
+    // If the peer is in none of this node's member lists, the connection needs to carry only calls, and no gossip.
     const forCalls = tag >= StreamTag.request && !this.#gate.isKnown(peerId);
     const connection = isSelf
       ? this.#inOwnContext(() => this.#loopback.connection())
@@ -414,9 +424,10 @@ export class Transport {
    * both directions of its stream are ended. Failures of the stream itself (`LinkError`, `DecodeError`, `MeshError`)
    * are expected, and are not reported. Any other error surfaces as an uncaught exception.
    *
-   * The probe tag is special: the handler gets only streams that begin with an obituary or with a request to probe a
-   * third node (frame kind 2 or higher). Such a stream carries one question and one answer, in frames of at most
-   * MAX_PROBE_FRAME_BYTES. After 10 s it is ended with the code `stalled`, whichever side opened it.
+   * The probe tag is special, because the transport answers plain pings itself. This tag's handler gets only streams
+   * that begin with an obituary or with a request to probe a third node (frame kind 2 or higher). Such a stream carries
+   * one question and one answer, in frames of at most MAX_PROBE_FRAME_BYTES. If the stream is still open after 10 s, it
+   * is ended with the code `stalled`, whichever side opened it.
    */
   handleStreams(tag: number, handler: StreamHandler): void {
     if (tag === StreamTag.gossip || !Number.isInteger(tag) || tag < 0 || tag > 0xff) {
@@ -426,7 +437,10 @@ export class Transport {
     this.#handlers.set(tag, handler);
   }
 
-  /** Sends a probe as a datagram, or on a stream if datagrams do not fit. Resolves with the round trip in ms. */
+  /**
+   * Sends a ping to the peer. The ping is a datagram, or goes on a stream if it does not fit into a datagram. Resolves
+   * with the round-trip time in ms.
+   */
   async probe(peerId: string, timeoutMs: number): Promise<number> {
     const connection = this.#registry.current(peerId);
     if (connection === undefined) throw new MeshError("MESH_E_UNREACHABLE", `${peerId}: no connection`);
@@ -436,10 +450,11 @@ export class Transport {
   }
 
   /**
-   * Call this about once a second to keep `lastHeardMs` of a peer up to date. Returns false without a connection. While
-   * the peer is healthy, QUIC acknowledgements suffice. A ping is sent if the peer has been silent. One is also sent
-   * every `PING_EVERY_MS`, to check that the peer's application code still answers. With `asNeighbor`, these pings tell
-   * the peer that this node watches it, and the peer emits the event `probed`.
+   * Call this about once a second to keep `lastHeardMs` of a peer up to date. Returns false without a connection. Most
+   * calls send no ping, because QUIC acknowledgements already show that the peer is alive. A call sends a ping if the
+   * peer has been silent. A ping is also sent every `PING_EVERY_MS`, to check that the peer's application code still
+   * answers. With `asNeighbor`, each ping tells the peer that this node watches it, and the peer emits the event
+   * `probed`.
    */
   heartbeat(peerId: string, asNeighbor: boolean): boolean {
     const connection = this.#registry.current(peerId);

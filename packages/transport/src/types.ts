@@ -44,8 +44,8 @@ export const CloseCode = {
   disconnect: 10,
   stalled: 11,
   /**
-   * With this code, the close reason is not the code's name. It says why the peer was refused, such as `no-pass` or
-   * `revoked`.
+   * A connection is normally closed with the code's name as the reason. With this code, the reason instead says why the
+   * peer was refused, such as `no-pass` or `revoked`.
    */
   notAdmitted: 12,
 } as const;
@@ -55,8 +55,8 @@ export type FrameKind = keyof typeof StreamTag | "hello";
 export interface PeerInfo {
   readonly id: string;
   /**
-   * The hello that the peer sent, without the gossip swarms that the peer may not join. Undefined for peers on
-   * `/iroh-gossip/1`, which send no hello.
+   * The greeting that the peer sent when it connected. Swarms that the peer is not allowed to join have been removed
+   * from it. Undefined if the peer uses the protocol `/iroh-gossip/1`, which has no greeting.
    */
   readonly hello: Hello | undefined;
   /** The peer's type, if a pass for this node's own mesh proves it. */
@@ -148,8 +148,8 @@ export interface FramedReader {
   /** From now on, `next` returns long frames in the pieces in which they arrive. */
   takePieces(): void;
   /**
-   * Lets small amounts of data be delayed, unless they contain the four bytes of `mark`. See
-   * `LinkRecvStream.wakeOnlyFor`.
+   * Allows the stream to delay small amounts of received data, so that the JavaScript thread wakes less often. Data
+   * that contains the 32-bit pattern `mark` is delivered at once. See `LinkRecvStream.wakeOnlyFor`.
    */
   wakeOnlyFor(mark: number | undefined): void;
   stop(code: number): void;
@@ -184,7 +184,10 @@ export interface BiChannel {
    * progress may finish on this channel, because a replaced connection closes only when its streams have ended.
    */
   readonly retired: boolean;
-  /** Calls `listener` once when `retired` becomes true, or immediately if it already is. */
+  /**
+   * Calls `listener` once when this channel's connection is replaced or ends. If that has already happened, calls it
+   * immediately.
+   */
   onRetired(listener: () => void): void;
 }
 

@@ -78,7 +78,7 @@ export interface SiteList {
 }
 
 export interface SitesOptions {
-  /** The mesh to ask about, which can be an observed mesh. Default: this node's mesh. */
+  /** The mesh to ask about. It can be another mesh of which this node is an observer. Default: this node's mesh. */
   readonly mesh?: string | undefined;
   /** Cancels the call with MESH_E_CANCELLED. Default: none. */
   readonly signal?: AbortSignal | undefined;
@@ -89,8 +89,9 @@ export interface CompletenessOptions extends SitesOptions {
   // biome-ignore lint/style/noRestrictedGlobals: a type reads no clock
   readonly until: Date | number;
   /**
-   * With true, a writer counts as complete if it has delivered all its events and stopped cleanly. The risk is that it
-   * has restarted offline and appended more events. Default: false.
+   * Normally a writer that stopped before `until` counts as missing. With true, it counts as complete if it delivered
+   * all its events and stopped cleanly. The risk is that the writer has since restarted offline and appended more
+   * events. Default: false.
    */
   readonly acceptStopped?: boolean | undefined;
 }
@@ -140,13 +141,14 @@ export interface Completeness {
   /** The option `until`, as a Unix time in ms. */
   readonly untilMs: number;
   /**
-   * True if all writers have delivered their events up to `untilMs` and no keeper is missing. A topic with neither
-   * events nor a declared writer is never complete.
+   * True if all writers have delivered their events up to `untilMs`, and `missingKeepers` is empty. A topic with
+   * neither events nor a declared writer is never complete.
    */
   readonly isComplete: boolean;
   /**
    * The number of expected writers. These are the sites that have written to the topic or are declared as its writers,
-   * except retired sites. Another member counts too until it has answered that it has no unsent events.
+   * except retired sites. Any other member also counts as an expected writer until it has told the keeper that it has
+   * no unsent events.
    */
   readonly writers: number;
   /** The number of expected writers that have delivered all their events up to `untilMs`. */

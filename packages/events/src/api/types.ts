@@ -21,7 +21,10 @@ export interface KeepLimits {
    * to make room for them. Default: "refuse", except for the messages of an MQTT hub.
    */
   readonly whenFull?: "refuse" | "delete" | undefined;
-  /** With a pattern such as `@acme/*`, the linked mesh may create this many topics on the keeper. Default: 100. */
+  /**
+   * If the keeper keeps a linked mesh's topics by a pattern such as `@acme/*`, that mesh may create this many topics on
+   * the keeper. Default: 100.
+   */
   readonly topics?: number | undefined;
   /** For topics of a linked mesh, the keeper slows that mesh's writers down to this rate. Default: no limit. */
   readonly eventsPerSecond?: number | undefined;
@@ -32,8 +35,9 @@ export interface KeepLimits {
    */
   readonly compact?: boolean | undefined;
   /**
-   * The keeper copies all events into the bucket that the node's option `archive` names. `bytes` then limits the disk,
-   * and `days` limits the bucket. This option cannot be combined with `compact`. Default false.
+   * The keeper copies all events into a bucket, which you set with the node's option `archive`. `bytes` then limits the
+   * topic's size on the keeper's disk, and `days` limits how long events stay in the bucket. This option cannot be
+   * combined with `compact`. Default false.
    */
   readonly archive?: boolean | undefined;
   /**
@@ -65,8 +69,9 @@ export interface AppendOptions {
    */
   readonly key?: string | undefined;
   /**
-   * Up to 62 short strings that are stored with the event. An event with a key, headers or an expiry also carries its
-   * trace context. Default: none.
+   * Up to 62 short strings that are stored with the event. Default: none.
+   *
+   * If an event has a key, headers or an expiry, the OpenTelemetry trace context of the append is stored with it too.
    */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Readers skip the event once it is older than this. Default: never. */
@@ -141,7 +146,10 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   readonly headers: Readonly<Record<string, string>>;
   /** Whether the event deletes its key from a table. Such an event has an empty body. */
   readonly isDeletion: boolean;
-  /** The node that appended the event. Its signature proves the `id`. The name is undefined if the node is gone. */
+  /**
+   * The node that appended the event. You can trust `from.id`, because that node has signed the event. `from.name` is
+   * undefined if the node is gone from the mesh.
+   */
   readonly from: { readonly id: string; readonly name: string | undefined };
   /**
    * The event's number among the events of its writer. Numbering starts at 1, and continues when the writer restarts. A
@@ -153,8 +161,8 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   /** The Unix time in ms at which the event was appended, by the writer's clock. */
   readonly time: number;
   /**
-   * A string that covers this event and all events that the read has returned before it. Store it together with your
-   * result, and pass it as `after` to resume.
+   * A string that records how far the read has come, up to and including this event. Store it together with the result
+   * of processing the event, and pass it as `after` to resume.
    */
   readonly position: string;
   /**
@@ -168,8 +176,8 @@ export interface TopicEvent<T = unknown> extends Content<T> {
    */
   readonly missed: number;
   /**
-   * True if the next event has already arrived. A program can then postpone its commit, and store several results at
-   * once.
+   * True if the next event has already arrived. A program that stores its results in a database can then postpone the
+   * commit, and store the results of several events at once.
    */
   readonly more: boolean;
   /**
@@ -288,8 +296,8 @@ export interface DeriveOptions<T = unknown> {
 
 /**
  * Returns the body of the derived event, which can be any value that `append` accepts. Return undefined to skip the
- * source event. Return the constant `DELETION` to delete the result's key from the derived table. The function is not
- * called for source events that delete a key (`isDeletion`).
+ * source event. If the derived topic is read as a table, return the constant `DELETION` to delete the derived event's
+ * key from that table. The function is not called for source events that delete a key (`isDeletion`).
  */
 export type DeriveFunction<T = unknown> = (event: TopicEvent<T>) => unknown;
 
@@ -303,8 +311,8 @@ export interface DerivedTopic {
 
 export interface WorkOptions {
   /**
-   * The name of the group: up to 32 lower-case letters, digits, `-` and `_`. All programs with this name share the
-   * events.
+   * The name of the group: up to 32 lower-case letters, digits, `-` and `_`. All programs that pass the same group name
+   * share the topic's events.
    */
   readonly group: string;
   /** How many events this program runs at the same time. Default 16. */

@@ -37,8 +37,9 @@ export class ArchiveRead implements OwedEvents {
    */
   readonly #givenUp = new Position();
   /**
-   * The events that this read has given up on because they were missing from the bucket. They are a subset of
-   * `#givenUp`. The read searches for these events again if their objects are restored.
+   * The events that this read has given up on because they were missing from the bucket. The read searches for these
+   * events again if their objects are restored. They are also in `#givenUp`, which holds the events of all unsuccessful
+   * searches.
    */
   readonly #absent = new Position();
   /**
@@ -59,8 +60,8 @@ export class ArchiveRead implements OwedEvents {
 
   async *owed(): AsyncGenerator<Batch[]> {
     const { catalog, context } = this.#source;
-    // The read may need a lost object. List the bucket again, because the writers may have resent that object's events,
-    // and a keeper may have uploaded them since.
+    // If the read may need events from a lost archive object, list the bucket again. The writers may have resent those
+    // events, and a keeper may have uploaded them since the last listing.
     if (this.#lacksUnknown) await unlessAborted(catalog.look(), this.#options.signal ?? context.signal);
     // Check for lost events now. That check normally runs in `checkEnd`, at the end of the log. But a read with the
     // option `last` stops once it has enough events, so it may never get there.
@@ -79,8 +80,8 @@ export class ArchiveRead implements OwedEvents {
   }
 
   /**
-   * Whether this read may need a lost archive object, of which the keeper cannot tell which events it held. Always
-   * false for a live read.
+   * For some lost archive objects, the keeper cannot tell which events they held. This getter says whether this read
+   * may need events from such an object. Always false for a live read.
    */
   get #lacksUnknown(): boolean {
     const { live, beginning: { last, sinceMs = 0 } = {} } = this.#options;
@@ -130,7 +131,8 @@ export class ArchiveRead implements OwedEvents {
     this.#source.checkFetched(position);
     const { view } = catalog;
     if (view === undefined) return;
-    // A read with a key filter gets no `missed` counts, so it would not notice any loss.
+    // A reader normally notices skipped events by the field `missed` of the writer's next event. A read with a key
+    // filter gets no `missed` counts, so its reader would not notice any loss.
     const isUnnoticed = (events: Position) =>
       this.#options.key === undefined ? lacksUnnoticed(position, events) : !position.contains(events);
     if (this.#promised !== undefined && isUnnoticed(this.#promised.sharedWith(view.expired)))
@@ -141,8 +143,8 @@ export class ArchiveRead implements OwedEvents {
     if (view.losses.length === 0) return;
     const lost = [context.log.deleted.without(view.uploaded), ...view.losses.map(({ events }) => events)];
     // If the archive's newest object is damaged, the keeper normally uploads that object's events again from its disk.
-    // But if the intact objects already contain every event that the keeper has seen, it has nothing to upload, and the
-    // damaged object's events are lost.
+    // But if every event that this keeper has seen is in the intact objects, the keeper never had the damaged object's
+    // events. Those events then count as lost.
     const lacksEnd = view.losses.at(-1)!.next === undefined && view.uploaded.contains(context.log.seen);
     if (lacksEnd || this.#lacksUnknown || lost.some(isUnnoticed)) throw catalog.lossError;
   }

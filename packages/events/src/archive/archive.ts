@@ -1,14 +1,14 @@
 /**
- * Manages the archive of one topic at one keeper. The bucket is one more log of the topic, to which every keeper may
- * append. docs/archive-format.md lists the ten rules that keepers follow. This class schedules uploads, downloads and
- * expiry, and decides which operations have to wait for them.
+ * Manages the archive of one topic at one keeper. The archive's bucket acts as one more copy of the topic, to which
+ * every keeper may append. docs/archive-format.md lists the ten rules that keepers follow. This class schedules
+ * uploads, downloads and expiry, and decides which operations have to wait for them.
  *
- * A keeper is "behind" while the bucket may have earlier events of which the keeper's log does not know. That happens
- * if the keeper has no files, has received events that follow a gap, or finds that a lost object has been restored. A
- * keeper that is behind accepts events from writers, but serves no reader, because the reader would skip history.
+ * A keeper is "behind" while the bucket may hold old events that the keeper's log has not seen. A keeper falls behind
+ * if it has no log files, if it receives events that follow a gap, or if a lost archive object is restored. While it is
+ * behind, it accepts events from writers. It serves no readers, because they would miss those old events.
  *
- * A `Replica` owns the archive and ends it with `close`. At most one timer, one round of uploads and one catch-up are
- * active at a time.
+ * A `Replica` owns the archive and ends it with `close`. At most one timer, one round of uploads and one catch-up with
+ * the bucket are active at a time.
  */
 import { setMaxListeners } from "node:events";
 import {
@@ -68,8 +68,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
    */
   #doubts: number;
   /**
-   * Resolves when the log has caught up with the bucket or that attempt has failed, and at the latest after
-   * `PATIENCE_MS`.
+   * Resolves when the log's attempt to catch up with the bucket has succeeded or failed, or after `PATIENCE_MS` if the
+   * attempt takes longer.
    */
   #catchingUp: Promise<void> | undefined;
   #round: Promise<void> | undefined;
@@ -86,8 +86,9 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.context = { ...options, signal: this.#stop.signal };
     this.#file = new StateFile(options.folder);
     const { seen, lost } = options.log;
-    // A new log has to catch up with the bucket before it serves readers, and so does a log that has lost events.
-    // Events also count as lost if the keeper crashed while it was deleting their file.
+    // A new log has to catch up with the bucket before it serves readers, and so does a log that has lost events. The
+    // second case includes a keeper that crashed while it was deleting a log file, because the events of that file then
+    // count as lost.
     this.#doubts = Number(this.#file.state.isBehind || seen.writerCount === 0 || !seen.contains(lost));
     this.catalog = new Catalog(this.context, this.#file.state.highest, (isRepaired) => this.#onLooked(isRepaired));
     this.#fetcher = new Fetcher(this.context, this.catalog);
@@ -137,7 +138,10 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.schedule();
   }
 
-  /** Call this when the bucket may have events that no running keeper would send. */
+  /**
+   * Starts catching up with the bucket. Call this when the bucket may have events that this keeper cannot get from
+   * other keepers, for example because the keeper that uploaded them has left.
+   */
   refresh(): void {
     if (this.#isClosing || this.#failure !== undefined) return;
     const caughtUp = this.catchUp().catch(() => {});
@@ -209,8 +213,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     // could end without that object's events.
     if (isRepaired) this.#fallBehind();
     this.#storeState();
-    // Check for events to upload after each listing of the bucket. Another keeper's object with the same number may
-    // have replaced this keeper's last upload.
+    // Check for events to upload after each listing of the bucket. If another keeper's object with the same number has
+    // replaced this keeper's last upload, this keeper may have to upload those events again.
     this.#wantsRound ||= !view!.uploaded.contains(log.held) || this.#rescue.isDue();
     if (!this.#isClosing) onSettled();
     this.schedule();
@@ -260,9 +264,9 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       while (!this.#isClosing && catalog.view !== undefined) {
         if (this.#expiry.dueAtMs <= host.clock.nowMs()) await this.#expiry.run();
         const { view } = catalog;
-        // Another upload with the same number may have replaced an object, whose events must then be uploaded again. In
-        // that case, end this round of uploads. Those events may precede the events on the disk, so the next round
-        // uploads them first.
+        // If two keepers upload objects with the same number, only one object counts, and the events of the other
+        // object may have to be uploaded again. If such a re-upload is due, end this round. The next round begins with
+        // the re-upload, because its events may be older than the events on this keeper's disk.
         this.#wantsRound = this.#rescue.isDue();
         if (this.#wantsRound) break;
         if (!(await this.#uploader.measure(view))) break;
@@ -306,8 +310,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         const { repairs } = this.catalog;
         const stream = new ObjectStream(this.context, this.catalog.downloads, beginning);
         const wanted = await new BeginningSearch(this.catalog, stream, deleted, beginning).run().finally(stream.close);
-        // The search for the read's first event skips lost objects. If a lost object was restored during the search,
-        // search again.
+        // The search for the read's first event skips archive objects that are lost. If such an object was restored
+        // during the search, search again, because it may contain that event.
         if (repairs === this.catalog.repairs) return wanted;
       }
     });
@@ -366,8 +370,9 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const { log, host, signal } = this.context;
     await log.flush().catch(() => {});
     if ((this.catalog.view?.uploaded ?? new Position()).contains(log.held)) return;
-    // Wait only briefly for a running upload. If that upload finishes later, the bucket merely has two objects with the
-    // same number, and keepers choose one of them.
+    // Wait only briefly for a running upload, and then upload the remaining events anyway. If the earlier upload still
+    // succeeds, the bucket has two objects with the same number. That is harmless, because keepers choose one of the
+    // two.
     if (this.#round !== undefined) await within(host.clock, CLOSING_MS / 2, this.#round);
     await sleep(host.clock, this.#uploader.place * CLOSING_STEP_MS, signal);
     await this.catalog.look();

@@ -6,8 +6,9 @@ import { roomFor } from "./downloads.js";
 import { seek } from "./walk.js";
 
 /**
- * Reads the missing passes of these writers from each writer's first archive object. Requires `catalog.view` to be set.
- * The caller must not have memory reserved for another object.
+ * Recovers the missing passes of the given writers. Each pass is read from the first archive object that has events of
+ * its writer. Call this only after the bucket has been listed, which sets `catalog.view`. This function waits for
+ * memory for each download, so the caller must not hold memory that is reserved for another archive object.
  */
 export async function learnArchivedPasses(
   { passes }: ArchiveContext,

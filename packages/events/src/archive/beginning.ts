@@ -2,9 +2,9 @@
  * Finds where a read with the option `last` or `since` begins in the archive. This search runs after the events on the
  * local disk have been searched.
  *
- * An object's name contains the times of its oldest and newest event, and the headers of two objects show which events
- * lie between them. So the search reads batches only if an object has both wanted and unwanted events, or to count the
- * events of a key.
+ * The search rarely needs an object's batches. An object's name contains the times of its oldest and newest event. The
+ * headers of the first and the last object of a range show which events the whole range holds. The search reads batches
+ * only if an object has both wanted and unwanted events, or to count the events that match a key filter.
  *
  * A search belongs to one read. It holds the event ranges of at most one object's batches.
  */
@@ -17,14 +17,14 @@ import type { ObjectStream } from "./object-stream.js";
 export class BeginningSearch {
   readonly #catalog: Catalog;
   readonly #stream: ObjectStream;
-  /** The search chooses among these events, which are not on the disk. */
+  /** The events that are not on this keeper's disk. The search of the archive considers only these events. */
   readonly #deleted: Position;
   readonly #sinceMs: number;
   readonly #matches: ((key: string | undefined) => boolean) | undefined;
   readonly #found: Position;
   /**
-   * The non-matching events that the search has skipped since the last match of the key filter. The next match adds
-   * them to the search's result, `#found`, so that the result has no gaps.
+   * The events that the search has skipped since the last event that matched the key filter. When the search finds
+   * another match, it adds these events to its result, `#found`, so that the result has no gaps.
    */
   #passed: Position;
   #wanted: number;
@@ -43,7 +43,7 @@ export class BeginningSearch {
     this.#passed = this.#found.copy();
   }
 
-  /** Resolves with the events that the reader wants and that are no longer on the local disk. */
+  /** Resolves with a position that lists the events that the reader wants and that are no longer on the local disk. */
   async run(): Promise<Position> {
     const catalog = this.#catalog;
     const { objects } = catalog.view!;
@@ -55,12 +55,12 @@ export class BeginningSearch {
     // Include lost events that may match the search, so that the reader is told about the loss.
     const { losses, uploaded } = catalog.view!;
     for (const { last, events, next } of losses) {
-      // Normally, the next object shows which events the lost objects had. If there is no next object, count as lost
-      // all events that were deleted from the disk and are not in the archive.
+      // Normally, the object that follows the lost objects shows which events they had. If no object follows, count as
+      // lost all events that were deleted from the disk and are not in the archive.
       const lost = next === undefined ? this.#deleted.without(uploaded) : events.sharedWith(this.#deleted);
-      // The lost events were appended before the next object was uploaded, so compare that upload time with `sinceMs`.
-      // The next object's event times are not an upper bound, because that object may contain only old events that
-      // arrived late.
+      // Decide whether the lost events may be newer than `sinceMs`. They were appended before the next object was
+      // uploaded, so that upload time is an upper bound for their timestamps. The next object's event times are not an
+      // upper bound, because that object may contain only old events that arrived late.
       const mayBeNew = next === undefined || (this.#wanted > 0 && next.storedAtMs >= this.#sinceMs);
       if (mayBeNew || last + Number(this.#wanted > 0) >= this.#reached) this.#found.merge(lost);
     }
@@ -93,15 +93,16 @@ export class BeginningSearch {
   }
 
   /**
-   * Resolves with the events in the objects from `first` to `last` that are no longer on the disk, and that the search
-   * has not found yet. Resolves with undefined if `first` or `last` is damaged.
+   * Resolves with a position that lists the events of the objects from `first` to `last`. It omits events that are
+   * still on the disk, and events that the search has already found. Resolves with undefined if `first` or `last` is
+   * damaged.
    */
   async #deletedIn(first: ArchiveObject, last: ArchiveObject): Promise<Position | undefined> {
     const { downloads } = this.#catalog;
     const [start, end] = [await downloads.head(first, this.#stream), await downloads.head(last, this.#stream)];
     await this.#stream.share.turn();
-    // Subtract the events that the search has already found. If an object was temporarily lost, its events may have
-    // been uploaded again in later objects.
+    // Subtract the events that the search has already found, because an event can be in two objects. For example, if an
+    // object was temporarily lost, its events may have been uploaded again in later objects.
     return start && end && this.#deleted.sharedWith(end.after).without(start.before).without(this.#found);
   }
 

@@ -16,8 +16,9 @@ export interface Listing {
 }
 
 /**
- * A folder is a path such as `shop/sales`. A request that fails rejects with MESH_E_ARCHIVE, whose message names the
- * cause. An upload that has failed or was aborted may still land at any later time.
+ * The store for an archive's objects. In each method, `folder` is a path such as `shop/sales`. A request that fails
+ * rejects with MESH_E_ARCHIVE, whose message names the cause. Even if an upload has failed or was aborted, its object
+ * may still appear in the bucket at any later time.
  */
 export interface Bucket {
   /** The bucket's URL as shown in messages. It contains no secret. */

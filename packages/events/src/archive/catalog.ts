@@ -19,8 +19,9 @@ import { batchesIn } from "./object-format.js";
 import { Repetition } from "./repetition.js";
 
 /**
- * A keeper has to list objects twice to learn which of them are settled, which means that no competing upload can
- * replace them. At startup, the second listing covers only this many of the newest objects.
+ * Two keepers may upload objects with the same number, and only one of those objects stays valid. A keeper has to list
+ * the bucket twice to be sure that an object can no longer be replaced in this way. At startup, the second listing
+ * covers only this many of the newest objects.
  */
 const RECENT_OBJECTS = 100;
 
@@ -31,8 +32,8 @@ interface Loss extends Hole {
    */
   readonly events: Position;
   /**
-   * Set if the ids of the lost events are unknown. Those events are not in the position `before`, and none is newer
-   * than `newestMs`.
+   * Set if the keeper cannot tell which events the lost objects held. It then knows only two things about those events:
+   * they are not in the position `before`, and none is newer than `newestMs`.
    */
   readonly unknown: { readonly before: Position; readonly newestMs: number } | undefined;
 }
@@ -53,10 +54,14 @@ export interface View {
   readonly readable: Position;
   /** The events of the objects that have expired. */
   readonly expired: Position;
-  /** The events up to the last settled object, which is the last object that no competing upload can replace. */
+  /**
+   * The events of all objects up to the last settled object. An object is settled once it can no longer be replaced by
+   * another upload with the same object number.
+   */
   readonly settled: Position;
   /**
-   * The ranges of damaged or missing objects whose events are lost, except for losses that the operator has accepted.
+   * Each entry is a range of damaged or missing objects whose events are lost. A loss is no longer listed once the
+   * operator has accepted it.
    */
   readonly losses: readonly Loss[];
   /** The id of the keeper that has uploaded the last object. */
@@ -67,7 +72,10 @@ export interface View {
 export class Catalog {
   readonly chain: Chain;
   readonly downloads: Downloads;
-  /** The `Requester` for downloads that the keeper makes for itself. They are charged to the node's own share. */
+  /**
+   * Identifies the keeper itself, rather than a reader, as the requester of a download from the bucket. Such downloads
+   * are charged to the node's own share.
+   */
   readonly own: Requester;
   /** The latest snapshot of the bucket. Undefined until the bucket has answered. */
   view: View | undefined;
@@ -77,8 +85,8 @@ export class Catalog {
   readonly #onLooked: (isRepaired: boolean) => void;
   readonly #looks = new FreshRun(() => this.#look());
   /**
-   * Caches the events of each range of lost objects. The key consists of the names of the intact objects around the
-   * range.
+   * For each range of lost objects, caches a position that lists their events. The map's key consists of the names of
+   * the intact objects before and after the range.
    */
   #holes = new Map<string, Position>();
   /** For each damaged object, by name, tracks whether its events also exist on the disk or in later objects. */
@@ -129,14 +137,15 @@ export class Catalog {
     for (let view: View | undefined; view === undefined; this.view = view ?? this.view) {
       const { highest } = chain;
       await this.#list(this.#listsAll ? 0 : chain.settled);
-      // New objects have appeared, so list the bucket again. Two keepers may upload objects with the same number, and
-      // only a second listing can prove that an object is final.
+      // If new objects have appeared, list the bucket again. Two keepers may upload objects with the same number, of
+      // which only one stays valid. Only a second listing can prove that an object can no longer be replaced in this
+      // way.
       if (chain.highest > highest) await this.#list(chain.settled || Math.max(0, chain.highest - RECENT_OBJECTS));
       const names = new Set(damaged.size === 0 ? [] : chain.objects.map(({ name }) => name));
       for (const name of damaged) if (!names.has(name)) damaged.delete(name);
       for (const name of this.#repetitions.keys()) if (!damaged.has(name)) this.#repetitions.delete(name);
-      // If `#survey` finds an unreadable object, it returns undefined and the loop lists the bucket again. The object
-      // may merely have expired since the last listing.
+      // `#survey` builds a snapshot from the listed objects. If it cannot read an object, it returns undefined. The
+      // loop then lists the bucket again, because the object may merely have expired since the last listing.
       view = await this.#survey();
     }
     const { objects } = this.view!;
@@ -192,9 +201,12 @@ export class Catalog {
     }
     if (downloads.damaged.size !== damagedBefore) return undefined;
     this.#holes = holes;
-    // Each object names the previous object as its parent. If the previous object is damaged, the next upload normally
-    // names no parent. But when two objects have the same number, the parent references of later objects decide which
-    // one is valid. Until that decision is final, even a damaged object is named as the parent.
+    // Each archive object names the previous object as its parent. If the previous object is damaged, the next object
+    // normally names no parent.
+    //
+    // There is one exception. Two keepers may upload objects with the same number, and the parent references of later
+    // objects decide which of the two is valid. While such a decision may still be open, the next object names its
+    // parent even if that parent is damaged.
     const last = (chain.settled >= chain.highest - 1 ? objects : chain.objects).at(-1);
     const next = { number: chain.highest + 1, parent: last?.number === chain.highest ? last.hash : NO_PARENT };
     return { objects, uploaded, readable, expired, settled: settled.sharedWith(uploaded), losses, keeper, next };
@@ -232,13 +244,14 @@ export class Catalog {
   }
 
   /**
-   * Whether a keeper has uploaded the events of these lost objects again. That happens if the objects were lost while
-   * they were the newest in the archive.
+   * Whether a later object holds the events of these lost objects, so that no event is missing. An upload includes the
+   * events on the keeper's disk that are newer than the last intact object. If the archive's newest objects are lost,
+   * the next upload therefore repeats their events.
    */
   #isHealed({ first, last, next }: Hole, events: Position, uploaded: Position): boolean {
     if (next === undefined || events.count > 0) return false;
-    // Keepers never delete the newest object's events from their disks. So if only that object was lost, its events
-    // were still available for the next upload.
+    // A keeper keeps the events of the archive's newest object on its disk. If only one object was lost (`first ===
+    // last`), its events were therefore still on the disk, and the next upload included them.
     return first === last || uploaded.contains(this.#context.log.deleted);
   }
 

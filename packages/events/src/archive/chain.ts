@@ -1,7 +1,8 @@
 /**
- * Uses the bucket's listings to decide which objects form the archive's valid sequence, called the chain. It also
- * decides which objects are settled, which means that no competing upload can replace them (rules 3 and 4 of
- * docs/archive-format.md). Twins are objects with the same number, of which only one belongs to the chain.
+ * Decides, from listings of the bucket, which objects form the archive's valid sequence, called the chain. Competing
+ * uploads can create several objects with the same number, called twins. Only one of the twins belongs to the chain.
+ * This module also decides which objects are settled, which means that no twin can replace them any more (rules 3 and 4
+ * of docs/archive-format.md).
  *
  * A `Catalog` owns the chain, which has one entry for each unexpired object.
  */
@@ -24,8 +25,8 @@ export const isIn = ({ first, last }: Hole, { number }: ArchiveObject): boolean 
 export class Chain {
   objects: readonly ArchiveObject[] = [];
   /**
-   * The objects that may hold events which the rest of the archive lacks, such as the loser of two uploads with the
-   * same number. The oldest object comes first.
+   * The objects that may hold events which the rest of the archive lacks. For example, if two uploaded objects have the
+   * same number, the archive uses only one of them, and the other is listed here. The oldest object comes first.
    */
   strays: readonly ArchiveObject[] = [];
   #losers: readonly ArchiveObject[] = [];
@@ -45,8 +46,8 @@ export class Chain {
   }
 
   /**
-   * Updates the chain from a listing of all objects numbered `from` or higher. Pass only a listing that was requested
-   * after the previous call.
+   * Updates the chain (the archive's valid sequence of objects) from a listing of all objects numbered `from` or
+   * higher. The listing must have been requested from the bucket after the previous call of `update`.
    */
   update(listed: readonly ListedObject[], from: number): void {
     this.expired = markedUpTo("expired", listed);
@@ -55,10 +56,12 @@ export class Chain {
     const chain = chainOf(listed, (twins, next) => this.choose(twins, next));
     this.objects = this.objects.filter(isEarlier).concat(chain);
     this.#losers = this.#losers.filter(isEarlier).concat(losersOf(listed, chain));
-    // Find the objects that may have been unreadable when the next object was uploaded. An object normally names the
-    // previous object as its parent, but has `NO_PARENT` if the previous object was unreadable. There is one exception:
-    // if two objects share the number n, object n + 2 names object n + 1 even if that parent is unreadable. So in that
-    // case, always treat object n + 1 as possibly unreadable.
+    // Find the objects that may have been unreadable when the next object was uploaded. Each object names the previous
+    // object as its parent, or has `NO_PARENT` if the previous object was unreadable.
+    //
+    // There is one exception. If two objects share the number n, the parent references of later objects decide which of
+    // the two is valid. Object n + 2 then names object n + 1 even if n + 1 is unreadable. So in that case, always treat
+    // object n + 1 as possibly unreadable.
     const afterTwins = new Set(this.#losers.map(({ number }) => number + 1));
     const bypassed = this.objects.filter(
       ({ number }, at, all) => at + 1 < all.length && (all[at + 1]!.parent === NO_PARENT || afterTwins.has(number)),
@@ -76,9 +79,9 @@ export class Chain {
 
   /**
    * Returns the highest object number that is settled, which means that no competing upload can replace the object.
-   * Number n is settled if this listing has only one object n, and an earlier listing already showed a higher number. A
-   * second object n may still arrive. But every keeper that sees it also sees the higher number, so no keeper uses it
-   * as a parent.
+   * Number n is settled if this listing of the bucket has only one object n, and an earlier listing already showed a
+   * higher number. A second object n may still arrive. But every keeper that sees the late object also sees the higher
+   * number, so no keeper continues the archive from the late object.
    */
   settledIn(listed: readonly ListedObject[]): number {
     const numbers = objectsIn(listed).map(({ number }) => number);

@@ -1,8 +1,9 @@
 /**
- * Reads a whole archive without a node, for `mesh archive`. It checks hashes, signatures, and that no object or event
- * is missing. It cannot judge passes, because that needs the mesh's authority.
+ * Reads a whole archive for the command `mesh archive`, without a running node. It checks hashes, signatures, and that
+ * no object or event is missing. It cannot verify the writers' passes, because it does not know the mesh's authority.
  *
- * The check holds at most the listing, two faults for each listed object, and the content of two objects in memory.
+ * The check's memory is bounded. It holds the list of the bucket's objects, at most two faults for each object, and the
+ * content of at most two objects.
  */
 import { addSpan, type Batch, encodeFileHead, isSigned, Position } from "@meshwork/log";
 import { DecodeError } from "@meshwork/protocol";
@@ -14,13 +15,13 @@ import { Repetition } from "./repetition.js";
 
 interface ArchivePlace {
   readonly bucket: Bucket;
-  /** The key of the topic, which is also its folder in the bucket. */
+  /** The topic, as `<mesh>/<topic>`. This is also the name of the topic's folder in the bucket. */
   readonly key: string;
   readonly signal: AbortSignal;
 }
 
 interface CheckOptions extends ArchivePlace {
-  /** The name that the topic has in signatures. */
+  /** The topic's name in the form that writers use when they sign their batches. */
   readonly signedName: string;
   readonly verify: EventsHost["self"]["verify"];
   readonly onProgress: (done: number, total: number) => void;
@@ -42,7 +43,7 @@ interface Fault {
   readonly number: number;
   readonly lastNumber: number;
   readonly message: string;
-  /** Whether the operator has accepted the loss. */
+  /** Whether the operator has marked the faulty objects as lost for good. */
   readonly isAccepted: boolean;
 }
 
@@ -64,7 +65,10 @@ interface Content extends ObjectHead {
   readonly passes: readonly string[];
 }
 
-/** Rejects with MESH_E_ARCHIVE if a request fails. */
+/**
+ * Checks the objects of a topic's archive, and resolves with a report of the faults. Rejects with MESH_E_ARCHIVE if a
+ * request to the bucket fails.
+ */
 export async function checkArchive(options: CheckOptions): Promise<ArchiveReport> {
   const { bucket, key, signal, signedName, verify, onProgress, onObject } = options;
   const { objects: listed } = await bucket.list(key, "", signal);
@@ -109,7 +113,8 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
       const { before, after, batches, passes } = content;
       const followsGap = !opened.after.contains(before);
       // If a keeper finds the archive's newest object damaged, it uploads that object's events again, provided that it
-      // still has them on disk. So this object and later ones may make up for the preceding faults.
+      // still has them on disk. So the current object and later objects may contain the events of the faulty objects
+      // just before them.
       if (!followsGap && faults.length > opened.faults)
         bypassed.push({ faults: faults.slice(opened.faults), repetitions });
       repetitions = [];
@@ -133,9 +138,9 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
     }
     onProgress(++done, chain.length);
   }
-  // If several uploaded objects have the same number, the archive uses only one of them. Check that the archive also
-  // has the events of the unused objects. Skip the highest number, because keepers may not have had time to upload
-  // those events again.
+  // If several uploaded objects have the same number, the archive uses only one of them. Keepers upload the events of
+  // the unused objects again in later objects. Check that this has happened. Skip unused objects with the archive's
+  // highest number, because keepers may not have had time for that upload yet.
   const losers = losersOf(listed, chain).filter(({ number }) => number < opened.number);
   for await (const [{ number }, content] of contentsOf(options, losers)) {
     if (content === undefined || content instanceof DecodeError) continue;
@@ -173,7 +178,9 @@ async function expiredNow({ bucket, key, signal }: ArchivePlace): Promise<number
   return markedUpTo("expired", (await bucket.list(key, markerName("expired", 0), signal)).objects);
 }
 
-/** Loads each object while the caller works on the object before it. */
+/**
+ * Yields each object with its content. While the caller processes one object, the next object is already being loaded.
+ */
 async function* contentsOf(
   place: ArchivePlace,
   chain: readonly ArchiveObject[],

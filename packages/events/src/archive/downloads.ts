@@ -13,8 +13,9 @@ import { OBJECT_BYTES, type ObjectHead, type OpenObject, openObject } from "./ob
 
 const CACHE_BYTES = 256 * 1024;
 /**
- * The cache keeps at least this many object headers, whatever their size. Each refresh of the archive's catalog needs
- * the headers of three objects: the oldest, the newest, and the newest that no competing upload can replace.
+ * The cache keeps at least this many object headers, whatever their size. Each time a keeper refreshes its list of the
+ * archive's objects, it needs three headers. They belong to the oldest object, the newest object, and the newest
+ * settled object. An object is settled once another keeper's concurrent upload can no longer replace it.
  */
 const LEAST_HEADS = 4;
 /**
@@ -30,8 +31,8 @@ export interface Requester {
 }
 
 /**
- * Waits until memory for an object can be reserved. Release any earlier reservation first, or two callers could
- * deadlock.
+ * Waits until the requester's share has memory for an archive object, and reserves that memory. Release any earlier
+ * reservation first, or two callers could each wait for the memory that the other holds.
  */
 export async function roomFor({ share, signal }: Requester, bytes: number): Promise<Hold> {
   const hold = await share.queue("archiveObjects", Math.min(bytes, MAX_WANTED_BYTES), signal);

@@ -1,7 +1,8 @@
 /**
  * Deletes expired objects from the bucket (rule 10 of docs/archive-format.md). First it stores an `expired` marker in
- * the bucket, which says up to which number the objects have expired. Keepers then do not report those objects as
- * missing. They also ignore an object that is uploaded late under one of those numbers.
+ * the bucket, which says up to which number the objects have expired. Keepers that see the marker do not report those
+ * objects as missing. If a delayed upload later creates an object with one of those numbers, the keepers ignore that
+ * object.
  *
  * Each `Archive` owns one `Expiry`.
  */
@@ -25,9 +26,9 @@ export class Expiry {
   readonly #catalog: Catalog;
   #ranAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * This process has deleted the objects up to this number. The bucket's `expired` marker holds a similar number, but
-   * does not prove that the objects are gone. A keeper writes that marker first, and may die before it deletes the
-   * objects.
+   * This process has deleted the archive's objects up to this number. The marker `expired` in the bucket says only up
+   * to which number the objects have expired, and not that they are deleted. A keeper writes that marker first, and may
+   * die before it deletes the objects.
    */
   #swept = 0;
 
@@ -78,7 +79,10 @@ export class Expiry {
     }
   }
 
-  /** Returns the number of the last object that may expire, or 0. */
+  /**
+   * Finds the objects that were stored by `timeMs` and can be deleted. Resolves with the highest number among them, or
+   * with 0 if there are none.
+   */
   async #lastStoredBy(timeMs: number): Promise<number> {
     const { chain, downloads, own } = this.#catalog;
     const objects = chain.objects.filter(({ number }) => number <= chain.settled);

@@ -1,8 +1,8 @@
 /**
- * Catches a keeper's log up with the bucket (rule 6 of docs/archive-format.md). Normally, the keeper downloads and
- * stores the events that it lacks. In three cases it skips the download of safely archived events, and records them as
- * deleted from its disk:
- * - The keeper is new.
+ * Brings a keeper's log up to date with the bucket (rule 6 of docs/archive-format.md). Normally, the keeper downloads
+ * and stores the events that it lacks. In three cases it skips the download of safely archived events, and records them
+ * as deleted from its disk:
+ * - The keeper's log has never had any events.
  * - The events exceed the keeper's size limit.
  * - The keeper already has later events of the same writers.
  *
@@ -68,9 +68,9 @@ export class Fetcher {
     await log.forgo(skipsAll ? lacking : lacking.without(stored));
     replicator.handle({ kind: "changed" });
     if (!isTooMuch || view.losses.length > 0) return;
-    // The keeper has skipped archived events that exceed its size limit. Storing them would have made retention delete
-    // the older log files, so delete those files now. Otherwise a read with `last` would return the old events as the
-    // newest.
+    // The keeper has not downloaded the archived events that it lacks, because they would exceed its size limit.
+    // Storing them would have made retention delete the existing log files, so delete those files now. Otherwise a read
+    // with `last` would return the old events in those files as the topic's newest events.
     await log.beginFile();
     await log.trimArchived(0, view.settled);
   }

@@ -1,5 +1,6 @@
 /**
- * Builds and parses the names of archive objects and markers, and derives the chain of objects from those names
+ * Builds and parses the names of archive objects, and of the empty markers that declare objects expired or lost. An
+ * object's name includes the hash of the previous object, so this module can also link the objects into a chain
  * (docs/archive-format.md).
  */
 import type { ListedObject } from "./bucket.js";
@@ -59,9 +60,9 @@ export function markedUpTo(kind: MarkerKind, listed: readonly ListedObject[]): n
 }
 
 /**
- * Chooses among twins, which are archive objects with the same number. The winner is the twin that the next object
- * names as its parent. Without a next object, all keepers choose the largest twin. That choice leaves the least data in
- * the losing twins to be uploaded again.
+ * Chooses one of several archive objects that have the same number ("twins"). The winner is the twin that the next
+ * object names as its predecessor (`parent`). Without a next object, all keepers choose the largest twin. Events that
+ * are only in a losing twin must be uploaded again, so this choice saves the most uploading.
  */
 export function chooseTwin(twins: readonly ArchiveObject[], next: ObjectName | undefined): ArchiveObject | undefined {
   if (next !== undefined && next.parent !== NO_PARENT) return twins.find(({ hash }) => hash === next.parent);
@@ -69,8 +70,8 @@ export function chooseTwin(twins: readonly ArchiveObject[], next: ObjectName | u
 }
 
 /**
- * Returns the chain of objects in a listing, oldest first. It omits expired objects, and has at most one object per
- * number.
+ * Picks the objects that make up the archive from a bucket's listing, oldest first. The result omits expired objects,
+ * and has at most one object for each number.
  */
 export function chainOf(listed: readonly ListedObject[], choose = chooseTwin): ArchiveObject[] {
   const expired = markedUpTo("expired", listed);
@@ -86,8 +87,8 @@ export function chainOf(listed: readonly ListedObject[], choose = chooseTwin): A
 }
 
 /**
- * Returns the unexpired objects that are not in the chain because another object with the same number was chosen. The
- * oldest comes first.
+ * `chain` holds the archive objects that are in use, at most one for each number. Returns the other listed objects that
+ * have not expired, oldest first.
  */
 export function losersOf(listed: readonly ListedObject[], chain: readonly ArchiveObject[]): ArchiveObject[] {
   const expired = markedUpTo("expired", listed);

@@ -135,7 +135,10 @@ const hashOf = async (bytes: Uint8Array, packer: Packer): Promise<string> =>
 
 /** An archive object whose hash matches its name. Its header and body are decompressed on demand. */
 export interface OpenObject {
-  /** Decodes the object's header. The header's positions share the incarnations in `known` instead of copying them. */
+  /**
+   * Decodes the object's header. The positions in the header look up incarnations in `known`, instead of storing their
+   * own copies.
+   */
   head(known?: Incarnations): Promise<ObjectHead>;
   body(): Promise<ObjectBody>;
 }

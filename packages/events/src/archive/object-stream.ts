@@ -44,7 +44,10 @@ export class ObjectStream implements Requester {
   readonly #stopChecks: () => void;
   #current: Loading | undefined;
   #ahead: Loading | undefined;
-  /** When the current object arrived. Infinite while the reader waits for an object. */
+  /**
+   * The time at which the current archive object finished downloading. The value is `Infinity` while the reader waits
+   * for an object.
+   */
   #loadedAtMs = Number.POSITIVE_INFINITY;
 
   constructor(context: ArchiveContext, downloads: Downloads, { share, pool, signal }: Pacing) {
@@ -113,8 +116,8 @@ export class ObjectStream implements Requester {
     this.release();
     this.#current = ready ?? this.#load(object, await roomFor(this, memoryFor(object)));
     if (this.signal.aborted) return this.release();
-    // Download the following object ahead of time only if there is room for twice its memory, so that another reader
-    // can still load an object.
+    // Prefetch the next archive object only if twice the memory that it needs is free. That leaves room for another
+    // reader to load an object.
     if (following !== undefined && this.share.hasRoom("archiveObjects", 2 * memoryFor(following)))
       this.#ahead = this.#load(following, this.share.count("archiveObjects", memoryFor(following)));
   }

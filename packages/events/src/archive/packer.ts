@@ -36,7 +36,10 @@ const compressing = ({ length }: { readonly length: number }) => ({
   params: { [constants.BROTLI_PARAM_QUALITY]: QUALITY },
 });
 
-/** Returns Brotli options with which the result fits into one chunk, so that it need not be copied. */
+/**
+ * Returns Brotli options that make the decompressed data fit into one output buffer. This avoids copying several
+ * buffers into one.
+ */
 const expanding = (maxBytes: number) => ({
   chunkSize: maxBytes + constants.Z_MIN_CHUNK,
   maxOutputLength: Math.max(1, maxBytes),

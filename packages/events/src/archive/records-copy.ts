@@ -1,9 +1,8 @@
 /**
- * Encodes and decodes the bucket object that backs up the state records of a topic's groups. The object has three
- * parts:
+ * Encodes and decodes the bucket object that backs up the progress of a topic's groups. The object has three parts:
  * 1. the SHA-256 of parts 2 and 3;
- * 2. a line of JSON with each writer's passes and sequence of incarnations;
- * 3. the unchanged batches.
+ * 2. a line of JSON with the passes and the sequence of incarnations of each node that wrote the batches in part 3;
+ * 3. the batches in which the progress is stored, copied unchanged from the log.
  */
 import { createHash } from "node:crypto";
 // biome-ignore lint/style/noRestrictedImports: a copy counts as the answer of a keeper, and a new log has nothing to weigh it against
@@ -13,15 +12,15 @@ import { encodeWithLineages } from "@meshwork/replicator";
 
 const HASH_BYTES = 32;
 /**
- * The maximum total size of the batches in one backup. It keeps the backup below the limit of 64 MiB for an object in a
- * bucket.
+ * The maximum total size of the batches in one backup. A backup is stored as one object in the bucket, and must stay
+ * below the limit of 64 MiB for an object.
  */
 const MAX_BATCHES_BYTES = 48 * 2 ** 20;
 
 export interface RecordsCopy {
   /**
-   * Records the predecessor of each incarnation of a writer. `batches` alone cannot show the predecessors, because it
-   * omits outdated batches.
+   * Records, for each incarnation of a writer, which incarnation came before it. This cannot be derived from `batches`,
+   * because the backup omits outdated batches and may therefore omit whole incarnations.
    */
   readonly lineages: Position;
   /** The passes of the batches' writers, as lines of the file `.passes`. */
@@ -46,7 +45,10 @@ export const isCopyName = (name: string): boolean => /^\d{12}-[0-9a-f]{32}$/.tes
 export const copyNameAfter = (last: string, hash: string): string =>
   `${String(Number.parseInt(last, 10) + 1).padStart(12, "0")}-${hash}`;
 
-/** Hashes batches regardless of their order, so that keepers with the same records get the same hash. */
+/**
+ * Returns one hash for all the batches. It does not depend on their order, so keepers with the same batches get the
+ * same hash.
+ */
 export function hashOfBatches(batches: readonly Batch[]): string {
   const hashes = batches.map(({ hash }) => hash).sort();
   return sha256(hashes.join()).toString("hex", 0, 16);
@@ -79,12 +81,12 @@ export function decodeCopy(object: Uint8Array): RecordsCopy | undefined {
 }
 
 /**
- * Resolves with the batches that hold the newest record of some key. The log itself may still hold many outdated
- * records, because its last compaction can be days ago.
+ * Resolves with every batch that holds the newest event of at least one key. The log may hold many other batches with
+ * only outdated events, because it may not have been compacted for days.
  */
 export async function newestBatches(log: Log, signal: AbortSignal): Promise<Batch[]> {
   const newest = new Map<string, { readonly changedAtMs: number; readonly id: string; readonly batch: Batch }>();
-  /** For each batch, counts the keys whose newest record is in that batch. */
+  /** For each batch, counts the keys whose newest event is in that batch. */
   const uses = new Map<Batch, number>();
   let bytes = 0;
   const count = (batch: Batch, change: 1 | -1) => {

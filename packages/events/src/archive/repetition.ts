@@ -1,9 +1,9 @@
 /**
- * Decides whether the events of a damaged archive object have been archived again in later batches. This is needed if
- * the object was damaged while it was the archive's newest object, because nothing else then records which events it
- * held. Only the object's name remains, which states the events' total size and time range. The events count as
- * archived again when later batches within that range add up to that size. One of these batches must have the range's
- * first timestamp, and one its last.
+ * Decides whether the events of a damaged archive object have been archived again in later batches. Normally the next
+ * object's header shows which events a damaged object held. This class is needed if the object was damaged before the
+ * next object was uploaded. Then only the damaged object's name remains, which states the events' total size and time
+ * range. The events count as archived again when later batches within that range add up to that size. One of these
+ * batches must have the range's first timestamp, and one its last.
  *
  * A `Catalog` or a run of `checkArchive` owns each instance. An instance holds one position, and the names of the
  * objects whose times overlap with the damaged object.
@@ -41,8 +41,9 @@ export class Repetition {
   }
 
   /**
-   * Counts each given batch as a copy of one of the damaged object's batches, if its time lies within that object's
-   * time range. Do not pass batches that were archived before the damaged object.
+   * Looks for batches of the damaged object that have been archived again. A given batch counts as such a batch if its
+   * timestamp lies within the damaged object's time range. Do not pass batches that were archived before the damaged
+   * object.
    */
   add(batches: Iterable<Batch>): void {
     const { oldestMs, newestMs } = this.damaged;

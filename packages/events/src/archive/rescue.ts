@@ -1,10 +1,12 @@
 /**
  * Uploads again the events that exist only in stray objects (rule 3 of docs/archive-format.md). An object is a stray if
- * another object with the same number was chosen instead. It is also a stray if it went missing while it was the newest
- * object, and has since been restored.
+ * the archive uses another object with the same number instead. A restored object is also a stray if it was missing
+ * when the next object was uploaded, because the later objects do not build on it.
  *
- * If two keepers merely upload at once, the losing keeper's disk still has the events. But a keeper that starts on an
- * incomplete copy of a bucket builds a second chain of objects. The events of the losing chain may be on no disk.
+ * Usually a stray arises when two keepers upload at once, and its events are still on the disk of the keeper that
+ * uploaded it. But a keeper that starts on an incomplete copy of a bucket reuses the numbers of the missing objects. If
+ * those objects arrive later, there are two series of objects with the same numbers, and one series becomes strays. The
+ * events of these strays may no longer be on any keeper's disk.
  *
  * An `Archive` owns this class, which holds only the names of the stray objects.
  */
@@ -45,8 +47,9 @@ export class Rescue {
   }
 
   /**
-   * Uploads again the events that exist only in stray objects, such as the loser of two uploads with the same number.
-   * Call this only after the catalog has listed the bucket, which sets `Catalog.view`.
+   * Uploads again the events that exist only in stray objects. For example, if two keepers upload an object with the
+   * same number, the archive uses one object, and the other is a stray. Call this only after the catalog has listed the
+   * bucket, which sets `Catalog.view`.
    */
   async run(): Promise<void> {
     const { chain, downloads, repairs } = this.#catalog;
@@ -60,17 +63,19 @@ export class Rescue {
   }
 
   /**
-   * Selects the objects whose events must be uploaded again. An object's header also lists the events of its ancestors.
-   * So if an object needs no upload, its ancestors need not even be downloaded.
+   * Selects the objects whose events must be uploaded again. An object's header lists the object's own events and those
+   * of the objects before it (its ancestors). So if the header lists no event that needs an upload, the ancestors need
+   * not even be downloaded.
    */
   async #neededOf(strays: readonly ArchiveObject[]): Promise<ArchiveObject[]> {
     const { downloads, own, view } = this.#catalog;
     const needed: ArchiveObject[] = [];
     const [parentsOfNeeded, parentsOfSafe] = [new Set<string>(), new Set<string>()];
     for (const stray of strays.toReversed()) {
-      // Events must reach the archive in order. So if an object is uploaded again, the events of the previous object
-      // (its parent) must be in the archive first. If the archive lacks any of them, the parent is uploaded again too,
-      // even if this keeper's disk has those events.
+      // Normally an object is uploaded again only if it has events that are neither in the archive nor on this keeper's
+      // disk. But events must reach the archive in order. So if an object is uploaded again, the events of the previous
+      // object (its parent) must be in the archive first. If the archive lacks any of them, the parent is uploaded
+      // again too, even if the disk has those events.
       const goesFirst = parentsOfNeeded.has(stray.hash);
       let isNeeded = false;
       if (goesFirst || !parentsOfSafe.has(stray.hash)) {

@@ -1,8 +1,8 @@
 /**
  * Protects an archive from keepers with outdated rules. A keeper that was offline applies its old rules until it meets
- * another member. The old rules may say that a topic is deleted, although the topic is in use again and its history
- * exists only in the bucket. So a keeper that uploads records the version of its rules in the bucket. A keeper with an
- * older version deletes no object.
+ * another member. The old rules may say that a topic is deleted, although the topic is in use again. The keeper would
+ * then delete history that exists only in the bucket. To prevent this, each keeper that uploads also records the
+ * version of its rules in the bucket. A keeper whose rules are older than the recorded version deletes no object.
  */
 import { parseTopicKey } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
@@ -44,6 +44,7 @@ export async function storeRulesMarker({ bucket, key, signal }: ArchiveContext, 
   const stored = markersLike(marker, (await bucket.list(key, "rules-", signal)).objects);
   if (stored.some((name) => name >= marker)) return;
   await bucket.put(key, marker, new Uint8Array(0), signal);
-  // Ignore failed deletions. An outdated marker does no harm, and uploads must work in a bucket that forbids deleting.
+  // Delete the markers of older versions of the rules, and ignore failures. An outdated marker does no harm, and
+  // uploads must work in a bucket that forbids deleting.
   for (const name of stored) await bucket.delete(key, name, signal).catch(() => {});
 }

@@ -1,7 +1,8 @@
 /**
  * The file `archive` beside a topic's log stores two facts that a restarted keeper cannot learn from the bucket: the
- * highest object number that the keeper has seen, and whether its log may lack earlier events of the archive. Without
- * the file, a keeper works as usual, but does not notice that the bucket was emptied while the keeper was offline.
+ * highest object number that the keeper has seen, and whether the archive may hold old events that the keeper's log
+ * lacks. Without the file, a keeper works as usual. But if somebody has emptied the bucket while the keeper was
+ * offline, the keeper does not notice.
  */
 import type { Folder } from "@meshwork/log";
 
@@ -10,7 +11,7 @@ const FILE = "archive";
 export interface ArchiveState {
   /** The highest object number that the keeper has seen in the archive. */
   readonly highest: number;
-  /** Whether the bucket may have earlier events that the local log has not seen yet. */
+  /** Whether the archive may hold old events that this keeper's log has not seen yet. */
   readonly isBehind: boolean;
 }
 

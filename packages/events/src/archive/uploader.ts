@@ -1,9 +1,10 @@
 /**
  * Uploads a keeper's local events to the bucket, and decides when to do so (rules 1 and 2 of docs/archive-format.md).
  *
- * The keeper that uploaded the last object normally uploads the next object too. Any other keeper waits for twice as
- * many bytes or twice as long. It then also waits until no new object has appeared for a while, because the usual
- * uploader may be alive and merely slow.
+ * The keeper that uploaded the last object normally uploads the next object too. It does so when the new events fill an
+ * object, or have waited for a set time. Any other keeper waits for twice as many bytes or twice as long. After that,
+ * the other keeper also waits until no new object has appeared for a while, because the usual uploader may be alive and
+ * merely slow.
  *
  * An `Archive` owns the uploader. The uploader holds one object at a time, whose memory is charged to the node's own
  * share.
@@ -22,8 +23,9 @@ import { rulesMarkerOf, storeRulesMarker } from "./rules-marker.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
 /**
- * If the keeper that usually uploads fails, the other keepers take over one after another at this interval. A keeper
- * lengthens the interval to three times the duration of its last upload, if that is more.
+ * If the keeper that usually uploads fails, the other keepers take over in a fixed order. Each keeper waits one
+ * interval longer than the keeper before it. The interval is this constant, or three times the duration of the waiting
+ * keeper's last upload, whichever is longer.
  */
 const TAKE_OVER_MS = 3_000;
 const PASSES_MS = 2_000;
@@ -48,8 +50,9 @@ export class Uploader {
   #readySinceMs = NEVER;
   #uploadMs = 0;
   /**
-   * The name of the last marker that this keeper has passed to `storeRulesMarker`. A marker is an empty object that
-   * records under which version of the rules a keeper uploads. The bucket has this marker or a newer marker.
+   * A rules marker is an empty object in the bucket. Its name records which version of the mesh's rules a keeper had
+   * when it uploaded. This field holds the last name that this keeper has passed to `storeRulesMarker`. That call need
+   * not be repeated, because the bucket now has this marker or a newer marker.
    */
   #rulesMarker: string | undefined;
   /**
@@ -103,9 +106,9 @@ export class Uploader {
     this.#uploadedBytes = writtenBytes - bytes;
     this.onStored();
     if (bytes === 0) return false;
-    // Compute since when events have been waiting for their upload. Use the oldest event's timestamp, so that a restart
-    // does not reset this time. That timestamp may come from a wrong clock, so never count from earlier than the last
-    // upload.
+    // Compute the time at which events began to wait for their upload. Use the oldest waiting event's timestamp, so
+    // that a restart does not reset this time. If that timestamp is before the last upload, use the time of the last
+    // upload instead, because the writer's clock may be wrong.
     const lastMs = this.#catalog.localMs(view.objects.at(-1)?.storedAtMs ?? 0);
     this.#waitingSinceMs = Math.min(this.#waitingSinceMs, Math.max(lastMs, nowMs - (host.clock.wallMs() - oldestMs)));
     const isEndDamaged = view.losses.some(({ next }) => next === undefined);
@@ -125,9 +128,9 @@ export class Uploader {
   }
 
   /**
-   * Uploads one object, and reads it back. The events normally come from the local disk. If `stray` is set, they come
-   * from that object, which is in the bucket but not part of the archive's sequence. Resolves with false if the archive
-   * already has all these events.
+   * Packs events into a new archive object, uploads the object, and reads it back. The events normally come from the
+   * local disk. If `stray` is set, they come from `stray`, an object that is in the bucket but not part of the
+   * archive's sequence. Resolves with false if the archive already has all these events.
    */
   async upload(view: View, stray?: ArchiveObject, hasSearched = false): Promise<boolean> {
     const { bucket, key, host, objectBytes, signal } = this.#context;
@@ -137,9 +140,9 @@ export class Uploader {
       const object = await (stray === undefined ? this.#pack(view) : this.#repack(view, stray));
       if (object === undefined) return false;
       if (object.withoutPass?.length && !hasSearched) {
-        // The new object lacks the passes of some of its writers, so search earlier objects for them. The search needs
-        // the memory that is reserved for this upload. The new object is therefore discarded, and built again
-        // afterwards.
+        // The new object lacks the passes of some of its writers, so search earlier objects for them. The search
+        // downloads objects, and may have to wait for the memory that this upload has reserved. So discard the new
+        // object to release that memory, and build the object again after the search.
         const search = learnArchivedPasses(this.#context, this.#catalog, object.withoutPass);
         return search.then(() => this.upload(view, stray, true));
       }
@@ -165,9 +168,10 @@ export class Uploader {
 
   #positionBeforeNext({ objects, uploaded, next }: View): Position {
     const before = this.#copyOf(uploaded);
-    // If several of the newest objects are lost, their events may already be deleted from the disk. Add those events to
-    // `before`, the position that says which events precede the next object. Readers then notice the loss, and can find
-    // the events if the lost objects are restored.
+    // `before` is the position that lists the events that precede the next object. If the bucket has lost several of
+    // its newest objects, this keeper may be unable to upload their events again, because it has deleted them from its
+    // disk. So add the locally deleted events to `before`. Readers then see that these events are missing from the
+    // archive, and can find them if the lost objects are restored.
     const lostObjects = next.number - 1 - (objects.at(-1)?.number ?? 0);
     if (lostObjects > 1) before.merge(this.#context.log.deleted);
     return before;
@@ -209,7 +213,10 @@ export class Uploader {
     return { ...object, withoutPass };
   }
 
-  /** Yields the batches of one object. Adds their events to `after`, and their writers to `ids`. */
+  /**
+   * Yields the log's batches after the position `after`, until they fill one archive object. Adds their events to
+   * `after`, and their writers to `ids`.
+   */
   async *#nextChunks(after: Position, ids: Set<string>): AsyncGenerator<Buffer> {
     const { log, objectBytes, signal } = this.#context;
     let bytes = 0;

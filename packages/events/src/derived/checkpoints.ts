@@ -12,8 +12,9 @@ import type { Outbox } from "./outbox.js";
 import type { Progress } from "./progress.js";
 
 /**
- * The minimum pause between checkpoints. A checkpoint must record each result before retention deletes that result. One
- * second is enough, because no sensible retention limit is shorter.
+ * The minimum pause between checkpoints. A result shows that its source event was processed, so a checkpoint must
+ * record that fact before retention deletes the result. One checkpoint a second is enough, because no sensible
+ * retention limit deletes a result sooner.
  */
 const INTERVAL_MS = 1_000;
 /**
@@ -27,8 +28,9 @@ export interface CheckpointsOptions {
   readonly progress: Progress;
   readonly outbox: Outbox;
   /**
-   * Aborts when this node loses the lease, the mesh-wide lock that lets it derive the topic. No checkpoint is written
-   * after that, because the node may have discarded results.
+   * Aborts when this node loses the lease, the mesh-wide lock that lets it derive the topic. The node may then discard
+   * results. It therefore writes no further checkpoint, which would mark the source events of those results as
+   * processed.
    */
   readonly lease: AbortSignal;
 }

@@ -54,13 +54,13 @@ const MAX_PAUSE_MS = 30_000;
 const REPORT_EVERY_MS = 60_000;
 /**
  * After this many bytes of source events and results, the node writes a settling event, which lists all processed
- * source events. A node that takes over the derivation must read the last settling event and all results after it. So
- * this size must stay well below the 8 MiB that a keeper always retains.
+ * source events. A node that takes over the derivation must read the last settling event and all results after it, so
+ * retention must not have deleted them. A keeper always retains 8 MiB, and this size must stay well below that.
  */
 const SETTLE_BYTES = 1024 * 1024;
 /**
- * The largest fraction of the derived topic that may consist of settling events, which list the processed source
- * events. They are large if the source has many writers.
+ * The largest fraction of the derived topic that may consist of settling events. A settling event lists the source
+ * events that have been processed, so it is large if the source topic has many writers.
  */
 const SETTLE_SHARE = 0.1;
 const SETTLE_MS = 3_600_000;
@@ -133,8 +133,8 @@ export class Derivation {
         const isNormal = lease?.aborted || (error instanceof KeepersChanged && pauseMs < STEADY_MS);
         if (!signal.aborted && !isNormal) this.#reportStall(undefined, error);
       }
-      // Only the node that holds the lease may derive the topic. Release the lease after each attempt, or the next
-      // attempt would wait for a lease that this node still holds.
+      // Release the lease, which is the exclusive right to derive the topic. Otherwise this node's next attempt to
+      // derive the topic would wait for a lease that the node itself still holds.
       finished.abort();
       if (clock.nowMs() - startedAtMs >= STEADY_MS) pauseMs = FIRST_PAUSE_MS;
       await sleep(clock, pauseMs, signal);
@@ -160,9 +160,9 @@ export class Derivation {
     };
     signal.addEventListener("abort", closeSoon);
     try {
-      // `writer.claimed` resolves even if a keeper is unreachable. The call of `writer.check` below detects that
-      // failure and throws. Call `progress.load` before that check, because `load` waits for the unreachable keeper and
-      // fails with a clearer error.
+      // Wait until the keepers refuse results from nodes that ran the derivation earlier. `writer.claimed` also
+      // resolves if a keeper is unreachable, and `writer.check` below then throws. Call `progress.load` before that
+      // check, because `load` waits for the unreachable keeper and fails with a clearer error.
       await unlessAborted(writer.claimed(), ended);
       const progress = new Progress(topics, from, to);
       await progress.load(ended);
@@ -236,8 +236,8 @@ export class Derivation {
     const { from, to, result } = this.#options;
     const before = event.labels?.source;
     const earlier = before && [...(before.earlier ?? []), before.topic].slice(-MAX_EARLIER);
-    // Skip events that were themselves derived from the target topic. Otherwise two topics that are derived from each
-    // other would grow for ever.
+    // Skip a source event that was itself derived from the topic to which this derivation writes. Otherwise two topics
+    // that are derived from each other would grow for ever.
     if (earlier?.includes(to.key)) return undefined;
     // An event that deletes a key of a table also deletes that key in the derived topic.
     const returned = event.isDeletion ? DELETION : result(event);
@@ -269,8 +269,8 @@ export class Derivation {
     try {
       return labels === undefined ? event : checkedLabels(topics.host.clock, labels(event));
     } catch (error) {
-      // If `labels` throws for a deletion, report it and skip the event. A deletion has no value, so a `labels`
-      // function that needs the value would fail on every retry.
+      // The callback `labels` computes the key and headers of a result. If it throws for a deletion, report the error
+      // and skip the event. A deletion has no value, so a callback that needs the value would fail on every retry.
       if (!event.isDeletion) throw error;
       this.#report({ kind: "deletion-not-derived", topic: to.key, source: from.key, eventId: event.id, error });
       return {};

@@ -23,7 +23,7 @@ async function read(node: VirtualNode, topic: string, count?: number): Promise<T
   return events;
 }
 
-/** Counts the checkpoints of `toys` at this keeper. */
+/** Counts the progress checkpoints that this keeper has stored for the derived topic `toys`. */
 async function countCheckpoints(node: VirtualNode): Promise<number> {
   const query = { key: "$meshwork/derived/shop/sales", includeExpired: true };
   let count = 0;

@@ -20,8 +20,8 @@ export class Outbox {
   #storing: Promise<void> | undefined;
   #error: unknown;
   /**
-   * `first` is the number of the first stored result. `last` is the incarnation and number of the last result in the
-   * last fully stored batch.
+   * The range of events in which this outbox has stored its results so far. `first` is the event number of the first
+   * result. `last` is the incarnation and event number of the last result in the last fully stored batch.
    */
   stored: { readonly first: number; readonly last: EventName } | undefined;
 

@@ -4,17 +4,17 @@
  *
  * Each result "settles" its source event, which means that it marks that event as processed. After about every MiB of
  * results, the node appends a progress snapshot (`settlingEvent`), which lists all source events processed so far. A
- * resuming node reads the newest snapshot and the results after it. Snapshots are written as already expired, so
- * programs never see them. Compaction does not delete a result until a snapshot covers it.
+ * resuming node reads the newest snapshot and the results after it. A snapshot has an expiry time in the past, so
+ * ordinary reads skip it. Compaction does not delete a result until a snapshot lists the result's source event.
  *
  * Retention may delete both results and snapshots. So one second after a result is stored, the node also writes its
- * progress to `mesh.groups.<topic>`, which has no retention limit. This copy is called a checkpoint. A checkpoint is
- * valid only if its newest result has reached a keeper. If the results were lost, the checkpoint is ignored and the
- * results are computed again.
+ * progress to `mesh.groups.<topic>`, which has no retention limit. This copy is called a checkpoint. A checkpoint names
+ * the newest result, and is valid only if a keeper has received that result. Otherwise results may be lost, so the node
+ * ignores the checkpoint and computes them again.
  *
- * A keeper remembers the events that retention has deleted, so retention leaves the checkpoint valid. There is one
- * exception: retention deletes the checkpoint's newest result, and all keepers are replaced afterwards. No keeper then
- * remembers that result, so all results are computed again.
+ * A checkpoint stays valid when retention deletes the result that it names, because the keepers remember that they once
+ * received that result. But if all keepers are replaced after that deletion, no keeper remembers the result. The
+ * checkpoint is then ignored, and all results are computed again.
  */
 import { type EventName, encodePosition, Incarnations, Position, type PositionGate, writerOf } from "@meshwork/log";
 import {
@@ -45,8 +45,8 @@ export class Progress {
   readonly #from: Topic;
   readonly #to: Topic;
   /**
-   * The timestamp of the newest progress snapshot (see `settlingEvent`). The next snapshot needs a later timestamp, or
-   * compaction would drop it.
+   * The timestamp of the newest progress snapshot (see `settlingEvent`). The next snapshot needs a later timestamp,
+   * because all snapshots have the same key, and compaction keeps only the snapshot with the latest timestamp.
    */
   #settledAtMs = 0;
 
@@ -61,8 +61,9 @@ export class Progress {
    * derived the topic in the meantime.
    */
   async load(signal: AbortSignal): Promise<void> {
-    // Start from any progress snapshot (see `settlingEvent`), even an outdated one. The final read below adds all later
-    // results.
+    // The derived topic holds progress snapshots (see `settlingEvent`) among its results. Load one, from the local disk
+    // if possible. An outdated snapshot is good enough, because the last call of `#readResults` below reads all results
+    // that the snapshot does not cover.
     const last = { last: 1, key: settlingKeyOf(this.#from.key), signal };
     await this.#readResults({ ...last, from: "disk" });
     if (this.#settledAtMs === 0) await this.#readResults(last);
@@ -112,7 +113,7 @@ export class Progress {
     return Promise.all([this.#from.gateOfRecords(), this.#to.gateOfRecords()]);
   }
 
-  /** The topic that holds the checkpoints. */
+  /** The companion topic in which the derivation stores checkpoints of its progress. */
   get checkpoints(): Topic {
     return this.#topics.at(groupsTopicOf(this.#to.key));
   }
@@ -129,8 +130,8 @@ export class Progress {
   }
 
   /**
-   * Returns a progress snapshot as an encoded event. It records that the source events in `settled` are processed, and
-   * that their results are in `covered`.
+   * Returns an encoded event that holds a snapshot of the derivation's progress. The snapshot says that the source
+   * events in `settled` are processed, and that their results are among the derived topic's events in `covered`.
    */
   settlingEvent(covered: Position, settled = this.settled): Uint8Array {
     const topic = this.#from.key;

@@ -29,8 +29,8 @@ import { ResultStream } from "./result-stream.js";
 /** Once one keeper has the results, the writer waits this long for the other keepers. */
 const SLOW_MS = 2_000;
 /**
- * How long a `ResultWriter` waits if no keeper has answered yet. Sending a full batch of results takes this long at 70
- * kbit/s.
+ * How long a `ResultWriter` waits for an answer while no keeper has answered yet. The timeout is long because sending a
+ * full batch of results takes this long at 70 kbit/s.
  */
 const SILENT_MS = 60_000;
 const LEFT_OUT_MS = 10_000;
@@ -89,16 +89,16 @@ export class ResultWriter {
   }
 
   /**
-   * Resolves when the keepers no longer accept results from nodes that ran the derivation earlier. It also resolves
-   * after a failure, so call `check` afterwards.
+   * Resolves when the keepers no longer accept results from nodes that ran the derivation earlier. The promise does not
+   * reject on a failure. Call `check` afterwards, which throws in that case.
    */
   async claimed(): Promise<void> {
     const streams = [...this.#streams.values()];
     const cancel = this.#host.clock.after(SILENT_MS, () => this.#fail(TOO_SLOW));
     await Promise.all(streams.map(({ opened }) => opened)).finally(cancel);
     await this.#claim?.ready().catch((error) => this.#fail(error));
-    // Number the next result after the highest number that any keeper has. If this node has crashed, keepers may have
-    // results that its own disk lacks.
+    // Continue this node's event numbers after the last of its results that any keeper has. If this node has crashed,
+    // keepers may have results that are missing from this node's disk.
     const kept = new Position();
     for (const stream of streams) kept.merge(stream.kept);
     this.#options.replica.log.goOnAfter(kept);
@@ -164,7 +164,8 @@ export class ResultWriter {
     await Promise.all(streams.map(send));
     cancel();
     // If this node is a keeper, it stores the results even if no other keeper has confirmed them. Another keeper may
-    // have stored them just before it crashed, so discarding and recomputing them could create duplicates.
+    // have stored the results and crashed before confirming them. If this node discarded and recomputed them, they
+    // would then exist twice.
     const mayStoreAlone = this.#claim !== undefined && !streams.some(({ failure }) => isReplaced(failure?.error));
     if (!isConfirmed && !mayStoreAlone) throw this.#whyNoKeeper();
   }

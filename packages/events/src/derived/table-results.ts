@@ -8,8 +8,9 @@ const MAX_KEYS = 10_000;
 const isTableChange = ({ key, labels }: ReadEvent): boolean => key !== undefined && labels?.changedAtMs !== undefined;
 
 /**
- * Encodes a result as an event body. A string is normally encoded as plain text, but a table expects JSON. If the
- * result is an unchanged string or null from a table, the source event's body is therefore reused.
+ * Encodes a result as an event body. A table stores its values as JSON, but strings and null are normally not encoded
+ * as JSON. So if the program's function returns a table's string or null unchanged, this function reuses the source
+ * event's JSON body.
  */
 export function bodyOfResult(source: ReadEvent, value: unknown): Uint8Array {
   const isUnchanged =
@@ -18,9 +19,9 @@ export function bodyOfResult(source: ReadEvent, value: unknown): Uint8Array {
 }
 
 /**
- * Breaks ties between changes of a key that have the same time. The source table decides by the writers' ids, but the
- * derived table would take whichever result was appended last. So the result of a losing change that arrives late is
- * dated 1 ms earlier.
+ * Makes a derived table agree with its source table when two changes of a key have the same time. The source table
+ * picks the winner by the writers' ids, but the derived table would take whichever result was appended last. So if the
+ * losing change arrives after the winner, this class gives its result a timestamp that is 1 ms earlier.
  *
  * A `Derivation` owns this class, which remembers the `MAX_KEYS` most recently changed keys.
  */

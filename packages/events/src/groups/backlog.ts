@@ -36,8 +36,7 @@ export interface BacklogOptions {
 /** The state of the separate read that fetches the events of one busy ("parked") key. */
 interface KeyRead {
   /**
-   * The unfinished jobs that the read of this key has passed to the group's scheduler, in the order in which they were
-   * read.
+   * This key's unfinished jobs that have been passed to the group's scheduler, in the order in which they were read.
    */
   readonly jobs: LeaderJob[];
   /**
@@ -87,8 +86,9 @@ export class Backlog {
     const { jobs, wake } = this.#keyReads.get(job.key!)!;
     job.addTo(parked.done);
     parked.behind = Math.max(0, parked.behind - 1);
-    // `parked.done` is a position that tracks only this key's finished events. Add the preceding events of other keys
-    // to it too. Otherwise each of those events would leave a gap in the position.
+    // `parked.done` is a position that is consulted only for this key's events. When the key's oldest job is done, also
+    // add all events of other keys that came before that job. Otherwise each of those events would leave a gap in the
+    // position.
     while (jobs[0]?.isIn(parked.done)) parked.done.merge(jobs.shift()!.reached());
     wake();
   }
@@ -156,7 +156,8 @@ export class Backlog {
 
   /**
    * Starts a read that fetches only the events of one key. `inherited` holds the events that an earlier leader of the
-   * group had read. This keeper may not have received all of those events yet.
+   * group had read. This keeper may not have received all of those events yet, so the read does not end until the
+   * unfinished ones have arrived.
    */
   #startKeyRead(key: string, inherited: Position | undefined): void {
     const keyRead: KeyRead = { jobs: [], isBehind: true, wake: () => {} };

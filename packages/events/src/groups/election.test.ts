@@ -19,6 +19,6 @@ const memberName = (generation: number) =>
 test("a member is gone when its node has restarted, or is known to be dead", () => {
   const fate = (node: string, generation: number) => fateOf(membersWith(3), { node, member: memberName(generation) });
   expect([fate("worker", 2), fate("worker", 3), fate("worker", 4)]).toEqual(["restarted", "alive", "alive"]);
-  // An unknown node is not treated as departed, because it may merely be cut off.
+  // A node that is not in the directory is not treated as departed, because it may merely be cut off from the network.
   expect([fate("dead", 1), fate("unknown", 1)]).toEqual(["departed", "unknown"]);
 });

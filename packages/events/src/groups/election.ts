@@ -6,7 +6,10 @@ import type { EventsHost, Members } from "../host.js";
 import type { MemberRef } from "../state/record-format.js";
 import type { Topics } from "../topics/topics.js";
 
-/** Returns the id of the keeper that has run longest, among those that can lead. Undefined if there is none. */
+/**
+ * Returns the id of the leader of a topic's groups. Among the keepers that serve groups, the leader is the one that has
+ * been running longest. Returns undefined if there is no such keeper.
+ */
 export function leaderOf({ host, rights, keepers }: Topics, key: string): string | undefined {
   const { id } = host.self;
   const { startedAtMs = Number.POSITIVE_INFINITY, servesGroups = false } = host.members.byId(id)?.record ?? {};

@@ -21,8 +21,8 @@ export interface CoreJob {
   /** The id identifies the event, and is the same at every keeper. */
   readonly id: string;
   /**
-   * For a job that is retried from a dead letter, the id of that dead letter. The job's earlier attempts no longer
-   * count.
+   * Set if the job retries an event from the dead-letter topic. The value is the event's id in that topic. The job's
+   * attempts are counted under this id, so they start again at zero.
    */
   readonly letterId?: string;
   readonly key: string | undefined;
@@ -64,7 +64,7 @@ export type GroupEvent<J extends CoreJob> =
   | { readonly kind: "done-elsewhere"; readonly isDone: (job: J) => boolean }
   /** The back-off after a failure is over, so the job can be retried. */
   | { readonly kind: "due"; readonly id: string }
-  /** The job's dead letter is stored. */
+  /** The failed job's event has been stored in the dead-letter topic. */
   | { readonly kind: "stored"; readonly id: string };
 
 export type GroupDecision<J extends CoreJob> =
@@ -134,8 +134,9 @@ export interface Inheritance {
   readonly awaited?: Iterable<string>;
   readonly attempts?: readonly JobAttempts[];
   /**
-   * One of the first jobs that a new leader hands out may have crashed the previous leader. For this many jobs, the new
-   * leader therefore stores the attempt count before it sends the job.
+   * If a job has crashed the previous leader, it is probably among the first jobs that the new leader hands out. For
+   * this many first jobs, the new leader stores the attempt count before it sends the job. The attempt is then counted
+   * even if the new leader crashes too.
    */
   readonly probation?: number;
 }
@@ -159,8 +160,8 @@ export class GroupCore<J extends CoreJob> {
   /** Workers have reported these jobs as running, but the leader has not read them from the topic yet. */
   readonly #runningAt = new Map<string, Member<J>>();
   /**
-   * The ids of jobs that workers have reported as finished, but that are not in `#entries`. The leader may read those
-   * jobs later.
+   * The ids of jobs that workers have reported as finished, but that the leader does not hold in memory. The leader may
+   * still read those jobs from the topic later.
    */
   readonly #finished = new Set<string>();
   /**
@@ -337,7 +338,10 @@ export class GroupCore<J extends CoreJob> {
     member.running.add(entry);
   }
 
-  /** Moves the worker to the end of `#free` if it can accept another job, and otherwise removes it from `#free`. */
+  /**
+   * `#free` is the queue of workers that wait for a job. This method moves the worker to the end of that queue if the
+   * worker can accept another job, and otherwise removes the worker from the queue.
+   */
   #updateFree(member: Member<J>): void {
     const isFree = member.takesMore && member.running.size < member.parallel;
     this.#free.delete(member);

@@ -60,11 +60,12 @@ const LOST_MS = 30_000;
  */
 const PROBATION_JOBS = 200;
 /**
- * A new leader uses the previous leader's attempt counts only for this long, which is enough to read the unfinished
- * jobs. If one of those jobs appears after this time, somebody has asked to run it again, so its count starts at zero.
+ * The previous leader has stored attempt counts for its unfinished jobs. A new leader uses these counts only for this
+ * long, which is enough to read those jobs from the topic. If the leader reads one of those jobs later, somebody must
+ * have asked to run the job again, so its count starts at zero.
  */
 const INHERITED_MS = 30_000;
-/** The minimum pause between two writes of the leader's state. The pause grows with the size of the state. */
+/** The minimum pause between two writes of the group's state. The pause grows with the size of that state. */
 const SAVE_MS = 10;
 const SAVE_MS_PER_BYTE = 1 / 256;
 const TICK_MS = 500;
@@ -109,14 +110,14 @@ export class GroupLeader {
    * copies wait here under the job's id. They are marked as done together with that job.
    */
   readonly #duplicates = new Map<string, LeaderJob[]>();
-  /** The pending writes of dead letters. */
+  /** The writes to the dead-letter topic that are still in progress. */
   readonly #deadLetters = new Set<Promise<void>>();
   #core = new GroupCore<LeaderJob>();
   #backlog: Backlog | undefined;
   #state!: GroupState;
   readonly #memory: GroupMemory;
   #hasChanged = false;
-  /** The number of running jobs in the most recently stored state. */
+  /** The number of jobs that were running when the group's state was last stored. */
   #runningStored = 0;
   #nextWriteAtMs = 0;
   #isSending = false;
@@ -171,7 +172,7 @@ export class GroupLeader {
     this.#listenToOthers().catch(onError);
   }
 
-  // The following methods read jobs and pass them to `GroupCore`.
+  // The following methods read jobs and pass them to the group's state machine, `GroupCore`.
 
   get #hasRoom(): boolean {
     return this.#memory.hasRoomFor(this.#core);
@@ -241,7 +242,7 @@ export class GroupLeader {
     await this.#ready;
     await share.turn();
     // Store the group's state before sending jobs, because the next leader must know every worker that may be running
-    // jobs. If the group is new, the next leader must also know the position at which it started.
+    // jobs. If the group is new, the next leader must also know the position at which the group started.
     if (this.#members.get(member)?.graceMs !== graceMs) {
       this.#members.set(member, { member, node, graceMs });
       await this.#save();
@@ -304,9 +305,10 @@ export class GroupLeader {
       const fate = source.fateOf(member);
       if (fate !== "alive") absence.unlistedAtMs = nowMs;
       const { sinceMs, limitMs, unlistedAtMs = sinceMs } = absence;
-      // During its grace period (`graceMs`), a worker keeps its jobs even if its node is declared dead. This protects a
-      // worker whose process is only blocked. The grace period stops applying once the node has been listed as alive
-      // for `LOST_MS`, because a healthy worker would have reconnected by then.
+      // During its grace period (`graceMs`), a disconnected worker keeps its jobs even if its node is declared dead.
+      // This protects a worker whose process is blocked but has not crashed. The grace period stops applying once the
+      // directory has listed the worker's node as alive for `LOST_MS`, because a healthy worker would have reconnected
+      // by then.
       const graceMs = nowMs - unlistedAtMs < LOST_MS ? (member.graceMs ?? 0) : 0;
       const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs);
       if (fate === "restarted" || nowMs - sinceMs >= waitMs) this.#gone(name);
@@ -319,7 +321,7 @@ export class GroupLeader {
     void this.#save();
   }
 
-  // The following methods carry out the decisions of `GroupCore`.
+  // The following methods carry out the decisions of the group's state machine, `GroupCore`.
 
   #handle(event: GroupEvent<LeaderJob>): void {
     if (this.isOver || this.#hasStalled()) return;
@@ -337,9 +339,9 @@ export class GroupLeader {
 
   #succeeded(job: LeaderJob): void {
     const duplicates = this.#duplicates.get(job.id);
-    // Other copies of this event in the dead-letter topic are normally dropped as duplicates. But if another leader has
-    // already finished this job, one of those copies may record a new failure at that leader. In that case, run the
-    // copies as jobs.
+    // The dead-letter topic can hold several copies of this event. When the job succeeds, the other copies are normally
+    // dropped as duplicates. But if another leader has finished the job, it may have failed there, and that leader may
+    // have stored a new copy. In that case, run the other copies as jobs, so that the new copy is not lost.
     const isSettled = (job.isAgain || duplicates !== undefined) && this.#isSettled(job);
     if (isSettled) this.#duplicates.delete(job.id);
     else if (job.isAgain) setNewest(this.#rerun, job.id, true, MAX_RERUN);
@@ -358,7 +360,8 @@ export class GroupLeader {
 
   #deadLetter({ job, error, attempts }: Decision<"dead-letter">): void {
     const store = async () => {
-      // Defer the work, because `GroupCore` must not be re-entered while its decisions are being carried out.
+      // Defer the rest of this function, because it calls the group's state machine, `GroupCore`. The state machine
+      // must not be called while the leader is still carrying out its previous decisions.
       await undefined;
       const isDiscarded = job.isAgain && job.isIn(this.#state.again);
       if (!isDiscarded) await this.#options.source.deadLetter(job, error, attempts);
@@ -406,7 +409,7 @@ export class GroupLeader {
 
   // The following methods store the group's state.
 
-  /** Resolves when the state is stored, or when the leader has ended. */
+  /** Resolves when the group's state is stored, or when the leader has ended. */
   #save(): Promise<void> {
     this.#hasChanged = true;
     return this.#write.request();
@@ -424,8 +427,9 @@ export class GroupLeader {
   }
 
   /**
-   * Returns the group's state to store. With `mayCrash`, the state counts a crash for running jobs in advance. If one
-   * of those jobs killed the leader, the leader could not record the crash afterwards.
+   * Returns the group's state to store. With `mayCrash`, the attempt counts treat running jobs as if they had already
+   * caused a crash. The crash is counted in advance, because a leader that is killed by a job cannot record it
+   * afterwards.
    */
   #stateNow(mayCrash: boolean): GroupState {
     // If the leader stops cleanly, set the grace period of idle workers to 0. The grace period would make the next
@@ -445,8 +449,8 @@ export class GroupLeader {
       this.checkAbsent();
       this.#backlog?.check();
       this.#wakeRetries();
-      // Store the state if the number of running jobs has changed, because other keepers display that number. Otherwise
-      // it would be stored only with the next result, which can take an hour.
+      // Store the group's state if the number of running jobs has changed, because other keepers display that number.
+      // Otherwise the number would be stored only when the next job ends, and a job can take an hour.
       if (this.#core.running !== this.#runningStored) void this.#save();
       this.#tick();
     });
@@ -493,7 +497,8 @@ export class GroupLeader {
   async stop(): Promise<void> {
     if (this.isOver) return;
     this.#stopAll();
-    // Wait for pending dead letters, or the next leader would run their jobs again and dead-letter them twice.
+    // Wait until the failed events have been stored in the dead-letter topic. Otherwise the next leader would run their
+    // jobs again, and store these events there a second time.
     await Promise.all(this.#deadLetters);
     await this.#write.idle();
     const hasGrace = [...this.#members.values()].some(({ graceMs }) => graceMs);

@@ -2,8 +2,8 @@
  * Manages the groups that this keeper leads. A `GroupLeader` starts when the group's first worker joins. It ends a
  * while after the last worker has left, or when another keeper takes over.
  *
- * `Groups` owns this class. The pools `groups` and `groupMembers` limit the number of groups and workers. Each peer or
- * client may have `MAX_IDLE` idle groups.
+ * `Groups` owns this class. The pools `groups` and `groupMembers` limit the number of groups and workers. Of the groups
+ * that one peer or client has started, at most `MAX_IDLE` keep their `GroupLeader` while they have no workers.
  */
 import { type DirectoryChange, decodeJoinGroup, type JoinGroup, MeshError, type Share } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
@@ -18,8 +18,9 @@ import { TopicSource } from "./topic-source.js";
 const ID_BYTES = 150;
 const IDLE_MS = 60_000;
 /**
- * For each peer or client, at most this many groups keep a running leader while they have no workers. Beyond this
- * number, the oldest idle leaders end at once.
+ * A group's leader normally keeps running for a while after the last worker has left. The groups that one peer or
+ * client has started may have at most this many such idle leaders. Beyond this number, the oldest idle leader ends at
+ * once.
  */
 const MAX_IDLE = 8;
 /** A keeper leads no group for this long after its start, so that keepers that start together first find each other. */
@@ -79,7 +80,8 @@ export class GroupLeaders {
     try {
       await this.accept(channel, join, from.id, share);
     } catch (error) {
-      // A leader can end while a worker joins. The worker then joins the next leader, so this is not a failure to log.
+      // A leader can stop while a worker is joining. This is not a failure, because the worker then joins the next
+      // leader. So reset the channel instead of throwing an error that would be logged.
       if (error instanceof MeshError && error.code === "MESH_E_CLOSED") channel.reset(error);
       else throw error;
     } finally {
@@ -168,8 +170,8 @@ export class GroupLeaders {
   }
 
   /**
-   * Ends the leaders of groups that this keeper should no longer lead. A keeper that is short of disk space goes on
-   * leading until another keeper can take over.
+   * Stops leading the groups that this keeper should no longer lead. Low disk space is one reason to give up a group,
+   * but only once another keeper can take over.
    */
   #endThoseOfOthers(): void {
     const { id } = this.#topics.host.self;

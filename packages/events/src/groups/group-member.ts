@@ -24,7 +24,10 @@ export interface GroupMemberOptions {
   readonly clock: Clock;
   /** Returns the worker's name and settings for the message with which it joins a leader. */
   readonly join: () => Omit<JoinGroup, "running" | "finished">;
-  /** The worker reports these job ids as done when it joins, although it has not run the jobs itself. */
+  /**
+   * The ids of jobs that were already done before this worker started. The worker reports them to the leader when it
+   * joins.
+   */
   readonly finished?: readonly string[] | undefined;
   /** Opens a stream to the keeper that this node believes to be the group's leader. */
   readonly open: (join: Uint8Array) => Promise<Channel>;
@@ -32,7 +35,8 @@ export interface GroupMemberOptions {
   readonly onJob: (job: GroupJob, answer: (result: Omit<GroupResult, "id">) => void) => void;
   readonly onJoined: () => void;
   /**
-   * Called when the leader is unreachable or has refused the worker. The worker retries unless it has finished leaving.
+   * Called when the leader is unreachable or has refused the worker. The worker then tries to join again, unless it has
+   * already left the group.
    */
   readonly onFailed: (error: unknown) => void;
   /** Calls `run` after all work that is ready now has run, so that several results share one message. */

@@ -190,15 +190,16 @@ export class GroupProgress {
     await share.turn();
     const members = this.#membersOf(stored);
     const lost = position.rest.countDistinctLacking(log.gone);
-    // Count the finished events with the help of the log's list of all incarnations, which shows where branches fork.
-    // The group's stored position lists only each writer's latest incarnations. With only those, the events before a
-    // fork could be counted once for each branch.
+    // Count the events that the group has processed. If a writer's log has forked, the events before the fork must
+    // count only once, and not once for each branch. The group's stored position does not show where branches fork,
+    // because it lists only each writer's latest incarnations. So use the log's list of all incarnations.
     const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
     const running = members.length === 0 ? 0 : Math.min(stored.running, open);
     return {
       name,
       kind,
-      // `done` includes finished events that the log has since deleted, so the count never falls.
+      // `done` counts the events that the group has processed. It includes events that the log has since deleted, so
+      // deletions do not lower it.
       done: Math.max(0, done - position.behind),
       running,
       waiting: open - running,

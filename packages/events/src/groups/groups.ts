@@ -27,7 +27,7 @@ import { GroupMember } from "./group-member.js";
 import { GroupProgress } from "./group-progress.js";
 import { LocalChannel } from "./local-channel.js";
 
-/** `joined` resolves after this time, even if no leader has answered. */
+/** If no leader has accepted a new worker within this time, the worker's promise `joined` resolves with false. */
 const JOINING_MS = 5_000;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
@@ -37,7 +37,10 @@ export interface Joining {
   readonly group: string;
   readonly parallel: number;
   readonly retries: number;
-  /** If true, a new group begins with the events that are appended after `joined` has resolved. */
+  /**
+   * If true, a new group begins with the events that are appended after this worker has joined (when the promise
+   * `joined` resolves).
+   */
   readonly fromNow?: boolean;
   /** A new group begins with the events from this Unix time on, by the clocks of their writers. */
   readonly fromMs?: number | undefined;
@@ -135,9 +138,10 @@ export class Groups {
     const joined = new Promise<boolean>((...settlers) => {
       [settle, reject] = settlers;
     });
-    // With `fromNow`, a new group normally starts when the worker reaches the leader. But `joined` may time out and
-    // resolve earlier, and the program may then append events. The group must not skip those events. Once `joined` has
-    // resolved, each request to join therefore asks for the events since `calledAtMs`.
+    // With `fromNow`, a new group normally begins with the events appended after the worker has reached the leader. But
+    // the promise `joined` also resolves after a timeout, before the worker has reached a leader. The program may then
+    // append events, which the group must not skip. So once `joined` has resolved, each further attempt to join asks
+    // for the events since `calledAtMs`.
     const calledAtMs = clock.wallMs();
     let { fromMs } = join;
     const resolve = (hasJoined: boolean) => {

@@ -63,8 +63,8 @@ export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: 
 }
 
 /**
- * Parses a time header, or returns undefined if it is invalid. Earlier versions let programs set these headers to
- * anything.
+ * Parses a header of a failed event that holds a timestamp. Returns undefined if the value is invalid. That can happen
+ * because earlier versions of meshwork let programs set these headers to anything.
  */
 function timeIn(header = ""): number | undefined {
   return /^[1-9]\d*$/.test(header) && Number(header) <= MAX_TIME_MS ? Number(header) : undefined;

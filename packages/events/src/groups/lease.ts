@@ -20,7 +20,7 @@ const BUSY_MS = 500;
 
 /**
  * Whether the topic's name is short enough for a lease (a mesh-wide lock on the topic). A lease is implemented as a
- * group, so the topic's name must leave room for the group's name.
+ * group, and the names of a topic and its group have a limited total length.
  */
 export const hasRoomForLease = ({ name }: Topic): boolean => hasRoomForGroup(name, "0".repeat(NAME_DIGITS));
 
@@ -55,14 +55,14 @@ export function acquireLease({ groups, clock, topic, purpose, signal, onBusy }: 
         giveBack.push(() => answer({ isBack: true }));
         resolve(held.signal);
       },
-      // Start the timer for `onBusy` only when the leader has answered. The promise `joined` is not suitable for this,
-      // because it also resolves if no leader answers.
+      // `onBusy` reports that another node holds the lease. Start its timer only when the leader has answered. The
+      // promise `joined` is not suitable for this, because it also resolves if no leader answers.
       onJoined: () => {
         cancelBusy();
         if (!held.signal.aborted) cancelBusy = clock.after(BUSY_MS, onBusy);
       },
-      // Give up the lease when the leader is lost. Another node may hold it by now, for example if this machine was
-      // suspended.
+      // Give up the lease when this node loses contact with the keeper that granted it. Another node may hold the lease
+      // by now, for example if this machine was suspended.
       onLost: () => {
         if (giveBack.length > 0) end(new MeshError("MESH_E_PEER_LOST", "the keeper is gone"));
       },

@@ -71,8 +71,8 @@ export class OldestEvents {
   }
 
   /**
-   * Reads the log and caches the oldest unfinished event of each group. Returns the groups that still have no result.
-   * Once some groups have a result, the search may stop early. It does so if a new search for the remaining groups
+   * Reads the log and caches the oldest unfinished event of each group. Returns the groups for which it has not found
+   * that event. After finding the events of some groups, it returns early if a new search for only the remaining groups
    * could skip part of the log.
    */
   async #search(log: Log, groups: readonly Unfinished[]) {
@@ -83,9 +83,12 @@ export class OldestEvents {
       const { file = "", at = 0 } = offset;
       firstFile ??= file;
       const next = this.#earliestOffsetOf(remaining);
-      // Once some groups have a result, end this search if a new search for the remaining groups could skip part of the
-      // log. If one of those groups has no cached offset, end at the next file. The new search then skips any files
-      // whose events all remaining groups have finished.
+      // `remaining` holds the groups whose oldest unfinished event has not been found yet. Once that list has shrunk, a
+      // new search for only those groups may be able to skip part of the log. So return, and let the caller search
+      // again, in two cases:
+      // - Each remaining group has a cached offset, and all these offsets are further on in the log.
+      // - A remaining group has no cached offset, and this search has left its first file. The new search skips the
+      //   files whose events all remaining groups have finished.
       const canSkip = next === undefined ? file !== firstFile : isLater(next, { file, at });
       if (remaining.length < groups.length && canSkip) return remaining;
       for (const { writer, incarnation, first, last, timeMs } of batches) {
@@ -101,8 +104,8 @@ export class OldestEvents {
   }
 
   /**
-   * The cache records where in the log each group's oldest unfinished event was last found. Returns the earliest of
-   * these offsets, or undefined if one of the groups has no cached offset yet.
+   * `#found` caches, for each group, the offset in the log at which the group's oldest unfinished event was last found.
+   * This method returns the earliest offset among `groups`, or undefined if one of them has no cached offset yet.
    */
   #earliestOffsetOf(groups: readonly Pick<Unfinished, "id">[]): Found | undefined {
     const offsets = groups.flatMap(({ id }) => this.#found.get(id) ?? []);
@@ -114,7 +117,7 @@ export class OldestEvents {
 const isLater = (one: { file: string; at: number }, other: { file: string; at: number }): boolean =>
   one.file === other.file ? one.at > other.at : one.file > other.file;
 
-/** Returns the events that every group has done. */
+/** Resolves with a position that lists the events that all of these groups have finished processing. */
 async function commonOf([first, ...others]: readonly Unfinished[]): Promise<Position> {
   let common = first?.done.copy() ?? new Position();
   for (const { done, share } of others) {

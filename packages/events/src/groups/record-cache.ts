@@ -1,13 +1,13 @@
 /**
  * Caches the state records of a topic's groups and named readers, for status reports. Each record's memory and CPU time
- * are charged to the node that last wrote the record.
+ * are charged to the record's writer, which is the node that wrote its latest version.
  *
- * If that node's share is full, the record is evicted until its next version arrives. Keeping the previous version
- * instead would make the group seem idle. Eviction does not affect leaders and readers, because they load their records
- * from the disk.
+ * If a new version does not fit into the writer's share of memory, the record is evicted until another version arrives.
+ * Keeping the previous version instead would make the group seem idle in the reports. Eviction does not affect leaders
+ * and readers, because they load their records from the disk.
  *
  * `GroupProgress` owns the cache and ends it with `close`. A writer's records may use half of that writer's share of
- * the pool `stored`. The cache remembers at most `MAX_DELETED` deleted keys.
+ * the memory pool `stored`. The cache remembers the keys of at most `MAX_DELETED` deleted records.
  */
 import { memoryOf, type PositionGate } from "@meshwork/log";
 import { type Hold, peerUser, type Share, type Shares } from "@meshwork/protocol";
@@ -21,8 +21,8 @@ import type { ReadEvent } from "../topics/reading/read-event.js";
  */
 export const MAX_DELETED = 5_000;
 /**
- * A writer's cached bytes are rounded down to a multiple of this size before they are charged. So a few ordinary
- * records cost nothing, and always fit.
+ * The total size of a writer's cached records is rounded down to a multiple of this size, and then charged to the
+ * writer's share of memory. A few ordinary records round down to 0, so they fit even if the share is full.
  */
 const STEP_BYTES = 256 * 1024;
 /**
@@ -31,14 +31,14 @@ const STEP_BYTES = 256 * 1024;
  */
 const SMALL_INCREMENT_BYTES = 1024;
 /**
- * The estimated memory of a key, an empty position, and a row. A row is one entry in a record's list of workers or
- * attempts, and its strings are counted separately.
+ * The estimated memory, in bytes, of the parts of a cached record: its key, an empty position, and a row. A row is one
+ * entry in the record's list of workers or in its list of attempts. The strings in a row are counted separately.
  */
 const BYTES = { key: 600, position: 700, row: 150 } as const;
 
 /**
- * Tracks how many bytes of cached records each writer has, across all topics. A writer's entry is removed with its last
- * record.
+ * Tracks how much memory the cached state records of groups and named readers take. The bytes are counted for each node
+ * that wrote such records, across all topics. A node's entry is removed when its last record leaves the cache.
  */
 export class RecordAccounts {
   readonly #shares: Shares;
@@ -49,8 +49,8 @@ export class RecordAccounts {
   }
 
   /**
-   * Returns a separate CPU share for a writer's records, so that status queries do not wait behind that writer's other
-   * work.
+   * Returns the CPU share for processing the group state records that `writer` has written. This share is separate from
+   * the writer's ordinary share, so that a query for a group's status does not wait behind other work for that writer.
    */
   timeOf(writer: string): Share {
     return this.#shares.open({ name: `the records of ${writer}` });
@@ -60,7 +60,10 @@ export class RecordAccounts {
     return this.#shares.open(peerUser(writer));
   }
 
-  /** Charges bytes to the writer, or releases them if negative. Returns false if the writer now holds too much. */
+  /**
+   * Charges `bytes` to the writer's share of memory. A negative number releases bytes. Returns false if the charge has
+   * grown and the writer's records now use too much of that share.
+   */
   add(writer: string, bytes: number): boolean {
     const account = this.#writers.get(writer) ?? { hold: this.#shareOf(writer).count("stored"), bytes: 0 };
     const before = account.hold.amount;
@@ -76,7 +79,7 @@ export class RecordCache {
   readonly #records: GroupRecords;
   readonly #accounts: RecordAccounts;
   readonly #charges = new Map<string, { readonly writer: string; readonly bytes: number }>();
-  /** Holds the keys that are deleted or unreadable, the oldest first. */
+  /** The keys of the records that are deleted or unreadable, oldest first. */
   readonly #deleted = new Set<string>();
   #isClosed = false;
 
@@ -155,7 +158,8 @@ export class RecordCache {
 }
 
 /**
- * Caches each record's size, so that an incremental update does not require iterating over all writers in the record.
+ * Caches each record's size. The size is needed after every incremental update, and computing it means iterating over
+ * all writers in the record's positions.
  */
 const sizes = new WeakMap<RecordContent, number>();
 
@@ -164,7 +168,8 @@ function bytesOf(record: RecordContent): number {
   if (known !== undefined) return known;
   const { position, skipped, again, members, attempts } = record;
   let bytes = 0;
-  // Halve `memoryOf`, because it includes the copies that a read makes, and a cached position has no copies.
+  // `memoryOf` estimates the memory of a position together with the copies that a read makes of it. The cache makes no
+  // such copies, so halve the estimate.
   for (const each of [position.rest, skipped, again]) bytes += BYTES.position + Math.ceil(memoryOf(each) / 2);
   for (const [key, { done }] of position.parked)
     bytes += BYTES.position + 2 * key.length + Math.ceil(memoryOf(done) / 2);

@@ -24,16 +24,19 @@ export interface LeaderJob extends CoreJob, Omit<GroupJob, "attempt" | "key"> {
 
 export type GroupState = Pick<RecordContent, "position" | "skipped" | "again" | "members" | "attempts">;
 
-/** The progress that another leader has stored: `done` in the group's topic, and `again` in its dead-letter topic. */
+/**
+ * The progress that another leader of the group has stored. `done` lists the finished events of the group's topic.
+ * `again` lists the finished events of the group's dead-letter topic.
+ */
 export interface DoneElsewhere {
   readonly done: Position;
   readonly again: Position;
 }
 
 export interface GroupSource {
-  /** Resolves with the group's state, as far as any keeper knows it. */
+  /** Resolves with the group's state, including the progress that other keepers have stored. */
   load(signal: AbortSignal): Promise<GroupState>;
-  /** Stores the state on the local disk, and resolves with its size. */
+  /** Stores the group's state on the local disk, and resolves with the size of the stored state. */
   save(state: GroupState, running: number): Promise<number>;
   /** The leader calls this on a clean stop, after its last `save`. It never rejects. */
   finish?(): Promise<void>;
@@ -47,8 +50,9 @@ export interface GroupSource {
   /** Resolves with a position that covers all events that this keeper has ever stored, including deleted events. */
   stored(): Promise<Position>;
   /**
-   * Yields failed events whenever an operator asks to retry them, except for events in `again`. When the operator
-   * discards events, the source adds them to `again`, and calls `onDiscarded`.
+   * Yields failed events whenever an operator asks to retry them. `again` lists the failed events that are already
+   * dealt with, and these are skipped. When the operator discards failed events, this method adds them to `again`, and
+   * calls `onDiscarded`.
    */
   readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncIterable<LeaderJob>;
   /**

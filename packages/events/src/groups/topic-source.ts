@@ -19,8 +19,9 @@ import type { DoneElsewhere, GroupSource, GroupState, LeaderJob } from "./source
  */
 const LOAD_MS = 5_000;
 /**
- * If a new `fromNow` group has loaded within this time, it starts at the current end of the topic. Otherwise it starts
- * with the events whose timestamps are later than the first worker's request.
+ * A new group with the option `fromNow` starts at the current end of the topic, if its leader is ready within this time
+ * after the first worker's request. If the leader takes longer, the group starts at the time of that request, so that
+ * it does not skip events that were appended meanwhile.
  */
 const PROMPT_MS = 2_000;
 
@@ -92,12 +93,14 @@ export class TopicSource implements GroupSource {
     const { topics, key, fromNow, fromMs, share } = this.#options;
     if (!fromNow && fromMs === undefined) return new Position();
     await this.#catchUp(key, signal);
-    // If loading has taken long, start at the time of the worker's request instead of at the current end of the topic.
-    // The program may have stopped waiting for the group, and appended events that the group must not skip.
+    // If this leader took long to get ready, start the group at the time when its first worker asked to join, instead
+    // of at the current end of the topic. Meanwhile, the worker's program may have stopped waiting for the group, and
+    // appended events that the group must not skip.
     const isPrompt = topics.host.clock.wallMs() - this.#askedAtMs <= PROMPT_MS;
     const isNow = fromMs === undefined && isPrompt;
     // A group that starts now normally skips exactly the events that this keeper has stored. If the topic is archived,
-    // a new keeper must first catch up with the archive. The call of `leftOut` below waits for that.
+    // the group must skip the archived events too, and a new keeper may not have learned of them yet. `log.leftOut`
+    // below waits until it has.
     if (isNow && !topics.kept.limitsOf(key)?.archive) return this.stored();
     const { replica, release } = await topics.replicas.borrow(key);
     const beginning = isNow ? { last: 0 } : { sinceMs: fromMs ?? this.#askedAtMs };
@@ -140,9 +143,9 @@ export class TopicSource implements GroupSource {
   async *readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncGenerator<LeaderJob> {
     const { topics, key, group, share } = this.#options;
     const requests = new GroupRecords(await topics.at(failedTopicOf(key, group)).gateOfRecords());
-    // Requests to retry failed events are stored together with the state of all the topic's groups. This read has to
-    // scan all of that, which can take much memory. It therefore waits until memory is free, unlike the reads that
-    // fetch jobs.
+    // Requests to retry failed events are stored in the companion topic that holds the progress of all the topic's
+    // groups. This read has to scan that whole companion topic, which can take much memory. The read therefore waits
+    // until memory is free, unlike the reads that fetch jobs.
     const query = { key: recordKey("again", group), live: true, includeExpired: true, signal, share };
     for await (const event of topics.readings.events(groupsTopicOf(key), query)) {
       requests.add(event);
@@ -176,8 +179,8 @@ export class TopicSource implements GroupSource {
   }
 
   /**
-   * Whether a keeper wrote the dead letter. The check is needed because any writer may have appended to the dead-letter
-   * topic before the group existed.
+   * Whether a keeper wrote this event of the dead-letter topic. Before the group existed, that topic was an ordinary
+   * topic, so it may also hold events from other writers.
    */
   #isByKeeper({ from }: ReadEvent): boolean {
     const { topics, key } = this.#options;
@@ -233,8 +236,9 @@ export class TopicSource implements GroupSource {
 }
 
 /**
- * Returns a copy of `position` that knows all incarnations of the log. A stored position lists only each writer's last
- * incarnations. Without the earlier incarnations, it cannot tell whether it includes their events.
+ * Returns a copy of `position` that can look up all incarnations that the log has recorded. A stored position lists
+ * only each writer's last incarnations. By itself, it therefore cannot tell whether it includes an event of an earlier
+ * incarnation.
  */
 function relatedTo(log: Position, position: Position): Position {
   const related = new Position(new Incarnations(log.incarnations));

@@ -84,8 +84,8 @@ export async function appendAll(
     } else await addStream(topics, events, { window, add, flush });
   } catch (error) {
     flush();
-    // Wait for the pending writes. If an earlier event could not be stored, this call throws that earlier error
-    // instead.
+    // Wait for the pending writes. If one of them fails, `window.end` throws that write's error, which takes precedence
+    // over `error`.
     await window.end();
     throw window.withCount(error);
   }
@@ -164,8 +164,9 @@ class Window implements Series {
     return (error, _, n) => {
       this.#waitingBytes -= bytes;
       this.#waiting--;
-      // `n` is the number of the last appended event. If it is positive, the events are stored locally. They will reach
-      // the keepers even if the wait for copies has timed out.
+      // `n` is the number of the last appended event. If it is positive, the events are on this node's disk. Count them
+      // as stored even if the wait for the keepers' confirmations has timed out, because they will still reach the
+      // keepers.
       if (n > 0) this.#stored += count;
       if (error !== undefined && this.error === undefined) {
         this.error = error;

@@ -19,7 +19,10 @@ import type { Topics } from "../topics/topics.js";
 import { forgetConsumer, type GroupChange, type Program, rewindConsumer, settleFailed } from "./operator.js";
 
 const ACTIONS = ["retry", "discard", "forget", "rewind"] as const;
-/** The timeout of the request. It is long because a keeper reads all failed events of the group before it answers. */
+/**
+ * The timeout of a request that asks a keeper to change a group or named reader. It is long because the keeper may read
+ * all failed events of the group before it answers.
+ */
 const TIMEOUT_MS = 120_000;
 const MAX_BYTES = 1_024;
 
@@ -42,9 +45,9 @@ interface Asking extends Program {
 }
 
 /**
- * Applies the change, and resolves with the number of failed events that were retried or discarded. If the topic has a
- * rule, pass the mesh's members as `members`, and a keeper among them is asked to apply the change. If `members` is
- * empty, this node applies the change itself.
+ * Applies an operator's change to a group or named reader, and resolves with the number of failed events that were
+ * retried or discarded. If the topic has a rule, pass the mesh's members as `members`. The function then asks a keeper
+ * among them to apply the change. If `members` is empty, this node applies the change itself.
  */
 export async function changeConsumer(
   node: Asking,
@@ -65,8 +68,9 @@ export async function changeConsumer(
     }
   }
   if (refusal !== undefined) throw refusal;
-  // No keeper has applied the change, because the topic has no rule or its keepers run an earlier version. So this node
-  // applies the change itself.
+  // Keepers change a group or named reader on request only if its topic has a rule. No keeper has applied this change,
+  // so either the topic has no rule or its keepers run an earlier version. This node therefore applies the change
+  // itself.
   return apply(node, target, change);
 }
 

@@ -33,8 +33,8 @@ const RECORD_AGAIN_MS = 60_000;
  */
 const LAST_WRITE_MS = 2_000;
 /**
- * If the keepers answer within this time, a new reader with `last: 0` starts after their current events. Otherwise it
- * starts with the events whose timestamp follows the call to `read`.
+ * If the keepers answer within this time, a new reader with `last: 0` starts after the events that the keepers have
+ * now. Otherwise it starts with the events whose timestamp is later than the call to `read`.
  */
 const PROMPT_MS = 1_000;
 /** These errors end even a live reader, because waiting for a keeper would not fix them. */
@@ -186,8 +186,8 @@ async function save(read: NamedRead, store: RecordStore, position: Position): Pr
       try {
         return await unlessAborted(store.save(position), givenUp.signal);
       } catch (error) {
-        // A live reader retries after a timeout. A closing node also causes a timeout, but the retry then fails with
-        // MESH_E_CLOSED and ends the loop.
+        // A live reader tries again to save its cursor after a timeout. Saving also times out if this node closes
+        // meanwhile. The next attempt then fails with MESH_E_CLOSED, which ends this loop.
         if (!live || givenUp.signal.aborted || (error as MeshError).code !== "MESH_E_TIMEOUT") throw error;
         reportIfNoKeeper(read);
       }

@@ -45,8 +45,8 @@ test.each(["-1", "1e99", "0.5"])("a forged dead letter with the time %s does not
     const office = mesh.start("office", KEEP);
     const got: string[] = [];
     await office.work("sales", { group: "fraud" }, ({ text }) => void got.push(text()));
-    // Append as a program of an earlier version would: without the flag that distinguishes a program's events from
-    // internal records.
+    // Append the event as an earlier version of meshwork would: without the flag that distinguishes a program's events
+    // from meshwork's internal records.
     const headers = { "failed-event": "a/b/1", "failed-event-time": time };
     await appendTo(office.events.topic("sales.fraud.failed"), encodeEvent({ body: Buffer.from("odd"), headers }));
     await settleFailed(office, "retry", FRAUD);

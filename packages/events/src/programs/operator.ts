@@ -20,8 +20,8 @@ import { INCLUDE_EXPIRED } from "./read.js";
  */
 export const AS_OPERATOR: unique symbol = Symbol.for("meshwork.asOperator");
 /**
- * The maximum number of keys when `mesh.groups.<topic>` is opened as a table. It is high because each group or reader
- * can have 256 further keys for incremental updates.
+ * The maximum number of keys when the companion topic `mesh.groups.<topic>` is opened as a table. The limit is high
+ * because each group or named reader has one key for its progress, and up to 256 more keys for incremental updates.
  */
 const MAX_RECORD_KEYS = 1_000_000;
 const WITH_EXPIRED = { [INCLUDE_EXPIRED]: true };
@@ -35,11 +35,14 @@ export interface GroupChange {
   readonly mesh?: string | undefined;
   readonly topic: string;
   readonly group: string;
-  /** The `copies` option that ensures that a keeper stores the change: 1, or 0 if this node is a keeper. */
+  /**
+   * How many other keepers must confirm the change to the group. The value is normally 1. It is 0 if this node is a
+   * keeper itself.
+   */
   readonly copies: number;
 }
 
-/** Calls `onEvent` with each dead letter of a group that was neither retried nor discarded yet. */
+/** Calls `onEvent` with each of the group's failed events, except those that have already been retried or discarded. */
 export function forEachFailed(node: Program, change: GroupChange, onEvent: (event: TopicEvent) => void): Promise<void> {
   return withRecords(node, change, (records) => records.forEachFailed(onEvent));
 }
@@ -61,8 +64,9 @@ export function settleFailed(node: Program, how: "retry" | "discard", change: Gr
     });
     if (count === 0) return 0;
     await records.set("again", { position, again });
-    // Read the requests again, in case another command has stored one at the same time. At least one of the two
-    // commands now sees the other's request, and stores the two requests merged.
+    // Another `mesh topics` command may have stored its own request to retry or discard events at the same time. So
+    // read the requests again. At least one of the two commands now sees both requests, and stores a single request
+    // that combines them.
     const all = await records.requests();
     if (all !== undefined && !(position.contains(all.position) && again.contains(all.again)))
       await records.set("again", { position: all.position, again: all.again });
@@ -125,7 +129,10 @@ async function withRecords<T>(node: Program, change: GroupChange, use: (records:
   }
 }
 
-/** The newest records of one group or reader. */
+/**
+ * Reads and changes what `mesh.groups.<topic>` stores about one group or named reader: its progress, and the requests
+ * to retry or discard failed events.
+ */
 class Records {
   readonly #node: Program;
   readonly #table: TopicTable;

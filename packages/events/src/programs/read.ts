@@ -14,8 +14,8 @@ import { checkedSignal } from "../values/user-values.js";
 const OPTIONS = ["mesh", "after", "last", "since", "live", "from", "looks", "key", "timeoutMs", "signal"];
 
 /**
- * An internal option that makes `read` return expired events too. Commands set it when they need the position of an
- * event that may have expired.
+ * An internal option that makes `read` return expired events too. `mesh` commands set it when they need the position of
+ * an event that may have expired.
  */
 export const INCLUDE_EXPIRED: unique symbol = Symbol("includeExpired");
 
@@ -29,15 +29,15 @@ export interface ReadClient extends Tracking {
   /** The read's memory and CPU time are charged to this share. */
   readonly share?: Share | undefined;
   /**
-   * The client's position, which the caller has already validated. The read starts after this position, and ignores the
-   * `after` in its ordinary options.
+   * The client's position, which the caller has already validated. The read starts after this position. This field
+   * overrides the option `after` of `node.read`.
    */
   readonly after?: Position | undefined;
 }
 
 /**
- * Starts a read. If an argument is invalid, the iterator's first `next` rejects, so that programs can handle all errors
- * of a read around their loop.
+ * Starts a read. If an argument is invalid, this function does not throw. Instead, the iterator's first `next` rejects.
+ * A program can thus catch all errors of a read with one `try` around its `for await` loop.
  */
 export function readTopic(
   topics: Topics,

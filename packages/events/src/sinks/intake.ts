@@ -1,9 +1,10 @@
 /**
- * Reads a topic ahead of a sink, and buffers the events until the target database has stored them. Keepers count these
- * events as the sink's lag.
+ * Reads a topic ahead of a sink, and buffers the events until the sink's database has stored them. When keepers report
+ * how far the sink lags behind, they count the buffered events as unread.
  *
  * A `Sink` owns the intake, and replaces it if the position stored in the database differs from what the sink expects.
- * The intake holds at most the events for two full transactions, plus two of the event arrays that the read yields.
+ * The intake stops reading when it holds the events for two full transactions. Events arrive in arrays, and the intake
+ * can hold up to two such arrays beyond that limit.
  */
 import type { Clock, Position } from "@meshwork/log";
 import { sleep } from "../timers.js";
@@ -29,8 +30,8 @@ export class Intake {
   #bytes = 0;
   #stored: Position;
   /**
-   * The keepers' answer to where the history ends (see `findEnd`). Its `event` is the topic's last event, or undefined
-   * if the target database already had all events.
+   * Where the topic's history ends, according to the keepers that `findEnd` has asked. `event` is the topic's last
+   * event, or undefined if the sink's database already had all events.
    */
   #end: { readonly event: ReadEvent | undefined } | "asking" | undefined;
   #onRoom = (): void => {};
@@ -128,7 +129,7 @@ export class Intake {
   async #read(client: string): Promise<void> {
     const { signal } = this.#closed;
     const tracking = { client, untaken: () => this.size };
-    // Include expired events, so that the target's content does not depend on when the sink ran.
+    // Include expired events, so that the content of the sink's database does not depend on when the sink ran.
     const query = { after: this.#stored, live: true, includeExpired: true, tracking, signal };
     try {
       for await (const events of this.#topic.read(query)) {

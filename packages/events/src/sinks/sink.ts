@@ -40,7 +40,7 @@ const UNKNOWN_MS = 300_000;
  */
 const EXPLAIN_MS = 60_000;
 
-/** What a sink reports about its progress. `events` is the number of events that the target has stored. */
+/** What a sink reports about its progress. `events` is the number of events that the sink's database has stored. */
 export type SinkReport =
   | {
       readonly kind: "started" | "caught-up" | "rewound" | "spare" | "took-over" | "recovered";
@@ -90,7 +90,7 @@ export class Sink {
     return this.#intake?.size ?? 0;
   }
 
-  /** Resolves when the signal aborts. */
+  /** Copies events until the signal aborts, and then resolves. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, random, report, isFatal } = this.#options;
     const startedAtMs = clock.nowMs();
@@ -119,8 +119,9 @@ export class Sink {
   }
 
   /**
-   * Reads the position that is stored in the database. Then copies events until that position has to be checked again.
-   * If another sink is writing to the database, this sink stands by instead.
+   * Reads the position that is stored in the database, and copies the events after it into the database. Returns when
+   * no more events arrive, or when the database refuses a batch. If another sink is writing to the database, this sink
+   * stands by instead of copying.
    */
   async #round(signal: AbortSignal): Promise<void> {
     const found = await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
@@ -207,8 +208,9 @@ export class Sink {
     const [from, events] = [this.#expected!, intake.nextBatch()];
     const to = { position: events.at(-1)!.position, events: from.events + events.length };
     const isRetry = to.position === this.#inDoubt;
-    // Report the number of skipped events before storing the batch. If the database commits the batch but its reply is
-    // lost, the sink resumes after the batch and has no second chance to report them.
+    // If the read has skipped events, report their number before storing the batch. Afterwards could be too late: if
+    // the database commits the batch but its reply is lost, the sink resumes after the batch and never sees this number
+    // again.
     const missed = events.reduce((sum, event) => sum + event.missed, 0);
     if (missed > 0 && !isRetry) report({ kind: "missed", missed });
     this.#inDoubt = to.position;

@@ -1,5 +1,5 @@
 /**
- * A sink's connection to its target. Each call has a deadline, because a half-open connection reports no error. After
+ * A sink's connection to its database. Each call has a deadline, because a half-open connection reports no error. After
  * any failure, the next call connects again.
  *
  * A `Sink` owns this class, which has at most one connection open.
@@ -10,7 +10,7 @@ import { unlessAborted } from "../timers.js";
 import type { ConnectToTarget, SinkConnection } from "./target.js";
 
 const ANSWER_MS = 30_000;
-/** The upper limit of a call's timeout. It is enough to send a full batch at 256 kbit/s. */
+/** The longest timeout for a call to the sink's database. This time is enough to send a full batch at 256 kbit/s. */
 const MAX_ANSWER_MS = 480_000;
 
 export class TargetLink {

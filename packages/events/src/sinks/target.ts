@@ -5,8 +5,8 @@ export interface Checkpoint {
   /** The position that covers exactly the events in the database. It is an empty string before the first event. */
   readonly position: string;
   /**
-   * The number of events that sinks have stored in the database. The count starts at 0 whenever the database has no
-   * position.
+   * The number of events that sinks have stored in the database. If no position is stored in the database, the count
+   * restarts at 0.
    */
   readonly events: number;
 }

@@ -45,14 +45,17 @@ export class CaughtUp {
   }
 
   /**
-   * Call this when another keeper has reconnected, because writers may have pushed events to it while it was
-   * unreachable.
+   * Forgets that this keeper has caught up with the keeper `id`. Call this when that keeper has reconnected, because
+   * writers may have pushed events to it while this keeper could not reach it.
    */
   forget(id: string): void {
     this.#byId.delete(id);
   }
 
-  /** Call this when this keeper was suspended or cut off. */
+  /**
+   * Forgets with which other keepers this keeper has caught up. Call this when this keeper was suspended or
+   * disconnected from the mesh.
+   */
   forgetAll(): void {
     this.#byId.clear();
   }
@@ -80,7 +83,8 @@ export class CaughtUp {
 
   /**
    * Checks that this keeper has the other keeper's events in the topics that both keep. The roster's topic is always
-   * compared too. Otherwise a dead keeper with no topic in common would pass the check without being asked.
+   * compared too, so that at least one request is sent. Otherwise, if the two keepers had no topic in common, the check
+   * would succeed even if the other keeper were dead.
    */
   async #compare(id: string): Promise<boolean> {
     const { host, replicas, rights, keepers, realms } = this.#topics;

@@ -74,8 +74,8 @@ const fieldsOf = (change: ExpectationChange) =>
   });
 
 /**
- * Finds a site by its name, label or id prefix. Retired sites count only if no other site matches, because a
- * replacement often takes over the label.
+ * Finds a site by its name, label or id prefix. Retired sites count only if no other site matches, because the site
+ * that replaces a retired site often gets the same label.
  */
 function findSite(sites: readonly Site[], given: string): Site {
   const folded = fold(given);

@@ -468,7 +468,7 @@ test.each(["is dead", "answers without delivering", "had stopped before"])(
       for (const { network } of [backup, again])
         network.open = () => Promise.reject(new MeshError("MESH_E_UNREACHABLE", "no streams"));
       // Tell the restarted office about the dead keeper `backup`. In a real mesh, the office would learn of that keeper
-      // by gossip, because the tills still list it.
+      // by gossip, because the keeper is still in the directories of the tills.
       if (how === "is dead") again.members.learn(backup.entry, mesh.clock.nowMs());
       await mesh.sleep(MINUTE);
       backup.crash();

@@ -73,7 +73,7 @@ export async function completenessOf(parts: RosterParts, asked: Asked, share: Sh
   }
 }
 
-/** Reads the roster's records from its other keepers, and returns the ids of the keepers that have not answered. */
+/** Reads the roster from the other nodes that keep it, and returns the ids of those that have not answered. */
 async function readRoster({ topics, store }: RosterParts): Promise<string[]> {
   const [isCurrent, { silent }] = await Promise.all([store.readMesh(), positionsOfOthers(topics, SITES_TOPIC)]);
   if (isCurrent || silent.length > 0) return isCurrent ? [] : silent;
@@ -141,7 +141,8 @@ async function judge(
     if (why === undefined) complete++;
     else if (missing.length < MAX_MISSING) missing.push(why);
   }
-  // A topic with events can be complete even if there is no writer to wait for, because all its writers may be retired.
+  // If a topic has events but all its writers are retired, there is no writer to wait for. Such a topic can still be
+  // complete.
   const isAnswerable = isAsked && (writers > 0 || withEvents.size > 0);
   return {
     ...{ topic, untilMs, writers, complete, missing, missingKeepers: keepers, absentKeepers },

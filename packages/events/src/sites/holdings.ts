@@ -1,6 +1,6 @@
 /**
- * Finds out which events of a topic the mesh has stored. The node that needs to know keeps the roster, but may not keep
- * the topic. In that case, it asks the topic's keepers.
+ * Finds out which events of a topic the mesh has stored. This code runs on a node that keeps the roster. If that node
+ * does not keep the topic itself, it asks the topic's keepers.
  */
 import { type Position, positionFromText } from "@meshwork/log";
 import { allSettled, encodeTopicGive, isGroupsTopic, isSitesTopic, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -22,8 +22,8 @@ export async function storedEventsOf(topics: Topics, topic: string): Promise<Pos
 }
 
 /**
- * Asks the other running keepers for their positions. The returned positions are sorted by their number of events,
- * highest first. `silent` lists the keepers that have not reported a position.
+ * Asks each of the other running keepers for a position that lists the events it has. The returned positions are sorted
+ * by their number of events, highest first. `silent` lists the keepers that have not reported a position.
  */
 export async function positionsOfOthers(topics: Topics, topic: string) {
   const { host, keepers, realms } = topics;
@@ -38,7 +38,10 @@ export async function positionsOfOthers(topics: Topics, topic: string) {
   return { positions, silent: ids.filter((id) => !answers.has(id)) };
 }
 
-/** Asks another node for its position. Returns undefined if that node does not keep the topic. */
+/**
+ * Asks another node for a position that lists which of the topic's events it has. Returns undefined if that node does
+ * not keep the topic.
+ */
 export async function positionAt({ host }: Topics, id: string, topic: string): Promise<Position | undefined> {
   const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
   const { keeps, position } = fieldsIn(await host.network.request(id, TOPIC_OPERATIONS.status, body)) ?? {};

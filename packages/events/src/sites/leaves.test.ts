@@ -5,8 +5,9 @@ import type { VirtualNode } from "../testing/virtual-node.js";
 
 test("the roster shows a leaf with its home, and that home asks for the hourly watermark", () =>
   VirtualMesh.test(async (mesh) => {
-    // Virtual time starts exactly on the hour, so let a second pass. Every hour, the keeper asks the writer for a
-    // watermark that is later than the start of that hour. If it asked exactly on the hour, it would have to ask again.
+    // Let a second pass, because virtual time starts exactly on the hour. Once an hour, the keeper asks the writer for
+    // a watermark that is later than the start of that hour. An answer given exactly on the hour would not be later, so
+    // the keeper would send a second request.
     await mesh.sleep(1_000);
     const [north, south] = [mesh.start("north", { keep: ["*"] }), mesh.start("south", { keep: ["*"] })];
     await listEachOther(mesh, north, south);

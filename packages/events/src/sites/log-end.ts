@@ -1,7 +1,8 @@
 /**
  * Asks a writer where its log ends now, so that the keeper can derive a watermark from the answer. The request uses the
- * operation `mesh.topic.status`. A single byte in the request's field `starts` asks for the log's end. Writers of
- * earlier versions ignore that byte. They answer with their whole position, and do not report their clock's time.
+ * operation `mesh.topic.status`. A single byte in the request's field `starts` tells the writer to answer with its
+ * log's end and its clock's time. A writer that runs an earlier version ignores that byte. It answers with a position
+ * that lists all events it has of the topic, and with no time.
  */
 import { gateOf, Position, positionToText, writerOf } from "@meshwork/log";
 import { encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -10,9 +11,9 @@ import type { Topics } from "../topics/topics.js";
 import { fieldsIn, isTime, MAX_END_CHARS } from "./records.js";
 
 /**
- * Nodes of earlier versions do not report their time, so their watermark is set this long before the request. Their
- * answer omits events that already have a timestamp but are still being written. The margin keeps the watermark before
- * those timestamps.
+ * When a keeper asks where a writer's log ends, a writer that runs an earlier version does not report its clock's time.
+ * Its watermark is then the time of the request minus this margin. The margin is needed because the answer omits events
+ * that already have a timestamp but are still being written. The watermark must lie before those timestamps.
  */
 const RUNNING_WRITE_MS = 1_000;
 
@@ -25,9 +26,9 @@ export interface LogEnd {
 }
 
 /**
- * Decodes the position at which a writer's log ends. A node normally accepts larger positions the more it stores of
- * their topic. But the keeper of the roster may not store the writer's topic, so this function uses the size limit for
- * an empty topic.
+ * Decodes the position at which a writer's log ends. A node limits the size of the positions that it accepts, and the
+ * limit normally grows with what the node stores of the topic. But the keeper of the roster may not store the writer's
+ * topic, so this function uses the size limit for an empty topic.
  */
 export const endIn = (text: string): Position => gateOf({ seen: new Position(), deleted: new Position() }).admit(text);
 

@@ -48,7 +48,7 @@ export interface Heartbeat {
 export interface Watermark {
   /** The position `end` covers all events that the writer appended before this time. */
   readonly untilMs: number;
-  /** A position with the events of this writer alone. */
+  /** The position at which the writer's log ended. It lists no events of other writers. */
   readonly end: string;
   /**
    * The time of the writer's shutdown, by the keeper's clock. It is set only if the writer shut down after reporting

@@ -38,7 +38,7 @@ export type SitesRequest =
 
 const bad = (why: string) => new MeshError("MESH_E_BAD_ARGUMENT", why);
 
-/** Throws MESH_E_BAD_ARGUMENT, with a message for the person who has asked. */
+/** Validates a request. If it is invalid, throws MESH_E_BAD_ARGUMENT with a message that can be shown to the user. */
 export function checkedRequest(fields: Readonly<Record<string, unknown>> | undefined): SitesRequest {
   const { ask, after, id, site, type, label, topic, untilMs, acceptStopped, nowMs, ends, isAll } = fields ?? {};
   switch (ask) {

@@ -1,6 +1,6 @@
 /**
- * Implements `node.sites` and `node.complete`. Sites never download the roster, so each call sends a request to a
- * keeper of the roster.
+ * Implements `node.sites` and `node.complete`. Only the keepers of the roster have a copy of it, so each call sends a
+ * request to one of those keepers.
  */
 import { isErrorCode, MeshError, SITE_LIMITS, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { Completeness, CompletenessOptions, CompleteOptions, Sites, SitesOptions } from "../api/site-types.js";
@@ -23,8 +23,8 @@ const ASK_AGAIN_MS = 2_000;
 const MEMBERS_MS = 5_000;
 const MEMBERS_STEP_MS = 50;
 /**
- * The maximum number of entries that this node accepts when it asks a keeper for the roster. Each site, even if it is
- * retired, and each node type is one entry. More would not fit into a roster.
+ * The maximum number of entries that this node accepts when it asks a keeper for the roster. There is one entry for
+ * each site, including retired sites, and one for each node type. A valid roster cannot have more entries than this.
  */
 const MAX_LISTED = 10 * SITE_LIMITS.sites;
 /** After these errors, no other keeper is tried, because every keeper would give the same answer. */
@@ -94,9 +94,9 @@ export class RosterClient {
   }
 
   /**
-   * Tells a keeper of the roster that this node is stopping, and with which events its logs end. Call it only after the
-   * node's topics (`replicas`) have closed, because a handler can append until then. Never rejects, and waits no longer
-   * than `timeoutMs`.
+   * Tells a keeper of the roster that this node is stopping, and which event is the last in each of this node's logs.
+   * Call this method only after the node's topics (`replicas`) have closed, because a request handler can append more
+   * events until then. Never rejects, and waits no longer than `timeoutMs`.
    */
   async announceStop(replicas: readonly Replica[], timeoutMs: number): Promise<void> {
     const { self, members, clock, access } = this.#topics.host;

@@ -1,6 +1,6 @@
 /**
- * Maintains the roster on a keeper of `mesh.sites`: it records which members it sees, collects watermarks, and answers
- * requests. A failed write, for example on a full disk, is retried at a later tick.
+ * Maintains the roster on a keeper of the topic `mesh.sites`. It records which members this keeper sees, collects
+ * watermarks, and answers requests. If a write fails, for example on a full disk, a periodic timer retries it.
  *
  * `SiteService` owns this class, and ends it by aborting the signal that it passes to `open`.
  */

@@ -1,5 +1,5 @@
 /**
- * Holds the newest record of each key of `mesh.sites`, arranged by site.
+ * Holds the newest record of each key of the topic `mesh.sites`, arranged by site.
  *
  * `RosterStore` owns the roster. Once the roster has reached `SITE_LIMITS.bytes`, it ignores records with new keys.
  */
@@ -43,7 +43,7 @@ export class Roster {
     return expectations.some((expectation) => expectation?.writes?.includes(topic));
   }
 
-  /** Returns the time of the newest record with this key. */
+  /** Returns the time at which the roster's entry with this key was last changed. */
   changedAtMs(key: string): number | undefined {
     return this.#stamps.get(key)?.changedAtMs;
   }
@@ -56,7 +56,8 @@ export class Roster {
     const known = this.#stamps.get(key);
     const stamp = { changedAtMs, id, bytes: key.length + bodyBytes + OVERHEAD_BYTES };
     if (changedAtMs > MAX_TIME_MS || (known !== undefined && !isLaterChange(stamp, known))) return;
-    // A full roster still accepts small changes to known records, and the retirement of known sites.
+    // A full roster still accepts a small record that replaces one of its records. It also accepts the retirement of a
+    // site that it lists.
     const isSmall = known !== undefined && stamp.bytes <= 2 * OVERHEAD_BYTES;
     if (!this.hasRoom && !isSmall && !(record.kind === "retired" && this.sites.has(record.site))) return;
     this.#stamps.set(key, stamp);

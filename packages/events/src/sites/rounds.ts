@@ -1,9 +1,10 @@
 /**
  * Collects watermarks in advance, because a site may be offline when a program asks whether a topic is complete. The
- * keeper asks a site when the site reconnects. At the start of each hour, it also asks about the topics that the site
- * is declared to write. A stopping site sends its last watermarks without being asked.
+ * keeper asks a site for its watermarks when the site reconnects. The keeper asks again at the start of each hour, but
+ * only for the topics that the site's roster entry lists under `writes`. A stopping site sends its last watermarks
+ * without being asked.
  *
- * `RosterKeeper` owns this class, which holds at most two entries for each site of the roster.
+ * `RosterKeeper` owns this class, which holds at most two timestamps for each site of the roster.
  */
 
 import { memoryOf, writerOf } from "@meshwork/log";
@@ -35,8 +36,8 @@ const AFTER_RETURN_MS = 5_000;
 /** The maximum number of topics for which one site's watermarks are collected at a time. */
 export const MAX_TOPICS = 100;
 /**
- * A stopping site sends, for each topic, the position at which its log ends. This limits the length of each position,
- * so that all of them fit into one request.
+ * A stopping site sends, for each topic, the position at which its log ends. Each position may have at most this many
+ * characters, so that all positions fit into one request.
  */
 export const MAX_LAST_END_CHARS = 500;
 
@@ -52,7 +53,7 @@ function topicsWrittenBy(topics: Topics, id: string): string[] {
 export interface LastWords {
   /** The Unix time at which the site sent this message, by the site's clock. */
   readonly nowMs: number;
-  /** The position of the site's own events in each topic. */
+  /** For each topic, a position that lists the events that the site has written. */
   readonly ends: readonly (readonly [topic: string, end: string])[];
   /** Whether `ends` lists all topics in which the site has events. */
   readonly isAll: boolean;
@@ -94,8 +95,9 @@ export class Rounds {
     for (const id of due.filter((each) => members.byId(each) !== undefined && isAsker(each))) {
       this.#askedAtMs.set(id, clock.nowMs());
       const expected = this.#topicsOf(id);
-      // Ask the site about the topics that it is known to write. Also ask about topics that have watermarks but are
-      // kept only by other nodes. Without a topic's log, this node cannot see whether the site writes to that topic.
+      // Ask the site for its watermark in each topic that it is expected to write. Also ask about topics that have
+      // watermarks in the roster but are kept only by other nodes. This node lacks the events of those topics, so it
+      // cannot see whether the site writes to them.
       const others = [...store.roster.markedTopics].filter((topic) => !topics.kept.has(topics.realms.keyOf(topic)));
       for (const topic of [...new Set([...expected, ...others.filter((each) => this.#hasKeeper(each))])].slice(
         0,
@@ -116,8 +118,8 @@ export class Rounds {
     const { topics, store, witness, watermarks } = this.#parts;
     const askedMs = Math.floor(topics.host.clock.wallMs());
     if (witness.viewOf(writerOf(id)) === undefined) {
-      // The writer is an observer or a command's temporary node. Mark it as retired, so that topics can become complete
-      // without its watermarks.
+      // No witness has seen this writer, so it is an observer or the temporary node of a `mesh` command. Mark it as
+      // retired, so that topics can become complete without its watermarks.
       const isNew = !store.roster.sites.has(writerOf(id)) && !witness.isFull;
       if (isNew && ends.length > 0)
         await store.write([{ kind: "retired", site: writerOf(id), value: { atMs: askedMs } }]);
@@ -149,8 +151,9 @@ export class Rounds {
     for (const topic of [...known, ...further.slice(0, room)]) {
       await share.turn();
       const stored = await storedEventsOf(topics, topic).catch(() => undefined);
-      // Stop if the caller has disconnected, because each further topic could take seconds if its keepers do not
-      // answer. A periodic timer of `RosterKeeper` later processes the watermarks received so far.
+      // Stop if the site that sent the watermarks has disconnected, because each further topic could take seconds if
+      // the topic's keepers do not answer. A periodic timer of `RosterKeeper` later processes the watermarks accepted
+      // so far.
       if (stored === undefined && share.isClosed) return;
       if (stored === undefined) continue;
       // A site could report arbitrary topics. If this node does not know that the site writes a topic, it accepts the
@@ -182,9 +185,9 @@ export class Rounds {
 
   /**
    * Returns a function that tells whether this keeper is responsible for collecting a site's watermarks. Normally, the
-   * running witness with the lowest id is responsible. A leaf is asked by its home if the home is a witness, and
-   * otherwise by the witness with the lowest id that supports leaves. If two witnesses disagree about who is
-   * responsible, both may query the site.
+   * running witness with the lowest id is responsible. For a leaf, its home is responsible if the home is a witness.
+   * Otherwise the task goes to the lowest id among the witnesses that accept leaves. If two witnesses disagree about
+   * who is responsible, both may query the site.
    */
   #askerTest(): (site: string) => boolean {
     const { topics, store } = this.#parts;

@@ -1,6 +1,6 @@
 /**
- * Runs a `RosterKeeper` if this node may keep `mesh.sites`, and checks the rights of the peers that send requests about
- * the roster.
+ * Keeps the roster on this node if the node may keep the roster's topic, `mesh.sites`. It also checks the rights of the
+ * peers that send requests about the roster.
  *
  * `Events` owns this service, and ends it with `stop` and `close`.
  */
@@ -42,8 +42,8 @@ export class SiteService {
   }
 
   /**
-   * Starts or stops the `RosterKeeper` according to the current rules. Returns undefined if this node is not a keeper
-   * of the roster.
+   * Starts keeping the roster on this node if the mesh's rules say so, and stops otherwise. Returns undefined if this
+   * node is not a keeper of the roster.
    */
   #open(): Promise<RosterKeeper> | undefined {
     const { host, rights } = this.#topics;
@@ -105,14 +105,15 @@ export class SiteService {
     if (opening === undefined) throw new MeshError("MESH_E_NO_ROSTER", "this node does not keep the roster");
     this.#checkRight(request, from);
     const keeper = await share.unlessClosed(opening);
-    // Completeness requests have their own, larger pool, because they spend most of their time waiting for writers.
+    // Requests that ask whether a topic is complete spend most of their time waiting for writers. They therefore have
+    // their own pool, which is larger than the pool for other roster requests.
     const pool = request.ask === "complete" ? "completenessRequests" : "rosterRequests";
     return inSlot(call, pool, () => keeper.answer(request, from.id, share));
   }
 
   /**
-   * Throws unless the peer may make this request. Any member may announce its stop, and any reader of a topic may ask
-   * whether it is complete.
+   * Throws unless the peer may make this request. Any member may announce that it is stopping, and any reader of a
+   * topic may ask whether that topic is complete.
    */
   #checkRight(request: SitesRequest, from: Peer): void {
     const { host, rights, realms } = this.#topics;

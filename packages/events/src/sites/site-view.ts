@@ -41,7 +41,10 @@ export interface SiteView {
   readonly cameMs: number;
 }
 
-/** Returns undefined if no witness has seen the site. */
+/**
+ * Combines the roster's records about one site into a `SiteView`. Returns undefined if no witness has a record of the
+ * site.
+ */
 export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteView | undefined {
   const contacts = contactsOf(roster, key, viewpoint);
   // Prefer the records of witnesses that have actually seen the site. An `invited` record says only that the site was
@@ -58,8 +61,8 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   const { nowMs, mesh } = viewpoint;
   const records = roster.sites.get(key);
   const cameMs = Math.max(...contacts.map((contact) => contact.cameMs));
-  // A retirement is void if a witness has seen the site afterwards. That can happen if the site was retired at a keeper
-  // that was cut off from the other witnesses.
+  // A site no longer counts as retired if a witness has seen it after its retirement. For example, a running site may
+  // have been retired at a keeper that was cut off from the witnesses that still saw the site.
   const isRetired = (records?.retiredMs ?? -1) >= Math.max(cameMs, latest.lastMs - MAX_AHEAD_MS);
   const state = stateOf(latest, isRetired, viewpoint);
   const lastContactMs = state === "present" ? nowMs : latest.lastMs;
@@ -88,8 +91,8 @@ export const suggestedLabel = (tag: string | undefined): string | undefined =>
   tag !== undefined && isSiteLabel(tag.trim()) ? tag.trim() : undefined;
 
 /**
- * Returns each witness's `Contact` record for the site. If a witness lists the site as present, the witness's last
- * heartbeat counts as the last contact.
+ * Returns what each witness has recorded about its last contact with the site. If a witness lists the site as present,
+ * the witness's own latest heartbeat also counts as a contact with the site.
  */
 function contactsOf(roster: Roster, key: string, viewpoint: Viewpoint): Contact[] {
   const contacts = new Map(roster.sites.get(key)?.contacts);

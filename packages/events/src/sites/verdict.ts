@@ -55,8 +55,8 @@ export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked): Stand
   // Wait for every site that writes to the topic. That includes a site that joined the mesh after the time being
   // checked (`untilMs`), because it may have appended events before it joined.
   if (hasWritten || writes.includes(topic)) return "expected";
-  // This keeper has no sign that the member writes to the topic. Wait for the member's answer anyway, because its first
-  // events may exist only on its own disk so far.
+  // This keeper has no sign that the member writes to the topic. Wait for the member to report its watermark anyway,
+  // because the member's first events may so far exist only on the member's disk.
   const { latest, failure } = heard ?? {};
   const hasAnswered = Math.max(latest?.askedMs ?? 0, mark?.untilMs ?? 0, facts.emptyUntilMs) > untilMs;
   const cannotAnswer =
@@ -74,7 +74,8 @@ export function whyMissing(facts: WriterFacts, asked: Asked, stored: Position): 
   const { site: key, view, mark, heard } = facts;
   const lacking = mark && lackingOf(stored, mark);
   const deliveredUntilMs = lacking === 0 && mark!.untilMs > 0 ? mark!.untilMs : undefined;
-  // The comparison is strict, because the writer may have appended an event later in the watermark's own millisecond.
+  // Use `>` and not `>=`, because the writer may have appended another event just after the watermark, within the same
+  // millisecond.
   if (deliveredUntilMs !== undefined && deliveredUntilMs > asked.untilMs) return undefined;
   if (view === undefined) return { id: key, name: key, reason: "unlisted" };
   const { id, name, label, state, lastContactMs } = view.site;

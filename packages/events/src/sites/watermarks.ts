@@ -41,8 +41,8 @@ const MIN_GAP_MS = 1_000;
  */
 const RETRY_MS = 10_000;
 /**
- * If a writer's clock is behind, the keeper asks again when that clock should have reached the requested time. It waits
- * at most this long.
+ * If a writer's clock is behind, its watermark can be earlier than the time that the keeper needs. The keeper then asks
+ * again when the writer's clock should have reached that time, but waits at most this long.
  */
 const SLOW_CLOCK_MS = 60_000;
 /** `ask` gives up if it would have to wait longer than this before the writer may be asked again. */
@@ -63,8 +63,8 @@ export interface Answer extends LogEnd {
   /** The writer has shut down after this answer. */
   readonly isLast?: boolean;
   /**
-   * The memory reservation for an answer that a stopping writer has sent without a query. The memory is charged to the
-   * writer until all events up to the reported end of its log have arrived.
+   * A writer that stops reports where its log ends without being asked. This reservation charges the memory of such a
+   * report to the writer, until all events up to that end have reached a keeper.
    */
   readonly hold?: Hold;
 }
@@ -74,8 +74,8 @@ export interface Heard {
   /** The writer's newest answer to a watermark query, whether or not this keeper has made a watermark from it. */
   latest?: Answer;
   /**
-   * The writer's answers that cannot become watermarks yet, because some of the events that they cover have not reached
-   * a keeper.
+   * The writer's answers that cannot become watermarks yet. Each answer says where the writer's log ends, and waits
+   * here until all events up to that end have reached a keeper.
    */
   waiting: readonly Answer[];
   /** The newest watermark that this keeper has stored, or has tried to. */
@@ -93,7 +93,10 @@ export class Watermarks {
   readonly #store: RosterStore;
   readonly #signal: AbortSignal;
   readonly #heard = new Map<string, Heard>();
-  /** The entries of `#heard` that hold answers which have not become watermarks yet. Each entry maps to its topic. */
+  /**
+   * Each key holds answers in which a writer reported where its log ends, and which this keeper has not yet turned into
+   * watermarks. The value is the topic that the answers are about.
+   */
   readonly #unsettled = new Map<Heard, string>();
   /**
    * For each topic and member id, holds the time up to which the member had no events in that topic. When the map is
@@ -153,8 +156,8 @@ export class Watermarks {
   }
 
   /**
-   * Calls `ask` for each question on behalf of a requester. Questions that are still unsent after `timeoutMs`, or when
-   * the requester disconnects, are dropped.
+   * Asks writers where their logs end, by calling `ask` for each question. `share` belongs to the peer that needs the
+   * answers. Questions that are still unsent after `timeoutMs`, or when that peer disconnects, are dropped.
    */
   async askAll(questions: readonly Question[], untilMs: number, timeoutMs: number, share: Share): Promise<void> {
     if (questions.length === 0) return;
@@ -174,8 +177,9 @@ export class Watermarks {
   }
 
   /**
-   * Whether the query is unnecessary. That is the case if the member has a watermark after `untilMs`. For a member that
-   * is not a known writer, a report of no events up to that time is enough.
+   * Whether there is no need to ask the member for a watermark. Returns true if the member already has a watermark
+   * after `untilMs`. If the member is not expected to write to the topic, it is also enough that it has reported having
+   * no events up to that time.
    */
   isAnswered({ id, topic, isExpected }: Question, untilMs: number): boolean {
     const markMs = this.markOf(writerOf(id), topic)?.untilMs ?? 0;
@@ -276,7 +280,10 @@ export class Watermarks {
     if (heard !== undefined) heard.nextAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Calls `settle` for each topic with answers that have not become watermarks yet. */
+  /**
+   * Goes through all topics, and turns the writers' pending answers into watermarks where the events that an answer
+   * covers have arrived.
+   */
   async settleAll(): Promise<void> {
     for (const topic of new Set(this.#unsettled.values())) {
       // Skip a topic that is deleted or cannot be opened, so that it does not block the other topics.

@@ -36,7 +36,10 @@ const SITES_BYTES = 0.75 * SITE_LIMITS.bytes;
 const HEARTBEAT_MS = 3_600_000;
 /** If this much time lies between two ticks, the process was frozen or its machine was suspended. */
 const SLEEP_MS = 30_000;
-/** If two ticks are this far apart instead of 5 s, writers may already have declared this keeper dead. */
+/**
+ * The method `tick` normally runs every 5 s. If two calls are this far apart, this keeper has stalled for so long that
+ * writers may have declared it dead.
+ */
 const STALL_MS = 8_000;
 /** For this long after a frozen or suspended keeper resumes, its directory may still list sites that left long ago. */
 const WAKING_MS = 60_000;
@@ -63,7 +66,10 @@ export class Witness {
   readonly #unstored = new Map<string, Contact>();
   /** The sites that this keeper has seen as members at any time since it started. */
   readonly #seen = new Set<string>();
-  /** Counts the sites that are not retired. Between two calls of `count`, it only grows. */
+  /**
+   * The number of sites that count towards the roster's limit. A new site is added at once. Retired sites are
+   * subtracted only when the method `count` recounts a roster that has reached the limit.
+   */
   #count = 0;
   #heartbeatAtMs = Number.NEGATIVE_INFINITY;
   #tickedMs: number;
@@ -103,8 +109,9 @@ export class Witness {
   }
 
   /**
-   * Returns the latest time at which the directory is known to have been accurate. Shortly after a suspend, that is the
-   * time before the suspend.
+   * Returns the latest time at which this keeper's directory can be trusted, which is normally now. Shortly after the
+   * process resumes from a suspend, the directory may still list sites that have left. The result is then the time at
+   * which the suspend began.
    */
   #vouchedMs(): number {
     this.tick();
@@ -146,7 +153,8 @@ export class Witness {
   }
 
   /**
-   * Recounts the sites, because retirements may have made room. Then adds the members for which the roster had no room.
+   * Recounts the sites, because retiring a site makes room in a full roster. Then adds the members that were left out
+   * while the roster was full.
    */
   count(): void {
     const { roster } = this.#store;
@@ -184,8 +192,9 @@ export class Witness {
     const keeps = record.keeps?.length ? record.keeps : undefined;
     const isLeaf = this.#host.members.homeOf?.(id) !== undefined || undefined;
     const retiredMs = this.#retiredMsOf(site);
-    // A site can leave and be retired while this keeper is offline. This keeper's record then still says "present". If
-    // the site appears again, record a new arrival, which ends the retirement.
+    // A site can leave and be retired while this keeper is offline. This keeper's roster entry for the site then still
+    // says "present". If such a site appears again, record a new time of arrival, because an arrival after the
+    // retirement makes the site active again.
     const stays = known?.state === "present" && (this.#seen.has(site) || retiredMs < known.cameMs);
     const isSame =
       stays &&
@@ -213,8 +222,8 @@ export class Witness {
   }
 
   /**
-   * Calls `onCutOff` if this keeper has lost all members at once, which suggests that the keeper itself was cut off or
-   * suspended.
+   * Records that this keeper has lost contact with a site. Calls `onCutOff` if it has lost contact with all members in
+   * quick succession, which suggests that the keeper itself was disconnected or suspended.
    */
   #noteCutOff(site: string): void {
     const { clock, members, self } = this.#host;
@@ -245,8 +254,9 @@ export class Witness {
   }
 
   /**
-   * Whether this witness must store its latest observation of the site immediately. That is necessary if losing the
-   * observation could make a topic look complete too early.
+   * Whether this witness must store its latest observation of the site immediately. That is the case for a new site, a
+   * returning keeper, and a retired site that has returned. If a crash lost such an observation, a topic could look
+   * complete although that site's events are missing.
    */
   #isUrgent(site: string): boolean {
     const [stored, retiredMs] = [this.#storedOf(site), this.#retiredMsOf(site)];
@@ -261,7 +271,8 @@ export class Witness {
     const isKeeper = ({ keeps = [] }: Contact) => keepsTopic(keeps, topic) || keepsTopic(keeps, SITES_TOPIC);
     const contacts = this.keys().flatMap((site) => this.#bestContactOf(site) ?? []);
     const types = new Set(contacts.filter(isKeeper).map(({ type }) => type));
-    // Guess from its type whether an invited site is a keeper, because no witness has seen its record yet.
+    // No witness has seen a site in the state `invited` yet, so the roster does not say which topics it keeps. Assume
+    // that it is a keeper if another site of the same type is a keeper.
     const mayKeep = (contact: Contact) => (contact.state === "invited" ? types.has(contact.type) : isKeeper(contact));
     return new Set(contacts.filter(mayKeep).map(({ id }) => writerOf(id)));
   }
@@ -281,8 +292,9 @@ export class Witness {
   }
 
   /**
-   * Stores each site's pending change in the roster, if the change is urgent or the site's stored entry is old enough.
-   * Once an hour, it also stores this keeper's heartbeat. Call this every minute.
+   * Writes this keeper's unsaved observations of sites to the roster. An observation waits until the site's stored
+   * entry is 15 minutes old, unless `#isUrgent` says that it must not be lost. Once an hour, this method also stores a
+   * heartbeat, which records that this keeper is running. Call this every minute.
    */
   async storeDue(): Promise<void> {
     const isHeartbeatDue = this.#host.clock.nowMs() - this.#heartbeatAtMs >= HEARTBEAT_MS;
@@ -295,7 +307,10 @@ export class Witness {
     if (isHeartbeatDue) await this.#storeHeartbeat();
   }
 
-  /** Stores all pending changes, and ignores later ones. Call this when the keeper stops. */
+  /**
+   * Writes this keeper's unsaved observations of sites to the roster. Later observations are ignored. Call this when
+   * the keeper stops.
+   */
   async stop(): Promise<void> {
     this.#noteAbsent();
     this.#depart(this.#host.self.id, "stopped", 0);
@@ -305,8 +320,9 @@ export class Witness {
   }
 
   /**
-   * Marks the sites that left while this keeper was offline. Their last contact is set to the keeper's last heartbeat.
-   * This method also corrects times that were recorded while the keeper's clock was ahead.
+   * Marks the sites that left while this keeper was offline as `away`. Their time of last contact becomes the time at
+   * which this keeper last recorded that it was running (its heartbeat). This method also corrects times that were
+   * recorded while the keeper's clock was ahead.
    */
   #noteAbsent(): void {
     const nowMs = this.#nowMs();
@@ -339,7 +355,10 @@ export class Witness {
     this.#heartbeatAtMs = this.#host.clock.nowMs();
   }
 
-  /** Returns the Unix time. While the wall clock is not set, this method counts on from the last plausible time. */
+  /**
+   * Returns the Unix time. If the wall clock shows an impossibly early date, returns the last plausible time plus the
+   * time that has passed since then.
+   */
   #nowMs(): number {
     const { clock } = this.#host;
     const wallMs = clock.wallMs();

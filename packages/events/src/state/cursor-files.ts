@@ -1,7 +1,8 @@
 /**
- * Stores a cursor on this node, in two small files. The first line of a file holds the whole cursor, and further lines
- * hold increments, which are the changes since the previous line. A write adds an increment to the newer file, or
- * replaces the older file. So a crash at any moment can damage only the line that is being written.
+ * Stores a cursor on this node, in two small files. The first line of a file holds the whole cursor. Each further line
+ * holds an increment, which is the change since the previous line. A write either appends an increment to the newer
+ * file, or overwrites the older file with the whole cursor. Neither kind of write touches the most recently saved
+ * cursor, so a crash can lose only the update that is being written.
  */
 import { createHash } from "node:crypto";
 import { type Disk, type Position, positionFromText, positionToText } from "@meshwork/log";
@@ -37,8 +38,8 @@ interface Content extends CursorName {
 
 interface Increment {
   /**
-   * Repeats `turn` from the file's first line. A line with a different value is left over from an earlier use of the
-   * file.
+   * A copy of the write counter `turn` in the file's first line. A line with a different value is left over from before
+   * the file was last overwritten.
    */
   readonly turn: number;
   readonly more: string;
@@ -76,7 +77,10 @@ export class CursorFiles implements CursorStore {
     this.#turn = turn;
   }
 
-  /** Returns all cursors of a folder. `lost` counts the damaged files whose cursor has no intact second file. */
+  /**
+   * Loads all cursors of a folder. Each cursor has up to two files, and one intact file is enough. `lost` counts the
+   * damaged files of the cursors that have no intact file.
+   */
   static async loadAll(disk: Disk): Promise<{ readonly cursors: readonly StoredCursor[]; readonly lost: number }> {
     const newest = new Map<string, FileContent>();
     const damaged: string[] = [];
@@ -102,8 +106,8 @@ export class CursorFiles implements CursorStore {
   }
 
   /**
-   * Writes the whole cursor into a file's first line, because earlier versions of meshwork ignore the changes in the
-   * further lines. Call this after the last `save` has ended.
+   * Rewrites the cursor as a single line, so that earlier versions of meshwork can read it. Those versions read only a
+   * file's first line, and ignore the incremental updates that follow it. Call this after the last `save` has ended.
    */
   async finish(): Promise<void> {
     const written = this.#written;

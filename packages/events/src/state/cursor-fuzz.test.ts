@@ -1,4 +1,7 @@
-/** Checks that no position crashes a cursor. HTTP clients can confirm any position that decodes. */
+/**
+ * Checks that a cursor does not crash, whatever position is confirmed. This matters because an HTTP client can confirm
+ * any string that decodes to a position.
+ */
 import { Incarnations, Position, positionFromText, positionToText } from "@meshwork/log";
 import { DecodeError } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
@@ -10,8 +13,9 @@ const CONFIRMATIONS = 5;
 const NO_STORE = { save: async () => {}, remove: async () => {} };
 
 /**
- * Generates the bytes of one branch in a position. With few incarnation ids and small event numbers, forks, cycles and
- * contradictions are likely. Each number takes one byte.
+ * Generates the bytes that encode one random branch in a position. It uses few incarnation ids and small event numbers,
+ * so that branches often fork, form cycles or contradict each other. All numbers are small enough to be encoded in one
+ * byte each.
  */
 function randomEnd(random: Random, writer: number, latest: number, names: number): number[] {
   const n = random.intBetween(1, 12);

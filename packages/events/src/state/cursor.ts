@@ -24,8 +24,8 @@ export class Cursor {
   /** The confirmed events. Undefined after a reset, until the next confirmation. */
   #position: Position | undefined;
   /**
-   * Counts the resets, so that a write can tell whether there was a reset since the last write. In that case it first
-   * removes the stored cursor, because saving only ever adds to the stored position.
+   * Counts the resets, so that a write can tell whether there was a reset since the last write. After a reset, the
+   * write first removes the stored cursor, because saving can only add events to the stored position.
    */
   #resets = 0;
   #storedResets = 0;

@@ -19,8 +19,8 @@ function positionAfter(n: number): Position {
 }
 
 /**
- * One step of a scripted read: it yields a batch of event numbers, throws an error, or ends. After its last step, the
- * read waits for the abort.
+ * One step of a scripted read. In a step, the read yields a batch of event numbers, throws an error, or ends. A read
+ * that runs out of steps waits until the test aborts it.
  */
 type Step = readonly number[] | Error | "ends" | "throws at the abort";
 

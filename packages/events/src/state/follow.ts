@@ -46,8 +46,8 @@ export async function follow(
       if (!retriesRefusals && (error as MeshError).code === "MESH_E_NOT_ADMITTED") throw error;
       onError?.(error);
     }
-    // Pause before the next attempt even if the read has not failed. A live read ends without an error when its node
-    // begins to close.
+    // Pause before the next attempt even if the read has not failed. While the node is closing, a live read ends
+    // without an error, and this loop would otherwise spin.
     await backOff(clock, signal);
   }
 }

@@ -13,9 +13,9 @@ import { Position, weightOf } from "@meshwork/log";
 export const MAX_PARKED_KEYS = 256;
 /**
  * Limits the total weight of a group's per-key positions. A position's weight (`weightOf`) estimates the cost of
- * comparing and merging it, and is at least 1 per writer. Each per-key position counts as at least as heavy as the
- * group's main position (`rest`), because the two have to be compared and merged. The per-key positions that a leader
- * stores have at most about 22,000 writer entries in total.
+ * comparing and merging it, and is at least 1 per writer. Each per-key position has to be compared and merged with the
+ * group's main position (`rest`), so it is given at least the main position's weight. For comparison with this limit,
+ * the per-key positions that a leader stores have at most about 22,000 writer entries in total.
  */
 export const MAX_PARKED_WEIGHT = 30_000;
 
@@ -23,14 +23,14 @@ export interface ParkedKey {
   /** Records which events with this key the group has finished. */
   readonly done: Position;
   /**
-   * Counts this key's unfinished events that the group's main position (`GroupPosition.rest`) already includes. This
-   * count is used only for statistics.
+   * Counts this key's unfinished events that the read of the whole topic has skipped. The group's main position
+   * (`GroupPosition.rest`) includes these events, although they are not done. This count is used only for statistics.
    */
   behind: number;
 }
 
 export class GroupPosition {
-  /** The finished events of all keys that have no entry in `parked`. */
+  /** Records which events the group has finished, for all keys that have no position of their own in `parked`. */
   readonly rest: Position;
   readonly parked: Map<string, ParkedKey>;
 
@@ -46,7 +46,7 @@ export class GroupPosition {
 
   /**
    * The intersection of `rest` and all per-key positions. The group has finished these events, whatever their keys are.
-   * Earlier versions of meshwork read only this position.
+   * Earlier versions of meshwork do not know per-key positions, and read only this intersection.
    */
   get common(): Position {
     let common = this.rest;
@@ -97,9 +97,9 @@ export class GroupPosition {
 
 /**
  * Returns two positions that are small enough to be compared and merged cheaply. Usually it returns the arguments
- * unchanged. If they are too large, `earlier` is reduced to the events that its main position and all its per-key
- * positions share (`common`). If that is not enough, `later` is reduced too. The group then repeats some events, but
- * loses none.
+ * unchanged. If they are too large, `earlier` is reduced to one plain position (`common`), the intersection of its main
+ * position and all its per-key positions. If that is not enough, `later` is reduced too. A reduced position omits some
+ * finished events, so the group processes those events again. No event is lost.
  */
 export function mergeable(later: GroupPosition, earlier: GroupPosition): [GroupPosition, GroupPosition] {
   if (areLight(later, earlier)) return [later, earlier];

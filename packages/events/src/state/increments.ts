@@ -17,8 +17,9 @@ const SMALL_BYTES = 1_024;
 const OVERHEAD_BYTES = 256;
 
 /**
- * Decides how many incremental updates of a cursor may be written before the cursor is written in full again. Together,
- * the updates may be as large as the full cursor. The full writes therefore take about as many bytes as the updates.
+ * Decides how many incremental updates of a cursor may be written before the cursor is written in full again. A full
+ * write is due when the updates together have become as large as the full cursor. Over time, the full writes therefore
+ * take about as many bytes as the updates.
  */
 export class IncrementBudget {
   /** The number of incremental updates since the cursor was last written in full. */
@@ -34,7 +35,10 @@ export class IncrementBudget {
     return this.count < MAX_INCREMENTS && this.#leftBytes > OVERHEAD_BYTES;
   }
 
-  /** Counts an increment. Returns false if the whole cursor has to be written instead. */
+  /**
+   * Counts an incremental update of the cursor that is `bytes` long. Returns false if the updates together have become
+   * too large, in which case the caller must write the whole cursor instead.
+   */
   spend(bytes: number): boolean {
     this.count++;
     this.#leftBytes -= bytes + OVERHEAD_BYTES;

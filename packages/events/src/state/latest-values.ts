@@ -5,10 +5,10 @@
  * Compaction uses the same order.
  * 2. `nextTime` returns the time for a new change. That time is later than the key's last change, whatever the clocks
  * say.
- * 3. A deletion stays as a tombstone while there is room, so that an older change cannot bring the key back.
- * 4. The caller decides what happens when there are too many values. A table fails, and MQTT refuses the change.
- *
- * The caller must limit the number of values. `maxTombstones` limits the number of tombstones.
+ * 3. A deletion is remembered, so that an older change cannot bring the key back. A remembered deletion is called a
+ * tombstone, and `maxTombstones` limits their number.
+ * 4. The caller must limit the number of values, and decides what happens at that limit. A table fails, and a hub
+ * refuses the change.
  */
 import { type ChangeStamp, isLaterChange, MAX_TIME_MS, nextChangeTime } from "@meshwork/protocol";
 
@@ -54,7 +54,7 @@ export class LatestValues<Change extends ChangeStamp> {
     return this.#values;
   }
 
-  /** Counts values and tombstones. */
+  /** The number of keys that have a value, plus the number of deleted keys that are still remembered. */
   get size(): number {
     return this.#values.size + this.#tombstones.size;
   }

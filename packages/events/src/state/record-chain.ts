@@ -29,7 +29,8 @@ export interface EncodedRecord {
 
 export class RecordChain {
   /**
-   * A copy of the group's or reader's state, as given by the last whole record and the incremental updates after it.
+   * A copy of the stored state of a group or named reader. The state is stored as one complete record, followed by
+   * incremental updates. This copy includes those updates.
    */
   readonly state: RecordDraft;
   readonly #budget: IncrementBudget;

@@ -1,15 +1,16 @@
 /**
- * Encodes and decodes the JSON state record of a group or named reader. Any reader of a topic can append these records,
- * so the decoder checks each field. Earlier versions read only the fields `begun`, `done`, `again` and `running`, and
- * each worker's name and node in `members`.
+ * Encodes and decodes the JSON state record of a group or named reader. The decoder checks each field, because any node
+ * that may read a topic can append these records. Earlier versions of meshwork read only the fields `begun`, `done`,
+ * `again`, `running` and `members`. From `members`, they read only each worker's name and node.
  */
 import { KEEPERS_WORD, type Position, type PositionGate, positionToText, weightOf } from "@meshwork/log";
 import { MAX_TIME_MS } from "@meshwork/protocol";
 import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-position.js";
 
 /**
- * A key that falls far behind in a group gets a separate position (`GroupPosition.parked`). If these positions together
- * exceed this length, the group's state record omits them. The next leader then repeats some events, but loses none.
+ * If the jobs of one key fall far behind, the group tracks a separate position for that key (`GroupPosition.parked`).
+ * If these positions together exceed this many characters, the group's state record omits them. The next leader then
+ * runs some jobs again, but loses none.
  */
 const MAX_PARKED_CHARS = 512 * 1024;
 
@@ -41,7 +42,10 @@ export interface RecordContent {
    * compaction removes the deletion event.
    */
   readonly deletedMs: number;
-  /** Counts how often an operator has rewound the group or reader. Records from before the last rewind are ignored. */
+  /**
+   * Counts how often an operator has rewound the group or reader. Progress that was stored before the last rewind is
+   * ignored.
+   */
   readonly rewinds: number;
   readonly position: GroupPosition;
   /** The events before the group's starting point. They are part of `position`, although the group never ran them. */
@@ -91,9 +95,11 @@ const memberToJson = ({ member, node, graceMs }: MemberRef) => (graceMs ? [membe
 
 /**
  * Decodes the state record of a group or named reader. Returns undefined if the JSON is not such a record, or if `gate`
- * refuses one of the record's positions. The creation time `begun` defaults to `changedAtMs`; the requests of `--retry`
- * omit it. The separate positions of keys that have fallen behind are ignored if `mayPark` is false or if those
- * positions are too large.
+ * refuses one of the record's positions.
+ *
+ * The field `begun` is the time at which the group was created. Records from `mesh topics --retry` lack this field, so
+ * it defaults to `changedAtMs`. A record can also hold a separate position for each key whose jobs have fallen far
+ * behind. These positions are ignored if they are too large, or if `mayPark` is false.
  */
 export function recordFromJson(
   json: unknown,
@@ -140,8 +146,9 @@ export function recordFromJson(
 }
 
 /**
- * Decodes a group's position in which some keys have separate positions, because they have fallen far behind. Returns
- * undefined if there are no separate positions, or if they are too many or too large.
+ * Decodes the position of a group that has parked keys. A parked key is an event key whose jobs have fallen so far
+ * behind that the group tracks a separate position for it. Returns undefined if no keys or too many keys are parked, or
+ * if their positions are too large.
  */
 function parkedPositionIn(
   ahead: unknown,
@@ -151,8 +158,9 @@ function parkedPositionIn(
 ): GroupPosition | undefined {
   if (rows.length === 0 || rows.length > MAX_PARKED_KEYS) return undefined;
   const position = new GroupPosition(gate.admit(stringIn(ahead)));
-  // Limit the total size ("weight") of the per-key positions, because it determines the cost of merging records. A
-  // merge may subtract `skipped` from each of these positions, so each counts as at least the size of `skipped`.
+  // Limit the total weight (estimated processing cost) of the per-key positions, so that merging two state records
+  // stays cheap. A merge may subtract `skipped`, the events before the group's starting point, from each per-key
+  // position. So each of these positions counts as at least as heavy as `skipped`.
   const least = Math.max(weightOf(position.rest), weightOf(skipped));
   let weight = 0;
   for (const [key, text, behind] of rows) {

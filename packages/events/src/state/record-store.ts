@@ -15,7 +15,7 @@ import type { RecordDraft } from "./record-format.js";
 import { type GroupRecord, GroupRecords, incrementKey, withIncrements } from "./records.js";
 
 export interface RecordStoreOptions {
-  /** The topic that holds the records, such as `mesh.groups.sales`. */
+  /** The topic in which the group or reader stores its progress, such as `mesh.groups.sales`. */
   readonly records: Topic;
   /**
    * The topic that the group or reader reads. The store uses the topic to validate the positions that it loads. If the
@@ -29,8 +29,8 @@ export interface RecordStoreOptions {
   /** A write fails if other nodes take longer than this to confirm their copies. Default 10,000. */
   readonly timeoutMs?: number | undefined;
   /**
-   * Called before each write, to decide whether only the changes may be stored. If it is not set, the whole record is
-   * always stored.
+   * Called before each write. If it returns true, the store may write only the changes since its last write. If this
+   * option is not set, the store always writes a full snapshot of the progress.
    */
   readonly mayIncrement?: () => boolean;
 }
@@ -39,20 +39,28 @@ export class RecordStore implements CursorStore {
   /** The time at which an earlier group or reader of this name was deleted, or 0. */
   deletedMs = 0;
   readonly #options: RecordStoreOptions;
-  /** The time of the latest known record. The next record needs a later time, or compaction would drop it. */
+  /**
+   * The timestamp of the newest progress record that this store has read or written. The next record needs a later
+   * timestamp, or compaction would drop it.
+   */
   #latestMs = 0;
-  /** The timestamp of the last whole record that this store has written. Incremental updates do not count. */
+  /**
+   * The timestamp of the last full snapshot of the progress that this store has written. Incremental updates do not
+   * count.
+   */
   #wholeAtMs = 0;
-  /** The timestamp of the newest whole record that `load` has found. Incremental updates do not count. */
+  /**
+   * The timestamp of the newest full snapshot of the progress that `load` has found. Incremental updates do not count.
+   */
   #loadedWholeAtMs = 0;
   #begunMs = 0;
   #rewinds = 0;
   #found = new GroupRecords();
-  /** `load` has read the records up to this position. */
+  /** The position up to which `load` has read the companion topic that stores the progress. */
   #loaded: Position | undefined;
   /**
-   * The incremental updates that this store has written since its last whole record. Undefined if the next write must
-   * be a whole record.
+   * The incremental updates that this store has written since its last full snapshot of the progress. Undefined if the
+   * next write must be a full snapshot.
    */
   #chain: RecordChain | undefined;
   #isFinished = false;
@@ -86,7 +94,8 @@ export class RecordStore implements CursorStore {
 
   /**
    * Continues the sequence of incremental updates that the store `earlier` has begun, so that the next write need not
-   * be a whole record. This works only if `earlier` wrote the newest records. Call this after `load`.
+   * be a full snapshot. The sequence is continued only if nobody else has stored progress since the last write of
+   * `earlier`. Call this after `load`.
    */
   succeed(earlier: RecordStore): void {
     if (earlier.#latestMs === this.#latestMs && earlier.#wholeAtMs === this.#loadedWholeAtMs) {
@@ -97,8 +106,8 @@ export class RecordStore implements CursorStore {
   }
 
   /**
-   * Yields the updated record whenever another writer changes it after `load`. Rejects if somebody deletes or rewinds
-   * the group or reader, because that invalidates this store's state.
+   * Yields the stored progress of the group or reader whenever another writer changes it after `load`. Rejects if
+   * somebody deletes or rewinds the group or reader, because the progress that this store has loaded is then invalid.
    */
   async *later(self: string, signal: AbortSignal, share?: Share): AsyncGenerator<GroupRecord> {
     const { records, key } = this.#options;
@@ -106,14 +115,15 @@ export class RecordStore implements CursorStore {
     const query = { key: withIncrements(key), after: this.#loaded, live: true, includeExpired: true, signal, share };
     for await (const events of records.read(query)) {
       // Events with this node's id normally come from this store, and are skipped. But an operator's command, such as a
-      // rewind, can run on this node too, and its event must not be skipped. Such an event either deletes the cursor,
-      // or holds a whole record that is newer than the last whole record that this store wrote.
+      // rewind, can run on this node too, and its event must not be skipped. A command's event is either a deletion (an
+      // empty body), or a full snapshot of the progress that is newer than this store's last snapshot.
       const isCommand = (event: ReadEvent) =>
         event.key === key && (event.changedAtMs > this.#wholeAtMs || event.body.length === 0);
       const foreign = events.filter((event) => event.from.id !== self || isCommand(event));
       for (const event of foreign) found.add(event);
-      // Write a whole record next instead of an incremental update. An update depends on this store's earlier records,
-      // and compaction may replace those with the other writer's records.
+      // If another writer has stored progress, make this store's next write a full snapshot instead of an incremental
+      // update. An update depends on this store's earlier events, which compaction may now delete in favour of the
+      // other writer's newer events.
       if (foreign.length > 0) this.#chain = undefined;
       this.recordsSeen(found.latestMs);
       const record = found.get(key);
@@ -138,8 +148,9 @@ export class RecordStore implements CursorStore {
     const state = { ...content, begunMs: this.#begunMs, deletedMs: this.deletedMs, rewinds: this.#rewinds };
     const increment = !this.#isFinished && mayIncrement?.() ? this.#chain?.extend(state) : undefined;
     const { body, slot, chain } = increment ?? RecordChain.begin(state);
-    // Clear `#chain`, on which incremental updates build, until the append has succeeded. After a failure the record
-    // may or may not be stored, so the next write must be a whole record.
+    // Clear `#chain` until the append has succeeded. Without `#chain`, the next write is a full snapshot instead of an
+    // incremental update. That is necessary after a failed append, because an update must not build on a record that
+    // may not have been stored.
     this.#chain = undefined;
     const atMs = this.#takeTime();
     if (slot === undefined) this.#wholeAtMs = atMs;
@@ -149,10 +160,12 @@ export class RecordStore implements CursorStore {
   }
 
   /**
-   * Stores the cursor as one whole record if it was last stored as an incremental update. Earlier versions of meshwork
-   * read only whole records. Call this when the group or reader stops cleanly. After this call, the store writes only
-   * whole records. The call waits for this node's disk, but not for copies at other nodes. It never rejects, because
-   * the incremental updates already hold the same cursor.
+   * Call this when the group or reader stops cleanly. If the cursor was last stored as an incremental update, this
+   * method stores it again as a full snapshot, because earlier versions of meshwork read only snapshots. All later
+   * writes are snapshots too.
+   *
+   * The call waits for this node's disk, but not for copies at other nodes. It never rejects: if the write fails, the
+   * incremental updates still hold the same cursor.
    */
   async finish(): Promise<void> {
     const chain = this.#chain;

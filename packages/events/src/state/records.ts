@@ -28,8 +28,8 @@ export interface GroupRecord extends RecordContent {
   /** The events that the group or reader has certainly finished. */
   readonly done: Position;
   /**
-   * When an event was last finished or a worker last joined or left, as a Unix time by the clock of the record's
-   * writer.
+   * The last time at which the group or reader finished an event, or at which a worker joined or left. It is a Unix
+   * time, by the clock of the node that wrote the record.
    */
   readonly atMs: number;
   /** A logical timestamp that orders the records of a key, even if clocks are wrong. */
@@ -43,25 +43,30 @@ interface Increment extends RecordContent {
 
 const KEY = /^((?:group|alone|again|reader)\/([^/]*))(?:\/(?:0|[1-9]\d*))?$/;
 
-/** Returns the key of the record that the event changes. Returns undefined if the event is not a record or increment. */
+/**
+ * Returns the key of the record that the event changes. Returns undefined if the event holds neither a whole record nor
+ * an incremental update of a record.
+ */
 export function recordKeyOf(event: ReadEvent): string | undefined {
   const [, key, name = ""] = KEY.exec(event.key ?? "") ?? [];
   return event.labels?.isOfProgram || !isGroupName(name) ? undefined : key;
 }
 
 export const incrementKey = (key: string, slot: number): string => `${key}/${slot}`;
-/** Returns a filter that matches the key of a record and the keys of its increments. */
+/** Returns a filter that matches the key of a record and the keys of its incremental updates. */
 export const withIncrements = (key: string): string => `${key}/#`;
 
 /**
- * Merges the records that have the same key. Each reader of the records has its own instance of this class. An instance
- * has no size limit, and holds one entry for each key that the keepers store.
+ * Holds the records that store the progress of groups and named readers, and merges records that have the same key.
+ * Each piece of code that loads these records has its own instance of this class. An instance has no size limit, and
+ * holds one entry for each key that the keepers store.
  */
 export class GroupRecords {
   readonly #records = new Map<string, GroupRecord>();
   /**
-   * The incremental updates that are not merged into their record yet, by record key and update number. Merging
-   * iterates over all writers, so it is deferred until the record is requested.
+   * The incremental updates that are not merged into their record yet. The outer map is keyed by the record's key, and
+   * the inner map by the update's number. A merge is deferred until the record is requested, because it has to iterate
+   * over all writers of the topic.
    */
   readonly #increments = new Map<string, Map<number, Increment>>();
   /** Holds the time at which each key was deleted. */
@@ -72,7 +77,10 @@ export class GroupRecords {
   latestMs = 0;
   readonly #gate: PositionGate;
 
-  /** `gate` validates positions. A record with a refused position is treated as unreadable. */
+  /**
+   * `gate` refuses positions that are too complex to process. A record that contains such a position is treated as
+   * unreadable.
+   */
   constructor(gate: PositionGate = KEEPERS_WORD) {
     this.#gate = gate;
   }
@@ -83,10 +91,10 @@ export class GroupRecords {
   }
 
   /**
-   * Like `get`, for a group or reader that resumes. The record of the group or reader may be lost: compaction may have
-   * replaced it with an invalid event, or the keeper may have only its incremental updates. In that case, this method
-   * returns an empty record, so that reading resumes at the topic's first event. Treating the group or reader as new
-   * could start it at "now", and lose events.
+   * Like `get`, for a group or reader that resumes. The record of its progress may be lost: compaction may have
+   * replaced the record with an invalid event, or the keeper may have only the record's incremental updates. This
+   * method then returns an empty record, so that reading resumes at the topic's first event. Without a record, the
+   * group or reader would count as new. It could then start at "now", and miss the earlier events.
    */
   toResume(key: string): GroupRecord | undefined {
     const known = this.get(key);
@@ -137,13 +145,17 @@ export class GroupRecords {
     const atMs = earlier === undefined || showsProgress(found, earlier) ? event.time : earlier.atMs;
     if (earlier !== undefined) addUp(found, earlier);
     if (!this.#admits(found)) return;
-    // A keeper that was offline can deliver an old record late. Take the list of workers from the newer record.
+    // Take the list of workers from the record with the newer timestamp. That need not be the record that arrived last,
+    // because a keeper that was offline can deliver an old record late.
     const newest = earlier !== undefined && earlier.changedAtMs > changedAtMs ? earlier : { ...found, changedAtMs };
     const { position, skipped, again } = found;
     this.#records.set(key, { ...newest, position, skipped, again, done: position.common, atMs });
   }
 
-  /** Decodes a record. Per-key positions are accepted only in the record of a group. */
+  /**
+   * Decodes the record that stores the progress of a group or reader. Only a group's record may contain separate
+   * positions for single event keys.
+   */
   #decode(key: string, event: ReadEvent): RecordContent | undefined {
     return recordFromJson(jsonIn(event), event.changedAtMs, this.#gate, key.startsWith("group/"));
   }
@@ -158,8 +170,8 @@ export class GroupRecords {
   }
 
   /**
-   * Drops the key's incremental updates up to `atMs`. Compaction leaves old updates in the topic, although a later
-   * whole record contains them.
+   * Drops the key's incremental updates up to the time `atMs`, because a whole record of that time already contains
+   * them. Such outdated updates are still read from the topic, because compaction does not delete them.
    */
   #dropIncrementsUpTo(key: string, atMs: number): void {
     const slots = this.#increments.get(key);
@@ -197,8 +209,8 @@ export class GroupRecords {
   }
 
   /**
-   * Whether an incremental update belongs to the record `known`. The update may date from before the group or reader
-   * was deleted or rewound, because old updates stay in the topic until they are overwritten.
+   * Whether an incremental update belongs to the record `known`. It does not belong if it was written before the group
+   * or reader was deleted or rewound. Such old updates stay in the topic until they are overwritten.
    */
   #belongsTo(key: string, known: GroupRecord, { rewinds, begunMs, changedAtMs }: Increment): boolean {
     if (rewinds !== known.rewinds || begunMs <= this.deletedAtMs(key)) return false;
@@ -221,9 +233,10 @@ export class GroupRecords {
 }
 
 /**
- * Prepares two records for merging. A group's record has a separate position for each event key that has fallen far
- * behind. This function drops these positions if the merged record would be too large. A merge can multiply the size,
- * because it adds one record's writers to every separate position of the other record.
+ * Prepares two records of a group's progress for merging. A record has a separate position for each event key whose
+ * jobs have fallen far behind. This function drops these positions if the merged record would be too large. The merged
+ * record can be many times larger than the two records, because each separate position of one record also gets the
+ * marks of the other record's writers.
  */
 function lightened<A extends RecordContent, B extends RecordContent>(later: A, earlier: B): [A, B] {
   const [ofLater, ofEarlier] = mergeable(later.position, earlier.position);
@@ -235,8 +248,9 @@ function lightened<A extends RecordContent, B extends RecordContent>(later: A, e
 }
 
 /**
- * Merges `earlier` into `found`. Two leaders may have started the group independently, at different positions in the
- * topic. An event then counts as skipped only if both leaders have skipped it.
+ * Merges `earlier` into `found`. A group skips the events before its starting position. Two leaders may have started
+ * the group independently, at different positions. In the merged record, an event counts as skipped only if both
+ * leaders have skipped it.
  */
 function addUp(found: RecordContent, earlier: RecordContent): void {
   const [onlyFound, onlyEarlier] = [found.skipped.without(earlier.skipped), earlier.skipped.without(found.skipped)];

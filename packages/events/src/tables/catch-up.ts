@@ -52,8 +52,8 @@ export interface CatchUpOptions {
 export class CatchUp {
   isCurrent = false;
   /**
-   * The id of a keeper whose retention limit has deleted events that the table lacks. Only a later answer from that
-   * keeper clears this field.
+   * The id of a keeper whose retention limit has deleted events that the table lacks. The field is cleared only when
+   * the same keeper later reports that the table lacks none of the deleted events.
    */
   missedAt: string | undefined;
   readonly #options: CatchUpOptions;

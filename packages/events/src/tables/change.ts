@@ -1,4 +1,4 @@
-/** One change of a table's key. */
+/** Sets or deletes the value of one key in a table. */
 export interface Change {
   readonly key: string;
   readonly changedAtMs: number;

@@ -20,7 +20,7 @@ export function isJson(text: string): boolean {
 }
 
 const [QUOTE, COMMA, COLON, LIST, OBJECT, END] = [0x22, 0x2c, 0x3a, 0x5b, 0x7b, -1] as const;
-/** The code of each closing bracket is this much higher than that of its opening bracket. */
+/** The character code of each closing bracket is this much higher than that of its opening bracket. */
 const TO_CLOSING = 2;
 
 export function scansAsJson(text: string): boolean {

@@ -6,8 +6,8 @@
  * Like a `Map`, it keeps its rows in the order of their insertion, and an iterator sees the rows that are added during
  * the iteration.
  *
- * A `PackedValues` object owns the table. Deleted rows are dropped whenever the arrays are rebuilt, so the table
- * allocates at most four rows for each key.
+ * A `PackedValues` object owns the table. The table allocates at most four rows for each key. Deleted rows do not pile
+ * up, because they are dropped whenever the arrays are rebuilt.
  */
 const MIN_ROWS = 8;
 const DELETED = -1;
@@ -53,7 +53,7 @@ export class KeyRows {
     return undefined;
   }
 
-  /** Returns the key's previous value. */
+  /** Deletes the key, and returns the value that it had. */
   delete(key: string): number | undefined {
     const row = this.#rowOf(key, this.#hashOf(key));
     if (row === undefined) return undefined;

@@ -101,9 +101,9 @@ export class OpenTable {
     try {
       await this.#catchUp.read(checkedTimeout(timeoutMs));
     } catch (error) {
-      // Normally the table cannot open if it fails to catch up with the keepers. The exception is a table that had
-      // caught up in an earlier run, and whose damaged cache file still holds some values. Outdated values are better
-      // than none.
+      // Normally the table cannot open if it fails to catch up with the keepers. But the table may have caught up in an
+      // earlier run, and need the keepers now only because its cache file is damaged. If that file still holds some
+      // values, open the table anyway, because outdated values are better than none.
       if (!wasComplete || !hasChanges || this.#stop.signal.aborted) throw error;
     }
   }
@@ -187,14 +187,14 @@ export class OpenTable {
     const labels = checkedLabels(host.clock, { key, headers: options.headers });
     const text = body && jsonTextOf(body);
     // Refuse a client's value if it would push the table over its limits, because the table would then fail for all its
-    // readers. Values from the node's own programs are not checked, because these programs may open the table with
-    // different limits than other nodes use.
+    // readers. Values from the node's own programs are not checked. Such a program chooses its own limits when it opens
+    // the table, so they say nothing about the limits at other nodes.
     if (body !== undefined && this.#share !== undefined) this.view.checkRoom(key, body.length);
     await this.view.change(key, (changedAtMs) => {
       const onStored = ({ incarnation, n }: EventName) => {
         const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, text };
-        // A closed table must not write its cache file any more. When the table is reopened, it finds the change in the
-        // log.
+        // A closed table must not write its cache file any more, so use `restore`, which changes only the values in
+        // memory. When the table is reopened, it finds the change in the log.
         if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
         else this.view.apply(change, body?.length ?? 0);
         whenStored?.();

@@ -13,7 +13,8 @@ export interface HeldChange extends Change {
 }
 
 /**
- * Only changes up to this length are packed. Longer changes would leave large parts of slabs empty, and gain little.
+ * A change is packed into a shared buffer ("slab") only if its key and value together have at most this many
+ * characters. Longer changes would leave large parts of the slabs empty, and packing them would save little memory.
  */
 const MAX_PACKED_CHARS = 4_096;
 
@@ -30,8 +31,8 @@ const EVENT_ID = /^[0-9a-f]{64}\/[0-9a-f]{12}\/[1-9]\d{0,13}$/;
 const SOURCE_AT = { kind: 0, node: 1, incarnation: 33 } as const;
 const SOURCE_BYTES = 39;
 /**
- * The values of the first byte of a slab's entry. An entry is either a change, or a source (a writer and its
- * incarnation).
+ * The first byte of each entry in a buffer of changes ("slab") has one of these values. An entry is either a change, or
+ * a source (a writer and its incarnation).
  */
 const KIND = { source: 1, change: 2 } as const;
 /** Matches a lone surrogate, which UTF-8 cannot encode. */
@@ -47,8 +48,8 @@ export const heldChange = ({ key, changedAtMs, id, text }: Change, bytes: number
 });
 
 /**
- * Returns the maximum number of bytes that the change needs in a slab. Returns undefined if the change cannot be packed
- * into a slab.
+ * Returns the maximum number of bytes that the change needs in a buffer of changes (a "slab"). Returns undefined if the
+ * change cannot be packed into a slab.
  */
 export function packedSizeOf({ key, id, text, bytes }: HeldChange): number | undefined {
   if (text === undefined || key.length + text.length > MAX_PACKED_CHARS || bytes > MAX_FIELD) return undefined;
@@ -66,7 +67,7 @@ export class Slab {
   #source = "";
   #sourceAt = 0;
 
-  /** A slab has at most 64 KiB, so that two bytes can hold an offset. */
+  /** `size` must be at most 64 KiB, so that an offset into the buffer fits into two bytes. */
   constructor(size: number) {
     this.bytes = Buffer.allocUnsafeSlow(size);
   }
@@ -107,7 +108,7 @@ export class Slab {
   }
 }
 
-/** Reads the fields of a change from its slab. */
+/** Reads the fields of a table's change from the buffer ("slab") that stores the change. */
 export class PackedChange implements HeldChange {
   readonly slab: Slab;
   readonly at: number;
@@ -148,8 +149,8 @@ export class PackedChange implements HeldChange {
   }
 
   /**
-   * The number of bytes that the change takes in its slab. It includes the entry for the writer and incarnation, if
-   * that entry directly precedes the change.
+   * The number of bytes that the change takes in its buffer ("slab"). The slab stores the change's writer and
+   * incarnation in a separate entry. That entry is counted too if it directly precedes the change.
    */
   get size(): number {
     const sourceBytes = this.#field(AT.source) === this.at - SOURCE_BYTES ? SOURCE_BYTES : 0;
@@ -161,17 +162,22 @@ export class PackedChange implements HeldChange {
   }
 }
 
-/** A list of changes. It refers to a change in a slab by its offset, and so needs no heap object for that change. */
+/**
+ * A list of a table's changes. If a change is packed into a buffer ("slab"), the list stores its offset in that buffer,
+ * and so needs no heap object for the change.
+ */
 export class ChangeList implements Iterable<Change> {
   length = 0;
   /** The approximate total size of the keys and values. */
   bytes = 0;
   /**
-   * Where the changes are stored: the slab of a packed change, or the change object itself. Consecutive changes in the
-   * same slab share one entry.
+   * Where the changes are stored. An entry is the buffer ("slab") into which a change is packed, or the change object
+   * itself if it is not packed. Consecutive changes in the same slab share one entry.
    */
   readonly #holders: (Slab | Change)[] = [];
-  /** Two numbers for each change: its index in `#holders`, and its offset in a slab. */
+  /**
+   * Holds two numbers for each change: its index in `#holders`, and its offset in the buffer ("slab") that stores it.
+   */
   #addresses = new Uint32Array(8);
 
   constructor(changes: Iterable<Change> = []) {

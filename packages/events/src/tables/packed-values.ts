@@ -13,7 +13,10 @@ import type { ValueMap } from "../state/latest-values.js";
 import { KeyRows } from "./key-rows.js";
 import { type HeldChange, PackedChange, packedSizeOf, Slab } from "./packed-changes.js";
 
-/** The size of a table's first slab, which is small to suit small tables. Later slabs grow with the table. */
+/**
+ * The size of the first slab (a buffer into which a table packs its values). It is small, so that a small table takes
+ * little memory. Later slabs grow with the table.
+ */
 const FIRST_SLAB_BYTES = 1024;
 const MAX_SLAB_BYTES = 64 * 1024;
 const MIN_USED_SHARE = 3 / 4;
@@ -26,14 +29,18 @@ interface UsedSlab {
 
 export class PackedValues implements ValueMap<HeldChange> {
   /**
-   * Maps each key to the address of its value: the id in `#holders` times `MAX_SLAB_BYTES`, plus the offset in a slab.
+   * Maps each key to the address of its value. Values are packed into buffers called slabs. An address is the slab's id
+   * in `#holders` times `MAX_SLAB_BYTES`, plus the value's offset in the slab.
    */
   readonly #rows: KeyRows;
-  /** Holds the slabs, and the values that are not packed, by their ids. */
+  /**
+   * Maps each id either to a slab (a large buffer that holds many short values), or to a single value that is stored
+   * outside the slabs.
+   */
   readonly #holders = new Map<number, UsedSlab | HeldChange>();
   /**
-   * The ids that are no longer used in `#holders`. They are reused to keep the addresses of values small, because an
-   * address is computed from an id.
+   * The ids of dropped slabs (buffers of values) and of dropped single values. A value's numeric address is computed
+   * from such an id, so reusing the ids keeps the addresses small.
    */
   readonly #freeIds: number[] = [];
   #newest: UsedSlab | undefined;
@@ -140,8 +147,8 @@ export class PackedValues implements ValueMap<HeldChange> {
       if (this.#rows.get(key) === id * MAX_SLAB_BYTES + change.at) this.#rows.set(key, this.#store(change));
     }
     this.#dropHolder(id);
-    // Moving the values may have started a new slab. The previously newest slab can then be dropped too if it is
-    // sparse.
+    // Moving the values may have started a new slab (a buffer of values). The slab that was the newest until then is
+    // now an older slab, so drop it too if too much of it is outdated.
     this.#dropIfSparse(newest);
   }
 

@@ -1,10 +1,10 @@
 /**
- * Caches a table on disk, so that the table is available without a network. Each line holds a change, or the position
- * up to which the table has read its topic. If a line is damaged, the position is ignored, and the table reads the
- * whole topic again.
+ * Caches a table in a file, so that the table is available without a network. Each line holds either a change to one
+ * key, or the position up to which the table has read its topic. If any line is damaged, the stored position is
+ * ignored, and the table reads the whole topic again.
  *
- * A `TableView` owns this object, and `close` flushes it. Changes are buffered in memory for `FLUSH_MS`. The file is
- * rewritten when it exceeds 1.5 times the table's size plus 1 MiB.
+ * A `TableView` owns this object. Changes are buffered in memory for `FLUSH_MS`, or until `close` is called. The file
+ * is rewritten when it exceeds 1.5 times the table's size plus 1 MiB.
  */
 
 import type { Folder } from "@meshwork/log";
@@ -163,7 +163,8 @@ export class TableFile {
     const { folder, name, ...table } = this.#options;
     if (this.#isDiscarded || (changes.length === 0 && progress === undefined)) return;
     if (this.#isStale || this.#bytes > 1.5 * table.bytes() + SPARE_BYTES) {
-      // A rewritten file must contain a position, so postpone the rewrite until a position is saved.
+      // A rewritten file must contain the table's position, which `progress` holds. If this call has no `progress`,
+      // leave the rewrite to a later call.
       if (progress === undefined) return;
       await checkFloor(folder, table.bytes());
       this.#bytes = 0;
@@ -207,9 +208,10 @@ function lineOf({ key, changedAtMs, id, text }: Change): string {
 function contentOf(line: string): Change | Progress | undefined {
   const json = jsonOfLine(line);
   if (json === undefined) return undefined;
-  // Detect the line's format. In the current format, the first `"value":` of the line is the end of `TEXT_MARK`.
-  // Finding `TEXT_MARK` is not enough, because a line in the earlier format can contain it by chance inside the value.
-  // `TEXT_MARK` cannot occur in a key or id, where quotes are escaped.
+  // Detect the line's format. In the current format, the value follows `TEXT_MARK`, which is the string
+  // `,"isText":true,"value":`. A line in the earlier format can contain the same string by chance, inside its value. So
+  // also check that no `"value":` comes before `TEXT_MARK`. A key or id cannot contain either string, because its
+  // quotes are escaped.
   const at = json.indexOf(TEXT_MARK);
   if (at >= 0 && json.indexOf('"value":') === at + TEXT_MARK.indexOf('"value":'))
     // Copy the value. A mere slice would keep its parent string in memory, and that string is a large chunk of the

@@ -11,8 +11,8 @@ import type { OpenTable } from "./open-table.js";
 import type { TableView } from "./table-view.js";
 
 /**
- * The property that holds a table's `TableTexts`. It uses `Symbol.for`, because the command-line tool loads its own
- * copy of this module.
+ * The property through which a table offers its values as JSON strings (`TableTexts`). The command-line tool loads its
+ * own copy of this module, and `Symbol.for` gives both copies the same symbol.
  */
 const TEXTS: unique symbol = Symbol.for("meshwork.tableTexts");
 
@@ -26,7 +26,7 @@ export interface TableTexts {
   entries(share?: Share): Iterable<[key: string, text: string]>;
   /**
    * Sets a key to `text`, which must be valid JSON. If `text` is undefined, the key is deleted. `whenStored` is called
-   * when the table has the change, which can be long before keepers confirm it.
+   * when this node's copy of the table has the change, which can be long before keepers confirm it.
    */
   set(key: string, text: string | undefined, options?: TableSetOptions, whenStored?: () => void): Promise<void>;
 }
@@ -147,7 +147,7 @@ function* textEntries(changes: Iterable<Change>): Generator<[key: string, text: 
   for (const change of changes) yield [change.key, change.text!];
 }
 
-/** A value is always stored as JSON, so that a string comes back as a string. */
+/** Encodes a table's value as JSON. Strings are encoded too, so that the string "1" is not read back as a number. */
 function bodyOf(value: unknown): Uint8Array {
   const isJson = value !== undefined && !ArrayBuffer.isView(value) && !(value instanceof ArrayBuffer);
   const body = typeof value === "string" || value === null ? Buffer.from(JSON.stringify(value)) : toBody(value);

@@ -25,7 +25,7 @@ test("every node has the same values in the end, and a change that knew of anoth
     const skews = Array.from({ length: 4 }, () => random.intBetween(-2 * HOUR_MS, 2 * HOUR_MS));
     const views = skews.map((_, node) => newView(() => timeMs + skews[node]!));
     const waiting: Change[][] = views.map(() => []);
-    /** For each change, the changes of the same key that its node had already seen when it made the change. */
+    /** Maps each change to the earlier changes of the same key that the changing node had seen by then. */
     const known = new Map<string, Set<string>>();
     const seen: Map<string, Set<string>>[] = views.map(() => new Map(KEYS.map((key) => [key, new Set()])));
     const take = (node: number, change: Change) => {

@@ -2,7 +2,8 @@
  * Holds one table's values in memory, writes changes to its cache file, and notifies its listeners. A table that
  * exceeds its limits fails and drops all values, rather than serving incomplete data.
  *
- * An `OpenTable` owns the view. `maxKeys` and `maxBytes` limit the values, and `maxKeys` also limits the tombstones.
+ * An `OpenTable` owns this object. `maxKeys` and `maxBytes` limit the number and total size of the values. `maxKeys`
+ * also limits how many deleted keys the table remembers.
  */
 
 import { type Hold, isThenable, MeshError, type Share } from "@meshwork/protocol";

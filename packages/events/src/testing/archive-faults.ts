@@ -13,8 +13,8 @@ import { type Restore, replace } from "./planted-faults.js";
 async function* nothing(): AsyncGenerator<never> {}
 
 /**
- * Disables `Rescue` while an injected bug is active. `Rescue` uploads events again that have dropped out of the
- * archive, and would therefore hide the bug.
+ * Disables the class `Rescue` while an injected bug is active. `Rescue` re-uploads events that the archive has lost,
+ * and would therefore hide the bug.
  */
 function withoutRescue(restore: Restore): Restore {
   const restoreRescue = replace(Rescue, "isDue", () => () => false);

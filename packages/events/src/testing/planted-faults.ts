@@ -113,8 +113,9 @@ export const PLANTED_FAULTS = {
       if (!keeps && days.days !== undefined) log.expire(days.days * 86_400_000).catch(() => {});
     }),
   "forgo-deleted": () => {
-    // This bug makes a keeper accept deleted events when they are sent again. Disabling `forgo` is not enough, because
-    // the keeper would still reject those events as too old. So make `ageOf` return 0 as well.
+    // This bug makes a keeper accept deleted events when they are sent again. It disables `forgo`, which marks events
+    // as deleted so that the log refuses them. The keeper would still reject those events as too old, so the bug also
+    // makes `ageOf` return 0.
     const restores = [replace(Log, "forgo", () => async () => {}), replace(Log, "ageOf", () => () => 0)];
     return () => {
       for (const restore of restores) restore();

@@ -103,7 +103,8 @@ export class VirtualDrive {
       this.#make(path).texts.set(name, text);
       this.#make(path).flushed.set(name, flushedLength);
     };
-    // As on a real disk, only `replaceText` creates a missing folder. The data directory always exists.
+    // As on a real disk, `writeText` fails if the folder is missing, whereas `replaceText` creates the folder. The data
+    // directory (the empty path) always exists.
     const writeText = (name: string, text: string, flushedLength?: number) =>
       path !== "" && found() === undefined ? fail("ENOENT") : replaceText(name, text, flushedLength);
     const appendText = (name: string, text: string) =>

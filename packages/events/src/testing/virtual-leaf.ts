@@ -1,6 +1,7 @@
 /**
- * Keeps a virtual leaf connected to a home, using the real `HomeChoice` and `keepersFor`. It polls the other nodes
- * twice a second. The polling simulates the leaf's connection, its queries to members and its reports to the roster.
+ * Keeps a virtual leaf connected to a home. The home and the keepers are chosen by the same code as in a real leaf.
+ * This class polls the other nodes twice a second. The polling stands in for a real leaf's connection, queries to
+ * members and reports to the roster.
  *
  * `VirtualMesh` creates one instance for each process of a leaf.
  */

@@ -62,7 +62,7 @@ export class VirtualMembers implements Members {
     this.learn(entry, atMs);
   }
 
-  /** Replaces the whole directory, which is how a leaf learns of members. */
+  /** Replaces the whole directory. A leaf learns of members in this way, rather than by gossip. */
   replace(entries: readonly DirectoryEntry[], isKnown: boolean, atMs: number): void {
     const before = this.entries();
     if (

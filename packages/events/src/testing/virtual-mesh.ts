@@ -77,7 +77,7 @@ export class VirtualMachine {
 export class VirtualMesh {
   readonly clock = new VirtualClock();
   readonly random: Random;
-  /** All nodes have this bucket. A keeper uses it for the topics that it keeps with `archive`. */
+  /** All nodes share this bucket. Keepers archive a topic in it if the topic has the option `archive`. */
   readonly bucket: VirtualBucket;
   readonly machines: VirtualMachine[] = [];
   /** The uncaught errors so far. Each one has crashed its node's process. */

@@ -62,7 +62,7 @@ export class VirtualNode {
   entry: DirectoryEntry;
   hasLeft = false;
   onNotice: ((notice: Notice) => void) | undefined;
-  /** The time that `close` has allowed for running jobs. */
+  /** The time that running jobs get to finish after `close` is called. */
   drainMs = DRAIN_MS;
   /**
    * `closing` resolves when `close` is called. `ended` resolves when the process has ended, whether it has closed or

@@ -8,7 +8,10 @@ interface Content {
 }
 
 export class VirtualTarget {
-  /** A test keeps this value as a backup, and assigns it to restore the backup. */
+  /**
+   * The content of the simulated database. To simulate restoring a backup, a test saves this value and later assigns it
+   * back.
+   */
   content: Content = { checkpoint: { position: "", events: 0 }, ids: [] };
   isDown = false;
   /** The fraction of calls that fail, hang, take effect minutes later, or lose their reply. */

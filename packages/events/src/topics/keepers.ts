@@ -42,8 +42,8 @@ export class Keepers {
   }
 
   /**
-   * Returns the keepers of a topic, without this node. On a leaf, they are in the order of the leaf's member list,
-   * which starts with its home.
+   * Returns the topic's keepers other than this node. On a leaf, they are in the order of the leaf's member list, which
+   * starts with the leaf's home.
    */
   of(key: string): readonly KnownKeeper[] {
     const { leaf, members } = this.#host;
@@ -53,7 +53,7 @@ export class Keepers {
       : members.entries().flatMap((entry) => keepers.filter(({ id }) => id === entry.id));
   }
 
-  /** Returns the keepers that can lead the topic's groups, without this node. */
+  /** Returns the keepers, other than this node, that can lead the topic's groups. */
   leadersOf(key: string): readonly KnownKeeper[] {
     return this.of(key).filter(({ servesGroups }) => servesGroups);
   }

@@ -20,7 +20,10 @@ export class KeptSet {
 
   readonly #ownerOf: (key: string) => string | undefined;
 
-  /** `ownerOf` returns the topic that owns a companion, including the companions of MQTT hubs. */
+  /**
+   * `ownerOf` takes a companion topic, and returns the main topic to which it belongs. It also works for the companion
+   * topics of MQTT hubs.
+   */
   constructor(mesh: string, kept: ReadonlyMap<string, KeepLimits>, ownerOf: (key: string) => string | undefined) {
     this.#ownerOf = ownerOf;
     this.#kept = new Map([...kept].map(([name, limits]) => [`${mesh}/${name}`, limits]));
@@ -57,8 +60,8 @@ export class KeptSet {
   }
 
   /**
-   * Returns the log option `keeps`: whether this node stores all events of a topic, or only those within its limits.
-   * Returns undefined if it does not keep the topic.
+   * Returns the value for the log's option `keeps`. The value says whether this node stores all events of the topic, or
+   * only the events within the topic's limits. Returns undefined if this node does not keep the topic.
    */
   wantedOf(key: string): LogOptions["keeps"] {
     const limits = this.limitsOf(key);

@@ -12,8 +12,8 @@ export const meshOf = (key: string): string => key.split("/", 1)[0]!;
 export const nameOf = (key: string): string => parseTopicKey(key).name;
 
 /**
- * Returns the key without its last part, such as `shop/@acme` for `shop/@acme/orders`. All topics of a realm have the
- * same possible writers.
+ * Returns a topic's realm, which is the key without its last part: `shop/@acme` for `shop/@acme/orders`. The writers of
+ * all topics of a realm belong to the same mesh.
  */
 export const realmOf = (key: string): string => key.slice(0, key.lastIndexOf("/"));
 

@@ -17,14 +17,14 @@ import type { Channel, Receiver } from "@meshwork/replicator";
  */
 const PORTION_WEIGHT = 2 * 2 ** 20;
 /**
- * A batch that does not continue the previous batch needs its own signature check. That check counts as much CPU time
- * as storing this many bytes.
+ * A batch that does not continue the previous batch needs its own signature check. That check is assumed to take as
+ * much CPU time as storing this many bytes.
  */
 const SIGNATURE_WEIGHT = 16 * 1024;
 /**
  * If a writer has several incarnations, its batch is compared with each branch of the log, one incarnation at a time.
- * Each branch counts as much CPU time as storing `BRANCH_WEIGHT` bytes, and each compared incarnation adds
- * `STEP_WEIGHT`.
+ * These constants estimate the CPU cost of that comparison. Each branch costs as much as storing `BRANCH_WEIGHT` bytes,
+ * and each compared incarnation as much as storing `STEP_WEIGHT` bytes.
  */
 const BRANCH_WEIGHT = 1_024;
 const STEP_WEIGHT = 200;
@@ -60,8 +60,8 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
   const read: Channel["read"] = (take) =>
     channel.read((chunk) => {
       unstored.resize(unstored.amount + chunk.length);
-      // If more than one batch's worth of bytes is buffered, complete batches are waiting for the disk. Pause the
-      // stream until they are stored.
+      // If more bytes are buffered than the largest possible batch has, at least one complete batch is waiting for the
+      // disk. Pause the stream until the waiting batches are stored.
       return take(chunk) ?? (unstored.amount > MAX_BATCH_BYTES ? storing?.catch(() => {}) : undefined);
     });
   const receiveInTurn = async (batches: readonly Batch[], weight: number, store: Parameters<Receiver>[1]) => {

@@ -2,7 +2,7 @@
  * Handles the operations that other nodes call on the topics of this node (docs/protocol/topics.proto). Each handler
  * checks what the peer may do, and then lets the topic's `TopicServer` answer.
  *
- * `Events` owns the handlers. The node (`EventsHost`) is responsible for ending their streams.
+ * `Events` owns the handlers. The node (`EventsHost`) is responsible for ending the streams that the handlers serve.
  */
 import { encodePosition, memoryOf, Position, writerOf } from "@meshwork/log";
 import {
@@ -73,8 +73,8 @@ export class TopicPeerHandlers {
   }
 
   /**
-   * Calls `work` with the topic's replica, which stays open until `work` ends. Rejects if this node does not keep the
-   * topic.
+   * Calls `work` with this node's copy of the topic (the replica), which stays open until `work` ends. Rejects if this
+   * node does not keep the topic.
    */
   async #serve<T>(key: string, share: Share, work: (replica: Replica) => T | Promise<T>): Promise<T> {
     const { kept, tenants, replicas } = this.#topics;
@@ -149,9 +149,10 @@ export class TopicPeerHandlers {
     const waiting = isKeeper ? undefined : this.#topics.groupCopies?.beforeRead(key, signal, share);
     if (waiting !== undefined) await waiting;
     await this.#serve(key, share, async (replica) => {
-      // Keepers normally learn of each other's events by comparing positions, but another keeper can start pulling
-      // without a comparison. If its request shows that it has events, keep this node's copy of the topic open, so that
-      // this node pulls those events in return.
+      // Keepers normally learn of each other's events by comparing positions. But another keeper can start pulling
+      // without a comparison, and its request then carries its position (`after`). If that position is not empty, the
+      // other keeper may have events that this node lacks. Keep this node's copy of the topic open, so that it pulls
+      // those events.
       const hasEvents = isKeeper && after.length > EMPTY_POSITION_BYTES;
       if (hasEvents && replicas.ready(key) === undefined && keepers.of(key).some(({ id }) => id === from.id))
         await replicas.open(key, share);
@@ -222,9 +223,10 @@ export class TopicPeerHandlers {
       return replica.server.compare(body, from.id);
     }
     rights.check(key, from, "readers");
-    // If neither keeper has events, answer without opening this node's copy of the topic (its replica). A replica that
-    // opens asks all keepers to compare positions, and closes again at once if it is empty. If that request opened the
-    // other keepers' replicas, the keepers would trigger each other endlessly.
+    // If neither keeper has events, answer without opening this node's copy of the topic (its replica). Otherwise the
+    // keepers would trigger each other endlessly: whenever a replica opens, it sends this same request to all other
+    // keepers. An empty replica closes again at once, so each request would reopen a replica and cause further
+    // requests.
     if (EMPTY_DIGEST.equals(digest) && (await replicas.isUnused(key))) {
       tenants.check(key);
       return EMPTY_DIGEST;
@@ -232,7 +234,8 @@ export class TopicPeerHandlers {
     return this.#serve(key, share, async ({ server }) => {
       await share.turn();
       const own = server.compare(body, from.id);
-      // If the digests differ, keep the replica open, so that it can pull the missing events.
+      // A digest is a hash of the position that lists a keeper's events. If the two digests differ, this keeper may
+      // lack events. Keep its copy of the topic (the replica) open after this request, so that it can pull them.
       if (Buffer.compare(own, digest) !== 0) await replicas.open(key, share);
       return own;
     });
@@ -273,7 +276,8 @@ export class TopicPeerHandlers {
     await reserve.check(key);
     await topic.claim(share);
     const hold = await share.account.queue("diskQueue", given.length);
-    // Charge the event's memory to the peer a second time, because the log holds its own copy of the event.
+    // The request's memory is already charged to the peer. Charge the event's size once more, because the log holds its
+    // own copy of the event.
     const copy = share.account.count("memory", given.length);
     const append = async () => appendTo(programs.viewOf(topic), this.#labelled(key, given, from));
     try {
@@ -292,15 +296,17 @@ export class TopicPeerHandlers {
   }
 
   /**
-   * Prepares an event that this keeper appends for a peer. In a closed mesh it adds the peer's id. Readers there rely
-   * on the writer's identity, and would otherwise take the keeper for the author.
+   * Prepares an event that this keeper appends on behalf of a peer. In a closed mesh, the keeper adds the peer's id to
+   * the event. Readers in a closed mesh rely on knowing who wrote an event, and without that id they would see the
+   * keeper as the author.
    */
   #labelled(key: string, given: Uint8Array, from: Peer): Uint8Array {
     const { body, key: name, headers, expiresAtMs, changedAtMs } = decodeEvent(given);
     const event = { body, key: name, headers, expiresAtMs, changedAtMs };
     if (!this.#topics.realms.isClosed(realmOf(key)) || this.#isFromAuthority(key, from))
       return isLabelled(given) ? encodeEvent({ ...event, ...labelsForHeaders(headers) }) : new Uint8Array(given);
-    // Leave room for one header, because readers receive the peer's id (`appendedFor`) as an additional header.
+    // The event must have one header fewer than the limit allows. This keeper appends the event on behalf of a peer,
+    // and readers receive that peer's id (`appendedFor`) as an additional header.
     if (Object.keys(headers ?? {}).length >= EVENT_LIMITS.headers)
       throw new MeshError("MESH_E_REFUSED", `the event has more than ${EVENT_LIMITS.headers - 1} headers`);
     return encodeEvent({ ...event, appendedFor: from.id });

@@ -31,8 +31,8 @@ export async function withShare<T>(
  * Waits for a slot in the pool, and holds the slot until `work` has ended.
  *
  * The slot is charged to the peer's long-lived share (`share.account`). The call's own share is not suitable, because
- * it frees its slots when the call times out. With short timeouts, a peer could free those slots while `work` is still
- * running.
+ * it frees its slots when the call times out, even if `work` is still running. A peer could then exceed its limit by
+ * making calls with short timeouts.
  */
 export async function inSlot<T>({ share, signal }: SharedCall, pool: PoolName, work: () => Promise<T>): Promise<T> {
   const slot = await share.account.queue(pool, 1, signal);

@@ -28,7 +28,7 @@ import type { Topics } from "./topics.js";
 /** Returns the groups, HTTP clients or MQTT clients that use a topic. */
 export type StatusSource = (key: string) => TopicUsers | Promise<TopicUsers>;
 
-/** Whether the topic is internal: the roster, or a topic of group records. */
+/** Whether the topic is internal: the roster, or a topic that stores the progress of groups. */
 const isOfMesh = (key: string): boolean => isGroupsTopic(key) || isSitesTopic(key);
 
 export class Status {
@@ -71,7 +71,10 @@ export class Status {
     };
   }
 
-  /** Returns the node types of all writers in the kept topics that a rule for `pattern` would cover. */
+  /**
+   * Finds the topics that this node keeps and that a rule for `pattern` would cover. Resolves with the node types of
+   * their writers.
+   */
   async writerTypes(pattern: string, share: Share): Promise<readonly string[]> {
     const { host, kept, folders, replicas, realms, passes } = this.#topics;
     const { mesh } = host.self;
@@ -83,8 +86,8 @@ export class Status {
     const writers = new Set<string>();
     for (const key of await folders.keysIn(mesh)) {
       await share.turn();
-      // Skip internal topics, because ordinary writers do not append to them. Readers write the records of groups, and
-      // witnesses write the roster.
+      // Skip internal topics, because ordinary writers do not append to them. Readers write the topics that store the
+      // progress of groups, and witnesses write the roster.
       if (!kept.has(key) || isOfMesh(key) || !isCovered(nameOf(key))) continue;
       // Skip a log that cannot be opened. That failure has already been reported to the operator.
       const replica = await replicas.open(key).catch(() => undefined);

@@ -45,8 +45,9 @@ export interface Topic {
    */
   readonly owner: string | undefined;
   /**
-   * Stores an event that `encodeEvent` has produced, and calls `done` with its incarnation and number. It takes a
-   * callback because promises would dominate the time of many fast appends. `appendTo` is the variant with a promise.
+   * Stores an event that `encodeEvent` has produced, and calls `done` with the event's incarnation and number. This
+   * method takes a callback because, at high rates, a promise would cost more time than the append itself. `appendTo`
+   * is the variant with a promise.
    */
   append(event: Uint8Array | PackedEvents, how: Appending, done: Appended): void;
   /**
@@ -57,8 +58,8 @@ export interface Topic {
   /** Resolves with a validator for the positions that clients send. */
   gate(share?: Share): Promise<PositionGate>;
   /**
-   * Resolves with a validator for positions that are stored inside events, such as a group's progress. The validator
-   * checks them against the topic's log only if this node keeps the topic.
+   * Resolves with a validator for positions that are stored inside events, such as a group's progress. If this node
+   * keeps the topic, the validator checks the positions against the topic's log. Otherwise it skips that check.
    */
   gateOfRecords(): Promise<PositionGate>;
   /** Throws MESH_E_NOT_ADMITTED if a rule forbids this node to read the topic. */
@@ -78,8 +79,9 @@ export interface Topic {
   /** Returns the last events that this node has appended and still has on its disk. */
   ownEvents(last: number, share?: Share): AsyncIterable<OwnEvent>;
   /**
-   * Calls the listener whenever events of this node come back from other nodes, for example after a restored backup.
-   * If that has already happened in this process, it calls the listener at once.
+   * Calls the listener whenever this node gets events back from other nodes that it had written itself and then lost,
+   * for example by being restored from a backup. If this process has already got such events back, the listener is
+   * called at once.
    */
   onOwnEventsRestored(listener: () => void): () => void;
 }

@@ -51,7 +51,10 @@ export interface TopicsOptions {
    * `fileBytesFor` computes the limit for each topic.
    */
   readonly fileBytes?: number | undefined;
-  /** An archive uploads events after this time, even if they do not fill an object. Default: an hour. */
+  /**
+   * A keeper uploads events to the archive once they have waited this long, even if they do not fill an object.
+   * Default: an hour.
+   */
   readonly archiveEveryMs?: number | undefined;
 }
 
@@ -104,7 +107,10 @@ export class Topics {
   #ticks = 0;
   #cancelReport = () => {};
 
-  /** The parts are created in dependency order. A part that needs a later part gets a callback instead. */
+  /**
+   * Creates the components of `Topics` in dependency order. If a component needs one that is created later, it reaches
+   * that component through a callback.
+   */
   constructor(host: EventsHost, { keep, keeperTypes, mqttTopic, fileBytes, archiveEveryMs }: TopicsOptions) {
     const rules = new TopicRules(host, mqttTopic);
     const kept = new KeptSet(host.self.mesh, keep, (key) => rules.ownerOf(key));
@@ -217,10 +223,11 @@ export class Topics {
     const keys = await this.folders.keys();
     this.replicas.inherit(keys);
     this.groupCopies?.start();
-    // A topic that matches only a wildcard in `keep` is normally opened on first use. Open it now if it has an archive,
-    // because it may have events to upload or to expire.
+    // If the option `keep` covers a topic only through a wildcard, the topic is normally opened on first use. Open it
+    // now if it has an archive, because it may have events to upload or to expire.
     for (const key of keys) if (this.kept.limitsOf(key)?.archive) this.#openToPush(key);
-    // On a leaf, announce each stored topic to the home. Otherwise the home may not report that topic's keepers.
+    // If this node is a leaf, tell its home which topics are on this node's disk. Otherwise the home might not tell the
+    // leaf which nodes keep those topics.
     for (const key of keys) this.host.leaf?.uses(nameOf(key));
     // Open companion topics even if nobody uses them, because their size counts against the limit of their main topic.
     for (const key of keys) if (this.family.sharedOwnerOf(key) !== undefined) this.#openToPush(key);
@@ -231,8 +238,9 @@ export class Topics {
   }
 
   /**
-   * Opens the kept topics whose disk is low on space, because retention deletes events only in open topics. A topic
-   * that matches only a wildcard in `keep` would otherwise stay closed until its first use.
+   * Opens the kept topics whose disk is low on space, so that retention can free space. Retention deletes events only
+   * in open topics. If the option `keep` covers a topic only through a wildcard, the topic would otherwise stay closed
+   * until its first use.
    */
   async #openOnShortDisks(keys: readonly string[]): Promise<void> {
     for (const key of keys) {
@@ -250,8 +258,8 @@ export class Topics {
   }
 
   /**
-   * Opens kept topics after a change of the rules. The new rules may allow a deleted topic again, or may set a
-   * retention time that makes events expire.
+   * After a change of the rules, opens the kept topics that the change may affect. The new rules may allow a topic that
+   * an earlier rule has deleted. They may also set a retention time that makes a topic's events expire.
    */
   async #openForRules(): Promise<void> {
     const expiring = (await this.folders.keys()).filter((key) => this.kept.has(key) && this.rules.of(key)?.days);
@@ -290,8 +298,9 @@ export class Topics {
     for (const replica of this.replicas.opened) {
       if (replica.isRemote) continue;
       const keepers = this.keepers.of(replica.key);
-      // The new rules may allow a request that a keeper has refused. `boot` identifies a keeper's current run. Clearing
-      // it makes the replicator treat the keepers as restarted, and retry its requests at once.
+      // The new rules may allow a request that a keeper has refused, so make the replicator retry at once. The
+      // replicator retries when a keeper has restarted, which it detects by a change of the keeper's field `boot`.
+      // Passing the keepers once without `boot` simulates such a restart.
       if (replica.replicator.refusals.size > 0) replica.setKeepers(keepers.map(({ boot: _, ...keeper }) => keeper));
       replica.setKeepers(keepers);
       replica.reader.leaveFormerKeepers();

@@ -80,7 +80,7 @@ export function checkedFilter(key: string | null | undefined): string | undefine
 
 function checkedHeaders(headers: unknown): Readonly<Record<string, string>> {
   const { headers: max, headerNameBytes, headerBytes } = EVENT_LIMITS;
-  // A program may set two headers fewer than the maximum, because two are reserved for the trace context.
+  // A program may set two headers fewer than the maximum, because two are reserved for OpenTelemetry's trace context.
   const expected = `up to ${max - 2} texts by their names, of at most ${headerBytes} bytes each`;
   if (typeof headers !== "object" || headers === null || Array.isArray(headers))
     throw badOption("headers", headers, expected);

@@ -1,6 +1,6 @@
 /**
- * Turns values from user code into what the library needs: bytes for bodies, and text for whatever was thrown. Programs
- * in plain JavaScript can pass any value. So the conversions never throw, even if one of the value's getters does.
+ * Turns values from user code into what meshwork needs: bytes for bodies, and text for whatever was thrown. Programs in
+ * plain JavaScript can pass any value, even an object whose getters throw. These conversions nevertheless never throw.
  */
 import { setMaxListeners } from "node:events";
 import { Stream } from "node:stream";

@@ -73,8 +73,8 @@ export interface BatchHead {
 export interface Batch extends BatchHead {
   readonly bytes: Buffer;
   /**
-   * Set if this object represents only a part of a batch. It is the number of events in `bytes` that come before
-   * `first`. A partial batch may only be read.
+   * Set if this object represents only some events of a batch. `bytes` still holds the whole batch, and this field
+   * counts the events in it that come before event number `first`. Use such an object only to read its events.
    */
   readonly skipped?: number;
 }
@@ -153,8 +153,8 @@ export const timeOfBatchAt = (bytes: Buffer, at: number): number => bytes.readUI
 export const isDamaged = ({ bytes, hash }: Batch): boolean => hashOf(bytes) !== hash;
 
 /**
- * Like `decodeBatch`, but it validates only the head. Use the result only to forward its bytes to a receiver that
- * validates them.
+ * Like `decodeBatch`, but it validates only the batch's header, and does not check the hash. Use the result only to
+ * forward the batch to a receiver that validates it fully.
  */
 export function decodeUnchecked(bytes: Buffer): Batch {
   if (batchLength(bytes) !== bytes.length) throw new DecodeError("a batch of another length", AT.length);
@@ -212,8 +212,8 @@ export function joined(parts: readonly Uint8Array[]): Buffer {
 }
 
 /**
- * The class that Node.js uses for all buffers. `subarray` creates the same objects, but takes twice as long as this
- * constructor. The difference matters at a million events a second.
+ * The internal class that Node.js uses for all buffers. Its constructor creates a view of existing memory, as
+ * `Buffer.subarray` does, but in half the time. The difference matters at a million events a second.
  */
 const BufferView = (Buffer as unknown as { readonly [Symbol.species]: BufferViewConstructor })[Symbol.species];
 type BufferViewConstructor = new (memory: ArrayBufferLike, from: number, length: number) => Buffer;
@@ -253,9 +253,9 @@ function countEvents(bytes: Buffer): number {
 }
 
 /**
- * Hashes a batch with the one-shot `hash` function of Node.js. When it returns a string, that function is four times as
- * fast as `createHash`. The speed matters because most batches from sensors have a single event, which makes hashing a
- * large part of the cost of reading.
+ * Hashes a batch. `digest` is `crypto.hash` of Node.js, which is four times as fast as `createHash` if the result is
+ * requested as a string. The speed matters because most batches from sensors hold a single event, so a reader has to
+ * compute one hash for each event.
  */
 function hashOf(bytes: Buffer): string {
   return digest("sha256", bytes.subarray(AT.before), "hex").slice(0, 2 * HASH_BYTES);
@@ -276,9 +276,9 @@ export function isSigned(topic: string, { id, bytes }: Batch, verify: Verify): b
 }
 
 /**
- * Whether all these batches are signed by their writers. Each batch contains the hash of the previous batch, so the
- * last signature proves a whole chain of batches. That matters with a thousand writers, because checking a signature
- * takes 40 µs.
+ * Whether all these batches are signed by their writers. Each batch contains the hash of its writer's previous batch,
+ * so only the last signature of a chain of batches needs to be checked. Each check takes 40 µs, which adds up with a
+ * thousand writers.
  */
 export function areSigned(topic: string, batches: readonly Batch[], verify: Verify): boolean {
   const lasts = new Map<string, Batch>();
@@ -301,18 +301,21 @@ export const QUESTION = Buffer.from([0xb7, 0x6d, 0x6c, 0x3f]);
 const LEFT_OUT = Buffer.from([0xb7, 0x6d, 0x6c, 0x73]);
 const QUESTION_CODE = QUESTION.readUInt32BE();
 const LEFT_OUT_CODE = LEFT_OUT.readUInt32BE();
-/** A batch begins with a marker and a length, of 4 bytes each. So does a keeper's notice of left-out events. */
+/**
+ * A batch begins with a marker and a length, of 4 bytes each. So does the notice in which a keeper lists the events
+ * that did not match a reader's key filter.
+ */
 const CODE_AND_LENGTH_BYTES = 8;
 const MAX_LEFT_OUT_BYTES = 1024 * 1024;
 
 /**
- * Encodes a notice that tells a reader which events were left out because of its key filter. The notice is sent between
- * batches. Returns an empty buffer if `events` is too large to encode; the reader may then be offered these events
- * again.
+ * Encodes a notice that tells a reader which events were not sent because they do not match its key filter. The notice
+ * is sent between batches. Returns an empty buffer if `events` is too large to encode; the reader's position then does
+ * not advance past these events.
  *
- * The notice also lists each writer's earlier incarnations, back to one that is in the reader's position, `readerHas`.
- * From that list, the reader can tell that the events continue a branch that it already has. Otherwise it would record
- * them as a new branch.
+ * `readerHas` is the reader's position. For each writer, the notice also lists the chain of earlier incarnations, back
+ * to an incarnation that `readerHas` contains. This chain shows the reader that the events continue a branch in its
+ * position. Without the chain, the reader would record the events as a new branch.
  */
 export function encodeLeftOut(events: Position, readerHas?: Position): Buffer {
   const related = encodePosition(events, readerHas && POSITION_LIMITS.incarnations / 2, readerHas);
@@ -332,18 +335,24 @@ export class BatchSplitter {
    * disk.
    */
   isAsked = false;
-  /** The events that the sender has left out, according to the last chunk. */
+  /**
+   * This position lists the events that the keeper has not sent because they do not match the reader's key filter. It
+   * is set only if the last chunk contained a notice of such events.
+   */
   leftOut: Position | undefined;
   /** The bytes received so far of a batch that is not complete yet. */
   #parts: Uint8Array[] = [];
   #size = 0;
-  /** When `#size` reaches this value, either the batch is complete or its length can be read. */
+  /**
+   * The number of bytes that must be buffered before the splitter can continue. It is the length of the current batch,
+   * or at first just enough bytes to read that length.
+   */
   #wantedSize = 0;
   readonly #isFromKeeper: boolean;
 
   /**
-   * Only a keeper may leave events out. The splitter therefore accepts a notice of left-out events only if
-   * `isFromKeeper` is true.
+   * A stream can contain notices that list events that were not sent, because they do not match the reader's key
+   * filter. Only a keeper may send such a notice, so the splitter accepts it only if `isFromKeeper` is true.
    */
   constructor({ isFromKeeper = true } = {}) {
     this.#isFromKeeper = isFromKeeper;
@@ -427,8 +436,8 @@ const codeOf = (bytes: Buffer): number | undefined =>
   bytes.length < QUESTION.length ? undefined : bytes.readUInt32BE();
 
 /**
- * `bytes` begins with a keeper's notice of the events that it has left out. Returns the length of that notice, or
- * undefined if `bytes` is too short to tell.
+ * `bytes` begins with a notice in which a keeper lists the events that it has not sent, because they do not match the
+ * reader's key filter. Returns the length of that notice, or undefined if `bytes` is too short to tell.
  */
 function leftOutLength(bytes: Buffer): number | undefined {
   if (bytes.length < CODE_AND_LENGTH_BYTES) return undefined;

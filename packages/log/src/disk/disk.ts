@@ -53,7 +53,7 @@ export async function withFile<T>(disk: Pick<Disk, "open">, name: string, work: 
 
 /**
  * With this flag, Linux syncs as part of each write. A separate sync call would need another trip through the thread
- * pool, which takes 80 µs. On macOS, the flag does not flush the data to the physical disk.
+ * pool, which takes 80 µs. The flag is used only on Linux. On macOS, it would not flush the data to the physical disk.
  */
 const SYNCED = process.platform === "linux" ? constants.O_DSYNC : 0;
 const SECTOR_BYTES = 4096;
@@ -166,9 +166,9 @@ async function ifPossible(ignored: ReadonlySet<string>, sync: () => Promise<void
 const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === "ENOENT";
 
 /**
- * Closes the handle of a `NodeFile` that was garbage-collected while open, which happens if a program abandons a
- * reader. The registry keeps the handle itself from being collected, because Node.js 26 ends the process when it
- * collects an open handle.
+ * Closes the file handle of a `NodeFile` that was garbage-collected while open, which happens if a program abandons a
+ * reader. Until then, the registry keeps the handle itself from being collected. That is necessary because Node.js 26
+ * ends the process when it collects an open handle.
  */
 const abandonedFiles = new FinalizationRegistry<FileHandle>((handle) => void handle.close().catch(() => {}));
 
@@ -227,8 +227,8 @@ class NodeFile implements BufferedFile {
    * Issues one write call. It uses the callback API, because the promises of `FileHandle.write` make copying an event
    * to another node 6 % slower.
    *
-   * The write is deferred to the next tick, so that network messages of the current tick are sent first. The network
-   * takes longer than the local disk, and waking a thread for the write would delay those messages by 20 µs.
+   * The write is deferred to the next tick, because waking a thread for it would delay the network messages of the
+   * current tick by 20 µs. Those messages should go first, because the network takes longer than the local disk.
    */
   #writePart(bytes: Uint8Array, from: number, at: number): Promise<number> {
     return new Promise((resolve, reject) => {

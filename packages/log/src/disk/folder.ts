@@ -37,7 +37,10 @@ export interface Folder extends Disk {
   readTextSync(name: string): string;
   /** Replaces the content of a text file, and creates the folder if it is missing. */
   replaceText(name: string, text: Text): Promise<void>;
-  /** With `isDurable`, the process blocks until the text would survive a power failure. Use that only for rare changes. */
+  /**
+   * Replaces the content of a text file synchronously. With `isDurable`, the process blocks until the text would
+   * survive a power failure. Use `isDurable` only for files that rarely change.
+   */
   replaceTextSync(name: string, text: string, options?: { readonly isDurable: boolean }): void;
   appendText(name: string, text: Text): Promise<void>;
   appendTextSync(name: string, text: string): void;

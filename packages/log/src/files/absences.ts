@@ -4,15 +4,16 @@
  * 1. Deleted events were removed on purpose. They still count as seen, so that the node does not pull them again.
  * 2. Lost events disappeared with a part of the disk. They do not count as seen, so the node pulls them again.
  *
- * The head of the oldest file lists all events that came before that file, and does not tell the two kinds apart. The
- * file `lost` lists the events that the node wants back, and the file `deleted` lists those that it does not want. A
- * log written by an earlier version has no file `deleted` until it deletes something.
+ * The header of the oldest log file lists all events that came before that file, and does not tell the two kinds apart.
+ * The file `lost` lists the events that the node wants back, and the file `deleted` lists those that it does not want.
+ * A log written by an older version of meshwork has no file `deleted` until the log deletes something.
  *
  * A writer that is not a keeper may delete events once a keeper has them. The empty file `elsewhere` records that this
  * has happened, because the node wants these events back if it becomes a keeper itself.
  *
- * A new keeper can treat some events as deleted although it never stored them. The file `forgone` lists them. An
- * earlier version ignores that file, and treats these events as lost when a read misses them.
+ * A new keeper can treat events as deleted although it never stored them, for example if the other keepers have already
+ * deleted them. The file `forgone` lists these events. Older versions of meshwork ignore that file, and treat these
+ * events as lost when a read does not find them on disk.
  */
 import type { Disk } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
@@ -95,11 +96,12 @@ export class Absences {
   }
 
   /**
-   * Returns the events that a keeper should pull again, among those that precede the log's oldest file.
+   * Returns a position that lists the events that a keeper should pull again. It covers only events from before the
+   * log's oldest file.
    *
-   * A keeper with retention limits normally wants only the events of lost files. It also wants the deleted events if
-   * this node deleted events before it became a keeper. A keeper without limits always wants the deleted events,
-   * because it is meant to hold the whole topic.
+   * A keeper without retention limits wants both the lost and the deleted events, because it is meant to hold the whole
+   * topic. A keeper with limits normally wants only the events of lost files. It wants the deleted events too if it
+   * deleted events before it became a keeper.
    */
   wantedBy(keeps: "everything" | "within limits"): Position {
     const wanted = this.#lostAgain.copy();
@@ -134,17 +136,20 @@ export class Absences {
     this.#isElsewhere = false;
   }
 
-  /** Returns the events that are still lost. `found` holds the events that the log has received again. */
+  /**
+   * Returns a position that lists the events that are still lost. `found` lists the lost events that the log has
+   * received again.
+   */
   lostWithout(found: Position): Position {
     return this.#lost.count === 0 ? this.#lost : this.#lost.without(found);
   }
 
   /**
-   * Records which events are deleted and lost after a compaction. Call this before the compaction removes the old
-   * files.
+   * Records which events count as deleted, and which as lost, after a compaction. Call this before the compaction
+   * removes the old files.
    *
-   * If the process crashes between the two steps, the log reopens with the old files. Some events in those files are
-   * then already recorded as deleted. That is harmless, because newer events have superseded them.
+   * If the process crashes after this call but before the removal, the log reopens with the old files. Some events in
+   * those files are then already recorded as deleted. That is harmless, because newer events have superseded them.
    */
   async compacted(deleted: Position, lost: Position): Promise<void> {
     if (lost !== this.#lost) await this.#store(LOST, lost);

@@ -53,7 +53,10 @@ export class CommitQueue<T extends Queued> {
   #running: Promise<void> | undefined;
   /** The number of urgent items in `#waiting`. */
   #urgentCount = 0;
-  /** Shortens the current wait for more items. Called when the first urgent item is queued during that wait. */
+  /**
+   * Before a disk write, the queue waits for more items. This function shortens that wait. It is called when the first
+   * urgent item is queued, which is an item that a caller waits for.
+   */
   #hurry = () => {};
 
   constructor(options: CommitQueueOptions<T>) {
@@ -72,7 +75,10 @@ export class CommitQueue<T extends Queued> {
     this.#running ??= this.#run();
   }
 
-  /** Makes all queued items urgent. Call this when somebody begins to wait for them. */
+  /**
+   * Marks all queued items as urgent, so that the queue writes them sooner. Call this when a caller begins to wait
+   * until they are on disk.
+   */
   hurry(): void {
     if (this.#urgentCount === this.#waiting.length) return;
     for (const each of this.#waiting) each.isUrgent = true;

@@ -48,7 +48,7 @@ export async function planCompaction(
   maxFiles = files.length - 1,
 ): Promise<Compaction | undefined> {
   const newest = new NewestEvents();
-  /** For each file that may be replaced, the number of candidate batches up to the end of that file. */
+  /** For each file that the compaction may replace, the total number of batches in that file and all older files. */
   const ends: number[] = [];
   let [count, before]: [number, Position | undefined] = [0, undefined];
   for (const [index, file] of files.entries()) {
@@ -156,7 +156,10 @@ const MAX_RANGES = 20_000;
 const ELSEWHERE = -1;
 
 interface Change extends ChangeStamp {
-  /** The number of the batch that contains the change. */
+  /**
+   * The index of this event's batch among the batches in the files to be replaced, or `ELSEWHERE` if the batch is in
+   * another file.
+   */
   readonly batch: number;
 }
 
@@ -195,14 +198,14 @@ class NewestEvents {
   readonly #bytes: number[] = [];
   readonly #firsts: number[] = [];
   readonly #lasts: number[] = [];
-  /** The writer and incarnation of each candidate batch, as an index into `#incarnations`. */
+  /** For each batch in the files to be replaced, the index of its writer and incarnation in `#incarnations`. */
   readonly #incarnationOf: number[] = [];
   readonly #incarnations: Pick<Batch, "writer" | "incarnation">[] = [];
   readonly #numbers = new Map<string, number>();
   /**
-   * In a derived topic, a checkpoint records which source events have been processed. For each source topic, this map
-   * holds the batches of results that were written after the last checkpoint. The compaction keeps these batches,
-   * because they are the only record that their source events were processed.
+   * A derived topic contains progress snapshots, which list the source events that have been processed. For each source
+   * topic, this map holds the batches of results that were written after the last snapshot. The compaction keeps these
+   * batches, because nothing else in this log shows that their source events were processed.
    */
   readonly #unsettled = new Map<string, Set<number>>();
 
@@ -226,9 +229,9 @@ class NewestEvents {
       // with such a time, so it must not supersede other events of its key.
       if (key === undefined || changedAtMs > MAX_TIME_MS) this.#keep(number, 1);
       else {
-        // A program's event must not supersede one of meshwork's internal events that has the same key. It is therefore
-        // tracked under its key with the prefix `\0`. A program's event can itself be superseded by either kind of
-        // event.
+        // A program's event must not supersede one of meshwork's internal events that has the same key. Programs'
+        // events are therefore tracked separately, with `\0` in front of their keys. A program's event can itself be
+        // superseded by either kind of event.
         const [change, ofProgram] = [{ changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number }, `\0${key}`];
         if (isOfProgram || this.#newest.has(ofProgram)) this.#recordChange(ofProgram, change);
         if (!isOfProgram) this.#recordChange(key, change);
@@ -293,8 +296,8 @@ class NewestEvents {
   }
 
   /**
-   * Returns the largest n for which the surviving batches among the first n candidates fit into `bytes`. Call this
-   * after `decide`.
+   * Returns how many of the log's oldest batches can be compacted if the new files may take only `bytes`. Batches that
+   * the compaction drops take no space. Call this after `decide`.
    */
   countWithin(bytes: number): number {
     let sum = 0;
@@ -341,9 +344,9 @@ class NewestEvents {
   }
 
   /**
-   * Tries to reduce the number of dropped ranges to `most`, by keeping the batches of the smallest ranges. A range is
-   * always dropped if the log already lacks events in or next to it (`hasGap`), because keeping it would not avoid a
-   * gap. Returns the ranges that are still dropped.
+   * Each dropped range of batches becomes a gap in the readers' positions. This method tries to reduce the number of
+   * dropped ranges to `most`, by keeping the smallest ranges after all. It never keeps a range if the log already lacks
+   * events in or next to it (`hasGap`), because there would be a gap anyway. Returns the ranges that are still dropped.
    */
   #limit(ranges: readonly DroppedRange[], most: number): readonly DroppedRange[] {
     const surplus = ranges.length - most;

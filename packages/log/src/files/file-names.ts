@@ -1,17 +1,18 @@
 /**
  * The names of a log's files. `0000000012.log` is the twelfth file: its sequence number is 12. `0000000012.3.log` is
- * the file that the third compaction wrote to replace it. Earlier versions ignore names of the second form, and pull
- * the events of such files from other nodes.
+ * the file that the third compaction wrote to replace it. Earlier versions of meshwork ignore names of the second form,
+ * and pull the events of such files from other nodes.
  *
- * A compaction replaces the oldest files with at most as many new files. The new files reuse the highest sequence
- * numbers: for example, new files 4 and 5 replace old files 1 to 5. A compaction works in three steps:
+ * A compaction replaces the oldest files with the same or a smaller number of new files. The new files reuse the
+ * highest sequence numbers of the replaced files: for example, new files 4 and 5 replace old files 1 to 5. A compaction
+ * works in three steps:
  *
- * 1. It writes all new files, ending with the file that has the highest sequence number.
+ * 1. It writes all new files, ending with the file that has the highest sequence number (5 in the example).
  * 2. It removes the old file that has this sequence number.
  * 3. It removes the other old files.
  *
- * If an old and a new file both have the highest sequence number, the compaction was interrupted before step 2. The new
- * files may then be incomplete, so the log uses the old files.
+ * If the last of the new files has the same sequence number as an old file that still exists, the compaction was
+ * interrupted before step 2. The new files may then be incomplete, so the log uses the old files.
  */
 import type { Disk } from "../disk/disk.js";
 import { sumsOf } from "./signature-sums.js";
@@ -62,7 +63,10 @@ export async function logNames(disk: Pick<Disk, "list">): Promise<LogNames> {
   return { current: current.sort(), stale };
 }
 
-/** Removes a file and its checksums. The checksums may be missing, because earlier versions write none. */
+/**
+ * Removes a log file and the file with its checksums. The checksum file may be missing, because earlier versions of
+ * meshwork write none.
+ */
 export async function removeLogFile(disk: Pick<Disk, "remove">, name: string): Promise<void> {
   await disk.remove(name);
   await disk.remove(sumsOf(name)).catch(() => {});

@@ -9,8 +9,8 @@ export interface HistoryOptions extends ReadOptions {
   /** If true, the read waits until a failing archive recovers. Otherwise an error of the archive fails the read. */
   readonly isPatient?: boolean | undefined;
   /**
-   * Set if the reader has asked only for the last events, or for the events since a time. The reader's position already
-   * contains the events that it skips.
+   * Set if the reader has asked only for the last events, or for the events since a time. The older events have already
+   * been added to the reader's position, so that the read skips them.
    */
   readonly beginning?: Pick<Beginning, "last" | "sinceMs"> | undefined;
 }
@@ -33,14 +33,17 @@ export interface LogArchive {
   /** The events that the archive can return. Undefined until the archive has answered. */
   readonly events: Position | undefined;
   /**
-   * The events in damaged or missing objects of the archive. A new keeper's log counts archived events as already
-   * received (`seen`), except for these events.
+   * The events in damaged or missing objects of the archive. A new keeper normally marks all archived events as already
+   * received (`seen`) in its log. It does not mark these lost events.
    */
   readonly lost: Position;
   /** Resolves when the log counts the archive's events as already received (`seen`). */
   ready(options: HistoryOptions): Promise<void>;
   read(position: Position, options: HistoryOptions): OwedEvents;
-  /** Returns the subset of `deleted` that a reader wants, given its options `last` and `sinceMs`. */
+  /**
+   * `deleted` lists events that are no longer on the local disk. Resolves with a position that lists those of them that
+   * the reader's options `last` and `sinceMs` select.
+   */
   wantedOf(deleted: Position, beginning: Beginning & HistoryOptions): Promise<Position>;
 }
 

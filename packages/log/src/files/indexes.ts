@@ -2,14 +2,14 @@
  * The indexes of a log's files.
  *
  * 1. The index of the file that is being written grows in memory. It is stored when the file is full.
- * 2. A checkpoint stores that index earlier, without its last blocks. The next time that the log opens, it reads only
- * the blocks after the checkpoint.
+ * 2. A checkpoint stores that index before the file is full, and covers all but the end of the file. The next time that
+ * the log opens, it reads only the part of the file that the checkpoint does not cover.
  * 3. A file may have no index, for example because an earlier version wrote it. The index is then built when a search
  * first needs it.
  * 4. The log works without stored indexes, so a failure to write an index is ignored.
  *
- * `LogFiles` owns this object and calls `close`. Besides the cache, the object holds one header for each file and at
- * most `MAX_UNSTORED` indexes that could not be stored.
+ * `LogFiles` owns this object and calls `close`. The object holds the header of each file's index, and at most
+ * `MAX_UNSTORED` indexes that could not be stored. Other index data is cached in an `IndexCache`.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";
@@ -36,8 +36,8 @@ export interface IndexesOptions {
 }
 
 /**
- * Converts the head of a log file into the form that the file's index stores. `before` lists the events that the log
- * had seen before this file. It is undefined if the head is damaged.
+ * Converts the header at the start of a log file into the form that the file's index stores. `before` lists the events
+ * that the log had seen before this file. `before` is undefined if the header is damaged.
  */
 export function indexHeadOf(before: Position | undefined, firstBatchAt: number): IndexHead {
   return { firstBatchAt, before: before ? Buffer.from(encodePosition(before, 1).buffer) : Buffer.alloc(0) };
@@ -66,8 +66,8 @@ export class Indexes {
   }
 
   /**
-   * Resolves with the index blocks that were stored while the log file was still growing (its "checkpoint"). The log
-   * file has `size` bytes now.
+   * Resolves with a log file's "checkpoint": the part of its index that was stored while the file was still growing.
+   * `size` is the file's current size in bytes.
    */
   async checkpointOf(name: string, size: number): Promise<Blocks | undefined> {
     const header = await readHeader(this.#options.disk, name);

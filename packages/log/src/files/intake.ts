@@ -1,7 +1,7 @@
 /**
- * Decides which batches of other nodes a log accepts. It enforces limits, such as the numbers of writers and gaps.
- * Batches that are accepted but not yet written to disk count too, so a sender cannot exceed a limit by sending many
- * batches at once.
+ * Decides whether a log accepts a batch from another node. The log limits, for example, the number of its writers and
+ * the number of gaps. A batch counts towards these limits as soon as it is accepted, even before it is written to disk.
+ * A sender therefore cannot exceed a limit by sending many batches at once.
  *
  * Each log has one `Intake`, which holds one entry for each writer with unwritten batches.
  */
@@ -72,8 +72,8 @@ export class Intake {
 }
 
 /**
- * `Incarnations` records the event from which each incarnation continues. This function returns a temporary
- * `Incarnations` with the position's entries plus an entry for the batch's incarnation. The original stays unchanged,
+ * An `Incarnations` object records the event from which each incarnation continues. This function returns a temporary
+ * copy of the position's `Incarnations`, with the batch's incarnation added. The position itself stays unchanged,
  * because the batch may still be refused.
  */
 function knowing({ incarnations }: Position, { writer, incarnation, origin }: Batch): Incarnations {

@@ -27,8 +27,8 @@ export class KeySkips {
   }
 
   /**
-   * Returns the part of the file that contains the offset `at`. If the part can be skipped, its `spans` may also list
-   * events before `at`.
+   * Returns the part of the file that contains the offset `at`. If the reader can skip that part, the result's field
+   * `spans` lists the events of the whole part, including any before `at`.
    */
   async from(at: number): Promise<FilePart> {
     const { size } = this.#file;

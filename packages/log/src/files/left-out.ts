@@ -1,9 +1,9 @@
 /**
  * Finds where a read begins if the reader wants only the last events, or only the events since a time.
  *
- * The search starts with all events that the log has seen, and subtracts the wanted events while it walks back from the
- * end of the log. The reader skips the events that remain. The search reads a block only if the index cannot tell which
- * of the block's events are wanted.
+ * The search starts with a position that lists all events that the log has seen. It walks back from the end of the log,
+ * and removes the wanted events from that position. The reader skips the events that remain in the position. The search
+ * reads a part of a log file only if the file's index cannot tell which events in that part are wanted.
  */
 import { keyMatcher, keyOf } from "@meshwork/protocol";
 import { type Batch, eventsOf } from "../batches/batch.js";
@@ -23,7 +23,10 @@ export interface Beginning extends Pacing {
   readonly sinceMs?: number | undefined;
   /** How long ago the program asked to read. Events that have arrived since then are never left out. */
   readonly askedMsAgo?: number | undefined;
-  /** Only events whose keys match this filter count towards `last`. By default, all events count. */
+  /**
+   * A key filter. If the reader asks for the `last` n events, only events whose keys match are counted. By default, all
+   * events count.
+   */
   readonly key?: string | undefined;
   /** This signal aborts when the reader has gone. The search then ends with an error. */
   readonly signal?: AbortSignal | undefined;
@@ -32,9 +35,9 @@ export interface Beginning extends Pacing {
 /** A search by time assumes that writers' clocks are ahead of this node's clock by at most this much. */
 const MAX_AHEAD_MS = 3_600_000;
 /**
- * A search with a key filter remembers the parts of the log in which no key matched, to avoid gaps in the reader's
- * position (see `#passed`). It remembers at most this many parts. If more such parts lie between two matching events,
- * the position gets a gap there.
+ * A search with a key filter remembers up to this many parts of the log in which no key matched. It needs them to
+ * include the events between two matches in the read, so that the reader's position has fewer gaps (see `#passed`). If
+ * more parts lie between two matches, the position gets an extra gap.
  */
 const MAX_PASSED = 512;
 
@@ -45,7 +48,10 @@ export interface LeftOut {
   readonly wanted: number;
 }
 
-/** Resolves with the events that the reader skips. `seen` holds all events of the log at the moment of the call. */
+/**
+ * Finds where a read begins. In the result, the position `left` lists the events that the reader skips. `seen` must
+ * list all events that the log has at the moment of the call.
+ */
 export function leftOut(log: IndexedLog, beginning: Beginning, seen: Position): Promise<LeftOut> {
   return new Search(log, beginning, seen).run();
 }
@@ -62,13 +68,16 @@ class Search {
   readonly #left: Position;
   /** How many more events the reader wants. */
   #wanted: number;
-  /** The writers of the wanted events found so far. Used only with a key filter. */
+  /**
+   * The writers for which the search has found an event that matches the reader's key filter. Unused if the reader has
+   * no key filter.
+   */
   readonly #writers = new Set<string>();
   /**
-   * The search walks backwards through the log. This array holds the parts that it has passed since the last event with
-   * a matching key. If the search finds another match, it also marks the non-matching events in these parts as unread,
-   * but only for writers that have a match (`#writers`). Each writer's unread events then form one range. Otherwise the
-   * reader's position would have a separate gap for each matching event.
+   * The search walks backwards through the log, and marks the events with a matching key as unread in the reader's
+   * position. If it marked nothing else, each match would be a separate gap in that position. It therefore also marks
+   * the events between two matches, if their writer has a match (`#writers`). Each writer's unread events then form one
+   * range. This array holds the parts of the log that the search has passed since the last match.
    */
   readonly #passed: Passed[] = [];
 
@@ -91,8 +100,8 @@ class Search {
       await this.#pause();
       if (index.newestMs >= this.#sinceMs) await this.#searchFile(file, index);
       // The search goes from the newest file to the oldest, and stops at a file that was last modified before the
-      // requested time. It cannot stop just because a file holds only old events. A writer that was offline pushes old
-      // events late, so an earlier file may still hold newer events.
+      // requested time. The events' own timestamps cannot tell it when to stop. A writer that was offline pushes old
+      // events late, so a file with only old events may follow a file with newer events.
       else if ((await withFile(disk, file.name, (open) => open.modifiedMs())) < this.#sinceMs - MAX_AHEAD_MS) break;
     }
     return { left: this.#left.trimmed(), wanted: this.#wanted };

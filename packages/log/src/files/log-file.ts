@@ -1,6 +1,6 @@
 /**
- * Reads one file of a log. A file consists of a head followed by batches. The head lists the events that the log had
- * seen before the file was created.
+ * Reads one file of a log. A file consists of a head followed by batches. The head holds a position that lists the
+ * events that the log had, or had once had, when the file was created.
  */
 
 import { createHash } from "node:crypto";
@@ -32,8 +32,8 @@ export interface LogFile {
   /** All bytes before this offset are on disk. */
   size: number;
   /**
-   * The batches of the write in progress, or else of the last write. They stay in memory for live readers. Undefined
-   * after a large write.
+   * The batches of the write in progress, or else of the last write. They stay in memory so that live readers need not
+   * read them from the disk. The batches of a large write are not kept, and this field is then undefined.
    */
   newest?: { readonly at: number; readonly read: ReadBatches } | undefined;
 }
@@ -49,7 +49,8 @@ export interface Damage {
 /** The operations that a log needs to read its files. */
 export interface LogDisk extends Pick<Disk, "open"> {
   /**
-   * The incarnations that the log knows. The positions decoded from file heads share this object instead of copying it.
+   * The incarnations that the log has seen. The head of each log file contains a position. When these positions are
+   * decoded, they share this object instead of copying it.
    */
   readonly known?: Incarnations | undefined;
   /**
@@ -83,7 +84,10 @@ export class OpenLogFile {
   /** The offset of the first batch. */
   readonly firstBatchAt: number;
   #sums: SignatureSums | undefined;
-  /** The offset at which the window of loaded checksums (`#sums`) begins. The window is `SUMS_WINDOW_BYTES` long. */
+  /**
+   * `#sums` holds the checksums for one range of the log file. That range begins at this offset, and is
+   * `SUMS_WINDOW_BYTES` long.
+   */
   #sumsFrom = Number.POSITIVE_INFINITY;
 
   private constructor(disk: LogDisk, name: string, file: DiskFile, head: FileHead | number | undefined) {
@@ -124,8 +128,8 @@ export class OpenLogFile {
   }
 
   /**
-   * Calls `take` for each intact batch. Returns the damage between the batches, and the offset where the last whole
-   * batch ends.
+   * Calls `take` for each intact batch. Returns the damaged byte ranges between the batches, and the offset where the
+   * last whole batch ends.
    */
   async readAll(size: number, take: (batch: Batch, at: number) => void, from = this.firstBatchAt, pace?: ChunkPace) {
     const damage: Omit<Damage, "file">[] = [];
@@ -208,9 +212,10 @@ async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums 
 }
 
 /**
- * Adds the signature checksums that the log's last file lacks after a crash. Before it stores a checksum, it verifies
- * the signature. It verifies only the last `MAX_BUFFERED_SUMS` signatures, because a crash loses at most that many
- * checksums. A file written by an earlier version lacks more checksums. Its older signatures are assumed to be intact.
+ * Adds the signature checksums that the log's last file lacks after a crash. It verifies each signature before it
+ * stores the checksum. A crash loses at most `MAX_BUFFERED_SUMS` checksums, but a file written by an earlier version
+ * can lack more. In such a file, only the last `MAX_BUFFERED_SUMS` signatures are verified, and the older signatures
+ * are assumed to be intact.
  */
 export async function completeSums(disk: Disk & LogDisk, name: string): Promise<void> {
   const lastAt = (await dropForeignSums(disk, name))?.lastAt ?? -1;
@@ -278,8 +283,8 @@ function hashOf(bytes: Uint8Array): Buffer {
 }
 
 /**
- * One read holds exactly four batches of the size that `appendAll` produces. If the fourth batch did not fit
- * completely, it would be read twice.
+ * The size of one read from a log file. It fits exactly four batches of the size that `appendAll` produces. If a read
+ * ended inside the fourth batch, the next read would have to read that batch again.
  */
 export const CHUNK_BYTES = 4 * (BATCH_BYTES + HEAD_BYTES);
 const SEARCH_BYTES = 4 * 1024 * 1024;
@@ -301,8 +306,8 @@ export interface ReadBatches {
 }
 
 /**
- * Checks the part of a batch that its hash does not cover. Returns the batch, repaired if necessary, or undefined if
- * the batch cannot be repaired.
+ * Checks a batch's signature, which the batch's hash does not cover. Returns the batch, repaired if necessary, or
+ * undefined if the batch cannot be repaired.
  */
 type Validate = (at: number, batch: Batch) => Batch | undefined;
 

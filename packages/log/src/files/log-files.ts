@@ -135,8 +135,9 @@ export class LogFiles {
    */
   #deleting: Promise<unknown> = Promise.resolve();
   /**
-   * The files to remove: old files that a compaction has replaced (the last file first), and new files that a failed
-   * compaction has left behind. The next compaction begins only when they are gone.
+   * The files that still have to be removed. These are old files that a compaction has replaced, listed from newest to
+   * oldest, and new files that a failed compaction has left behind. The next compaction begins only when all these
+   * files are gone.
    */
   #replaced: string[] = [];
   /** True if events were lost and the log failed to record the loss on disk. */
@@ -197,9 +198,9 @@ export class LogFiles {
     } catch (error) {
       // The write failed, perhaps because the disk is full. Discard its bytes, so that they are not read as events.
       entry.newest = undefined;
-      // If `onEarly` is set, readers could see the batches before the write failed. A reader that pushes events to a
-      // keeper may therefore have moved past their offset. It would miss new batches at the same offset, so write later
-      // batches to a new file.
+      // If `onEarly` is set, readers may have seen the batches before the write failed. The reader that pushes events
+      // to a keeper may already be past these batches in the file. It would miss any new batches that were written in
+      // their place, so write later batches to a new file.
       this.#beginsFile ||= onEarly !== undefined;
       await file.truncate(entry.size).catch(() => {
         this.#beginsFile = true;
@@ -226,8 +227,9 @@ export class LogFiles {
   /** The last file, or undefined if it cannot take more batches. */
   get #ready(): DiskFile | undefined {
     const [size, { maxFileBytes }] = [this.#files.at(-1)?.size ?? 0, this.#options];
-    // A file is full only if its batches are at least as large as its head. The head grows with each restart of a
-    // writer, and could otherwise fill a small `maxFileBytes` by itself.
+    // A file counts as full only if its batches take at least as many bytes as its header. The header lists the log's
+    // earlier events, and grows with each restart of a writer. If `maxFileBytes` is small, the header alone could
+    // otherwise fill a file.
     const isFull = this.#beginsFile || (size >= maxFileBytes && size >= 2 * this.indexes.headBytes);
     return isFull ? undefined : this.#current;
   }
@@ -262,8 +264,8 @@ export class LogFiles {
   }
 
   /**
-   * Marks the damaged events as missing, so that this node pulls them from other nodes. `isGuess` means that the file
-   * may turn out to be intact.
+   * Scans the damaged file and marks the destroyed events as missing, so that this node pulls them from other nodes.
+   * `isGuess` means that the file may turn out to be intact.
    */
   report(damage: Damage, isGuess = false): void {
     const location = `${damage.file} ${damage.at}`;
@@ -300,8 +302,8 @@ export class LogFiles {
       isKnown = this.#scanned.has(file);
       const snapshot = snapshotOf(this.#options.disk, this.#files, this.seen);
       const all = (await lostEvents(snapshot, file, this.#absences.lost)).without(this.deleted);
-      // If this file was scanned before, report only newly lost events. These events are still in `snapshot.seen`,
-      // whereas the earlier scan has removed the lost events that it found.
+      // If this file was scanned before, report only newly lost events. The earlier scan removed the lost events that
+      // it found from `seen`, so a lost event that is still in `snapshot.seen` is a new loss.
       const lost = isKnown ? all.sharedWith(snapshot.seen) : all;
       this.#scanned.add(file);
       await this.#exclusively(async () => {
@@ -334,8 +336,8 @@ export class LogFiles {
       this.#beginsFile = true;
       await this.#writable();
     } catch {
-      // The loss could not be recorded, perhaps because the disk is full. This flag blocks compactions. After a
-      // restart, the log finds the damage again.
+      // The log could not record on disk which events it has lost, perhaps because the disk is full. Set this flag to
+      // block compactions. After a restart, the log finds the damage again.
       this.#hasUnrecordedLoss = true;
     }
   }
@@ -346,8 +348,8 @@ export class LogFiles {
   }
 
   /**
-   * Handles files that somebody has deleted while the node runs. The current file is still open, so it is recreated
-   * from its handle. The events of the other deleted files are lost.
+   * Handles files that somebody has deleted while the node runs. The file that is being written can still be read
+   * through its open handle, so it is recreated with the same content. The events of the other deleted files are lost.
    */
   async #checkMissing(): Promise<void> {
     this.#checkedAtMs = this.#options.clock.nowMs();
@@ -443,9 +445,10 @@ export class LogFiles {
   /**
    * Deletes the oldest files whose events are all older than `maxAgeMs`.
    *
-   * Age is measured from the current time or from the time of the newest event, whichever is earlier. So a jump of this
-   * node's clock or of a writer's clock cannot delete everything. Events with a timestamp in the future are ignored. A
-   * file that holds only such events is deleted when a later file expires.
+   * An event's age is measured against the current time or the timestamp of the log's newest event, whichever is
+   * earlier. If this node's clock or a writer's clock jumps forward, only one of these two times jumps, so the jump
+   * cannot make all events expire. Timestamps in the future are ignored when ages are computed. A file that has only
+   * such timestamps is deleted when a later file expires.
    */
   expire(maxAgeMs: number, settled?: Position): Promise<void> {
     return this.#delete(() => this.#expire(maxAgeMs, settled));
@@ -467,10 +470,10 @@ export class LogFiles {
       if (settled !== undefined && !(await this.#isOldestIn(settled))) break;
       await this.#removeOldest();
     }
-    // Only whole files can be deleted, and a topic with few events would never fill its only file. So begin a new file
-    // when the oldest event of the last file has reached half the maximum age. This step is skipped if an earlier file
-    // has events that are too young to expire. An empty file, which a full disk can leave behind, does not count as
-    // young.
+    // Only whole files can be deleted, and never the file that is being written. In a topic with few events, that file
+    // would never fill up, so its events would never be deleted. Therefore begin a new file when the oldest event of
+    // the last file has reached half the maximum age. This step is skipped if an earlier file has events that are too
+    // young to expire (`hasYoungFile`). An empty file, which a full disk can leave behind, does not set that flag.
     const last = this.#files.at(-1);
     if (last === undefined || hasYoungFile) return;
     const times = await timesOf(this, last, nowMs);
@@ -490,7 +493,8 @@ export class LogFiles {
       if (endsLastFile) await this.#exclusively(() => this.#beginFileAfter(log.files.at(-1)!));
       for (const { name, size } of log.files.slice(0, count)) {
         const [oldest, next] = this.#files;
-        // Stop if the file has grown since the snapshot, because no keeper has confirmed its new events.
+        // Stop if the file has grown since the expired files were counted above, because no keeper has confirmed the
+        // added events.
         if (this.#isClosed || next === undefined || oldest?.name !== name || oldest.size !== size) return;
         await this.#absences.rememberElsewhere();
         await this.#removeOldest();

@@ -1,10 +1,12 @@
 /**
- * Finds out which events a log has lost with a damaged or missing file.
+ * Finds out which events a log has lost because one of its files is damaged or missing.
  *
- * The head of a file lists the events that the log had seen before that file. The difference between two heads is
- * therefore the set of events that were stored between them. This does not hold for an event that the log has lost
- * before. An old head still lists that event, although it is now in a later file or still missing. A previously lost
- * event therefore counts as present only if its batch is found.
+ * Each file begins with a head, which lists the events that the log had seen before that file. The difference between
+ * two heads is therefore the set of events that were stored between them.
+ *
+ * The heads are misleading for an event that the log has already lost once. An old head still lists that event,
+ * although the event is still missing or has been stored again in a later file. Such an event therefore counts as
+ * present only if its batch is found on the disk.
  */
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
@@ -13,8 +15,8 @@ import { type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 import { checkFile, recordBatch } from "./recovery.js";
 
 /**
- * The state of a log at one moment. The file sizes and the set of seen events are copies, because the last file keeps
- * growing.
+ * The state of a log at one moment. The snapshot copies the file sizes and the set of seen events, because the
+ * originals change with each append.
  */
 export interface Snapshot {
   readonly disk: LogDisk;
@@ -43,10 +45,14 @@ export async function lostEvents(log: Snapshot, name: string, lostBefore: Positi
 }
 
 /**
- * Returns the events that are missing between the nearest intact file headers before and after the batches of the file
- * `name`. A header lists the events that the log had seen before its file began. So the later header lists the expected
- * events; if there is no later header, `seen` is used. An expected event is missing if it is neither in the earlier
- * header nor in a batch after that header.
+ * Returns a position that lists the events that are missing in and around the file `name`.
+ *
+ * A file's header lists the events that the log had seen before that file began. The first intact header after the file
+ * `name` therefore lists the events that should exist. If there is no such header, `seen` is used instead.
+ *
+ * The search for these events begins at the file `name`, or at an earlier file if that is needed to get an intact
+ * header. An event is missing if it is neither listed in the header where the search begins, nor found in a batch
+ * between the two headers.
  */
 async function absentBetweenHeads({ disk, files, seen }: Snapshot, name: string): Promise<Position> {
   let expected = seen;
@@ -68,7 +74,10 @@ async function absentBetweenHeads({ disk, files, seen }: Snapshot, name: string)
   return expected.without(found);
 }
 
-/** Returns the files that should contain at least one of these events. The function reads only the files' heads. */
+/**
+ * Returns the files that should contain at least one of these events, according to the files' headers. The function
+ * reads no batches.
+ */
 export async function filesWith({ disk, files, seen }: Snapshot, events: Position): Promise<LogFile[]> {
   const found: LogFile[] = [];
   let seenAfter = events.sharedWith(seen);
@@ -81,8 +90,8 @@ export async function filesWith({ disk, files, seen }: Snapshot, events: Positio
 }
 
 /**
- * A file's header lists the events that the log had seen before that file began. Returns those of `events` that every
- * header lists. These events were stored before the oldest file was created.
+ * Returns the part of the position `events` that is listed in the header of every file. A header lists the events that
+ * the log had seen before its file began. The returned events were therefore stored before the oldest file was created.
  */
 export async function inAllHeads(disk: LogDisk, files: readonly LogFile[], events: Position): Promise<Position> {
   let listed = events;
@@ -94,8 +103,8 @@ export async function inAllHeads(disk: LogDisk, files: readonly LogFile[], event
 }
 
 /**
- * Reads a file's header, and returns the events that the log had seen before that file began. Returns undefined if the
- * header is damaged or the file is gone.
+ * Reads a file's header, and returns a position that lists the events that the log had seen before that file began.
+ * Returns undefined if the header is damaged or the file is gone.
  */
 function headOf(disk: LogDisk, { name }: LogFile): Promise<Position | undefined> {
   return withLogFile(disk, name, async ({ head }) => head?.before).catch(ignoreMissing);

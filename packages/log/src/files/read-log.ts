@@ -21,13 +21,15 @@ export interface ReadOptions extends Pacing {
   readonly unsynced?: boolean;
   /**
    * Called if the position contains an incarnation and this log cannot tell to which branch it belongs. The callback
-   * runs at most once for each writer. It should ask other nodes for that writer's incarnations, and adopt them. If no
-   * node knows the incarnation, the reader may get duplicates, but loses no event.
+   * runs at most once for each writer. It should ask other nodes for that writer's incarnations, and add them to the
+   * incarnations that the log knows. If no node knows the incarnation, the reader may get duplicates, but loses no
+   * event.
    */
   readonly clarify?: (writer: string) => Promise<void>;
   /**
    * The read may skip events whose keys do not match this filter. It adds the skipped events to the position, passes
-   * them to `onSkipped`, and yields an empty list. The caller still has to filter the batches that it gets.
+   * them to `onSkipped`, and yields an empty list in their place. The yielded batches can still contain other keys, so
+   * the caller has to filter them too.
    */
   readonly key?: string | undefined;
   readonly onSkipped?: (events: readonly Span[], bytes: number) => void;
@@ -53,7 +55,7 @@ export interface LogSource {
   disk(): LogDisk;
   files(): readonly LogFile[];
   indexes(): Indexes;
-  /** Returns the events that are in the log's files now. */
+  /** Returns a position that lists the events that are in the log's files now. */
   held(): Position;
   isClosed(): boolean;
   /** The log calls and removes these listeners after its next change, and when it closes. */
@@ -129,8 +131,9 @@ export async function* readLog(source: LogSource, position: Position, options: R
   };
   /**
    * Returns the batches that are new to the reader, like `newIn`. It first waits until the reader's share allows more
-   * work, and until other nodes have been asked about unknown incarnations. It returns a promise only if it has to
-   * wait, because a live read would otherwise allocate a promise for each event.
+   * work. If the reader's position has incarnations that this log does not know, it also waits until other nodes have
+   * been asked about them. It returns a promise only if it has to wait, because a live read would otherwise allocate a
+   * promise for each event.
    */
   const newInTurn = (read: ReadBatches, name: string, at: number) => {
     const clarify = () => progress.clarify(read.batches);
@@ -285,7 +288,7 @@ class Progress {
 
   /**
    * Adds batches or other ranges of events to the read's position, and returns those that contained a new event.
-   * `bytes` is the size of all of `found` in the log.
+   * `bytes` is the total size that the entries of `found` take in the log.
    */
   add<T extends Span>(found: readonly T[], bytes: number): T[] {
     const position = this.#position;

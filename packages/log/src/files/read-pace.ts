@@ -1,9 +1,9 @@
 /**
  * Charges the memory and the time of a read to the share of the peer or client that reads.
  *
- * A slow reader can keep its chunk in memory indefinitely. Large chunks are therefore allowed to fill only a part of
- * the share. Once that part is full, reads get one batch at a time. So even hundreds of slow readers leave room for
- * another reader.
+ * A read loads the log in chunks, and a slow reader can keep its chunk in memory indefinitely. Large chunks are
+ * therefore allowed to fill only a part of the share. Once that part is full, each further read loads only one batch at
+ * a time. A batch takes little memory, so even hundreds of slow readers do not use up the share.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 import { BATCH_BYTES, type Batch } from "../batches/batch.js";
@@ -45,17 +45,19 @@ export class ReadPace implements ChunkPace {
   }
 
   /**
-   * Whether the read has reserved memory for whole chunks. False if at most `SMALL_BYTES` of the file were left to
-   * read.
+   * Whether the read holds a memory reservation that it can reuse for each further chunk. If at most `SMALL_BYTES` of
+   * the file were unread, the read has reserved only those bytes, and this value is false.
    */
   get hasRoom(): boolean {
     return this.#hasRoom;
   }
 
   /**
-   * Resolves when memory is reserved for the next chunk. `bytes` says how much of the file is still unread. A read that
-   * already has a reservation reuses it. If the read released it and waited for a new one, the previous chunk would
-   * still occupy memory during the wait. Throws if the peer or client that requested the read has gone.
+   * Resolves when memory is reserved for the next chunk. `bytes` says how much of the file is still unread. Throws if
+   * the peer or client that requested the read has gone.
+   *
+   * A read keeps its reservation from one chunk to the next. Releasing the reservation and waiting for a new one would
+   * free no memory, because the previous chunk stays in memory during the wait.
    */
   async beforeChunk(bytes: number): Promise<void> {
     const { share, pool = "readAhead", signal } = this.#pacing;

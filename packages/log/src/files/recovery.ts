@@ -1,8 +1,8 @@
 /**
  * Recovery runs when a log opens, and determines from the files which events the log has seen. Each file's header
- * (`head`) lists the events before that file. Recovery therefore scans only the newest file with an intact header and
- * the files after it. Normally that is a single file, and only the part that its saved index does not cover has to be
- * read.
+ * (`head`) lists the events before that file. Recovery therefore begins its scan at the newest file whose header is
+ * intact. Normally that is the last file. If the file has a saved index, only the batches that the index does not cover
+ * have to be read.
  *
  * If the last file ends with an incomplete batch, that batch is cut off, because its events were never confirmed. If an
  * intact batch follows an unreadable batch, nothing is cut off, and the file counts as damaged. The missing events then
@@ -179,7 +179,7 @@ export function recordBatch(seen: Position, { writer, incarnation, origin, first
   seen.add(writer, incarnation, first, last);
 }
 
-/** Returns the events that a log had seen before the first of these files. */
+/** Returns a position that lists the events that the log had seen before the oldest of `files` began. */
 export async function beforeOldest(disk: LogDisk, files: readonly LogFile[]): Promise<Position> {
   const found = new Position();
   for (const file of files) {
@@ -192,8 +192,8 @@ export async function beforeOldest(disk: LogDisk, files: readonly LogFile[]): Pr
 
 /**
  * Returns the times of the oldest and the newest event in a file, by their writers' clocks. Events with a timestamp in
- * the future are ignored, because a single such event would keep all other events from expiring. Returns undefined if
- * the file has no events, or only events in the future.
+ * the future are ignored. A file expires only as a whole, so a single such event would keep the file's other events
+ * from expiring. Returns undefined if the file has no events, or only events in the future.
  */
 export async function timesOf(
   { disk, indexes }: Pick<IndexedLog, "disk" | "indexes">,

@@ -21,8 +21,8 @@ export interface Place {
 }
 
 /**
- * Returns a file and an offset at which a read can begin without missing any `unread` event. `unread` may contain only
- * events that the log holds at the moment of the call. Returns undefined if the log has no file.
+ * Returns a file and an offset at which a read can begin without missing any `unread` event. Every event in `unread`
+ * must be in the log at the moment of the call. Returns undefined if the log has no file.
  */
 export async function seek(log: IndexedLog, unread: Position, pacing: Pacing): Promise<Place | undefined> {
   const files = [...log.files];
@@ -59,8 +59,8 @@ async function firstFileWith(log: IndexedLog, unread: Position, { share }: Pacin
 }
 
 /**
- * Returns the events that the log had seen before this file, as listed in the file's head. Returns undefined if the
- * head is damaged; the read then begins in an earlier file.
+ * Returns the position in the file's header, which lists the events that the log had seen before it began this file.
+ * Returns undefined if the header is damaged; the read then begins in an earlier file.
  */
 async function headOf({ disk, indexes }: IndexedLog, file: LogFile): Promise<Position | undefined> {
   const before = await (await indexes.known(file))?.before();
@@ -69,8 +69,9 @@ async function headOf({ disk, indexes }: IndexedLog, file: LogFile): Promise<Pos
 }
 
 /**
- * Finds the offset of the first block with an unread event. The search walks back from the file's end until it has
- * passed all unread events, so it always costs less than reading these events.
+ * Returns the offset of the file's first block that has an unread event. A block is a section of the file that the
+ * index describes. The search walks backwards through the index, and stops when it has found all of the file's unread
+ * events. It therefore always costs less than reading these events.
  */
 async function firstBlockWith({ indexes }: IndexedLog, file: LogFile, unread: Position, { share }: Pacing) {
   const { size } = file;

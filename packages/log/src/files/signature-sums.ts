@@ -82,7 +82,8 @@ export class SignatureSums {
     while (this.#batchOffsetOf(this.#next) < at) this.#next += ENTRY_BYTES;
     if (this.#batchOffsetOf(this.#next) !== at) return false;
     // Each checksum is stored with the first bytes of its batch's hash. If these bytes do not match this batch, ignore
-    // the checksum, because it belongs to another batch. That happens after a backup was restored.
+    // the checksum, because it belongs to another batch. After a backup was restored, a different batch can be at the
+    // same offset of the log file.
     const isSame = this.#bytes.compare(bytes, SIGNATURE.to, SIGNATURE.to + 4, this.#next + 4, this.#next + 8) === 0;
     return isSame && this.#bytes.readInt32BE(this.#next + 8) !== sumOf(bytes);
   }

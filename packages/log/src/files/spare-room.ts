@@ -1,9 +1,9 @@
 /**
  * Frees space on a full disk by removing index and checksum files. A log works without these files.
  *
- * The space is needed because deleting events requires a small write first. The log has to store a list of missing
- * events, the head of a new file, or the events that a compaction keeps. If the disk has run out of inodes, index and
- * checksum files are also removed so that new log files can be created.
+ * The space is needed because the log has to write something before it can delete events. Depending on the operation,
+ * it writes a list of the events that it lacks, the header of a new file, or the events that a compaction keeps. If the
+ * disk has run out of inodes, index and checksum files are also removed so that new log files can be created.
  */
 import type { Disk } from "../disk/disk.js";
 import { isNoSpace } from "../disk/no-space.js";

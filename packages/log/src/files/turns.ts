@@ -1,6 +1,6 @@
 /**
- * A lock on the numbering of a log's events. While one caller holds the lock (has its turn), other appends wait in the
- * order of their arrival.
+ * A lock that lets only one caller at a time assign numbers to a log's new events. Holding the lock is called having a
+ * turn. Meanwhile, other appends wait in the order of their arrival.
  *
  * Each log has one lock. The waiting appends may total at most `maxWaitingBytes`.
  */
@@ -19,8 +19,8 @@ export class Turns {
   }
 
   /**
-   * Queues an append of size `bytes`, and calls `retry` when the lock is released. Returns false instead if the queued
-   * appends would exceed `maxWaitingBytes`.
+   * Queues an append of size `bytes`, and calls `retry` when the lock on appending is released. Returns false instead
+   * if the queued appends would exceed `maxWaitingBytes`.
    */
   wait(bytes: number, retry: () => void): boolean {
     if (this.#waitingBytes + bytes > this.#maxWaitingBytes) return false;

@@ -36,13 +36,14 @@ export interface FileIndex extends Extent {
   readonly firstBatchAt: number;
   /**
    * Resolves with the encoded position from the file's header, which covers the events that the log had seen before
-   * this file. The result omits the earlier incarnations of each branch. The buffer is empty if the header is damaged.
+   * this file. The position names only the latest incarnation of each branch. The buffer is empty if the header is
+   * damaged.
    */
   before(): Promise<Buffer>;
   blocks(): Promise<Blocks>;
   /**
-   * Only an index that is stored on disk has a summary. Without a summary, a search has to check the index entry of
-   * each block.
+   * The summary tells which events and keys the whole file has. Only an index that is stored on disk has a summary.
+   * Without a summary, a search has to check the index entry of each block.
    */
   readonly summary?: Summary;
 }

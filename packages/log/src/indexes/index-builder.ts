@@ -12,13 +12,14 @@ import { addKeyHashes, encodeHashes } from "./key-hashes.js";
 import { AuthorList, SpanList } from "./spans.js";
 
 /**
- * The index divides a log file into blocks. For each block, it lists at most `LEAST_HASHES` key hashes, plus one hash
- * per this many bytes of the block size. Otherwise the index of tiny events could be as large as the log.
+ * The index divides a log file into blocks, and lists the hashes of the keys in each block. It lists at most
+ * `LEAST_HASHES + block size / BYTES_PER_HASH` hashes for a block. Without this limit, a log of tiny events could have
+ * an index as large as the log itself.
  */
 const BYTES_PER_HASH = 16;
 const LEAST_HASHES = 64;
 
-/** The fields from the header of a log file that the file's index stores too. */
+/** The index of a log file stores a copy of these fields of the log file's header. */
 export interface IndexHead {
   readonly firstBatchAt: number;
   readonly before: Buffer;
@@ -51,7 +52,7 @@ export class IndexBuilder {
   readonly #blocks: Block[];
   #open: OpenBlock;
 
-  /** `earlier` holds the blocks that a stored index already has. */
+  /** To continue an index that is already stored, pass its blocks as `earlier`. */
   constructor(head: IndexHead, blockBytes: number, earlier?: Blocks) {
     this.head = head;
     this.#blockBytes = blockBytes;

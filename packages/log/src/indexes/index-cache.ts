@@ -4,7 +4,7 @@
  * The code that opens the logs owns the cache, which holds at most `MAX_BYTES`. A log removes its parts when it closes.
  */
 const MAX_BYTES = 8 * 2 ** 20;
-/** An entry takes about this much memory besides its bytes. */
+/** A cache entry takes about this much memory in addition to the cached data. */
 const ENTRY_BYTES = 300;
 
 export class IndexCache {

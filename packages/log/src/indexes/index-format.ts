@@ -129,7 +129,10 @@ export function offsetOf(header: Header, part: PartName): number {
   return PARTS.slice(0, PARTS.indexOf(part)).reduce((at, name) => at + header[name] + SUM_BYTES, HEADER_BYTES);
 }
 
-/** Decodes the blocks of an index. The caller must have verified the checksum. The blocks share memory with `part`. */
+/**
+ * Decodes an index's entries for the blocks (byte ranges) of a log file. The caller must have verified the checksum of
+ * `part`. The returned entries share memory with `part`.
+ */
 export function decodeBlocks(part: Buffer): Block[] {
   const blocks: Block[] = [];
   for (let at = 0; at < part.length; ) {

@@ -1,11 +1,15 @@
 /**
- * A Bloom filter of the key hashes of one file. All four bits of a hash lie in one word, so a search reads one page of
- * the filter, however many keys the file has. The false-positive rate is about 1 %.
+ * A Bloom filter of the key hashes of one log file. Each hash sets four bits, all in the same 32-bit word of the
+ * filter. A search for a key therefore reads only one disk page of the filter, however many keys the file has. The
+ * false-positive rate is about 1 %.
  */
 import { HASH_BYTES } from "./key-hashes.js";
 
 const WORD_BYTES = 4;
-/** A filter is halved repeatedly, as long as at most this fraction of the smaller filter's bits would be set. */
+/**
+ * A new Bloom filter is halved in size repeatedly. The halving stops before more than this fraction of the filter's
+ * bits would be set.
+ */
 const MAX_FILL = 0.3;
 
 function bitsOf(hash: number): number {
@@ -27,8 +31,8 @@ export function filterOf(lists: readonly Buffer[]): Buffer {
       words[hash % words.length]! |= bitsOf(hash);
     }
   }
-  // Halve the filter as long as few of its bits are set. The initial size is usually far too large, because it is based
-  // on `count`, which includes a key once for each block in which the key occurs.
+  // Halve the filter as long as few of its bits are set. The initial size is based on `count`, and is usually far too
+  // large: a key that occurs in many blocks of the file is counted once for each block.
   while (words.length > 1) {
     const all = words;
     const half = all.subarray(all.length / 2).map((word, at) => word | all[at]!);

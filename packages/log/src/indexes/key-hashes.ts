@@ -3,7 +3,10 @@
  * serves filters such as `berlin/#`. The hashes are stored in files, so the hash function must never change.
  */
 
-/** Slashes divide a key into levels. Only prefixes of at most this many levels are hashed. */
+/**
+ * Slashes divide a key into levels. Besides the whole key, the index hashes each prefix of the key that has at most
+ * this many levels.
+ */
 const MAX_LEVELS = 4;
 const SLASH = "/".charCodeAt(0);
 /** These two numbers define FNV-1a. */

@@ -48,7 +48,10 @@ export class AuthorList {
     for (let at = 0; at < encoded.length; at += AUTHOR_BYTES) this.indexOf(authorAt(encoded, at));
   }
 
-  /** The encoded authors. Adding authors later does not change the returned bytes. */
+  /**
+   * The encoded list of authors, each of which is one incarnation of a writer. Adding authors later does not change the
+   * returned bytes.
+   */
   get encoded(): Buffer {
     return this.#bytes.subarray(0, AUTHOR_BYTES * this.#indexes.size);
   }
@@ -75,11 +78,14 @@ export class AuthorList {
 /** Collects spans (ranges of one incarnation's events), and merges adjacent spans. */
 export class SpanList {
   /**
-   * Holds three numbers for each span: the index of its incarnation in the `AuthorList`, its first event and its last
-   * event.
+   * Holds three numbers for each range of events ("span"): the index of its incarnation in the file's list of
+   * incarnations (`AuthorList`), the number of its first event, and the number of its last event.
    */
   readonly #fields: number[] = [];
-  /** Maps each incarnation to its latest span. The value is the index in `#fields` of that span's last event number. */
+  /**
+   * Maps each incarnation to its latest range of events ("span"). The value is the index at which `#fields` holds that
+   * span's last event number.
+   */
   readonly #latest = new Map<number, number>();
 
   add(author: number, first: number, last: number): void {

@@ -28,9 +28,9 @@ const PORTION_BYTES = 2 ** 20;
  * Computes the fingerprint that ties an index to its log file. Somebody can replace a log file with another file of the
  * same name, for example from a backup, and the index is then wrong.
  *
- * The fingerprint covers the hash of the file's head, the hash of one of its last batches, and its last bytes. It also
- * covers any damaged bytes, so that it changes when an intact copy replaces a damaged file. The old index would lack
- * the events in the damaged part.
+ * The fingerprint covers the hash of the file's header, the hash of one of the file's last batches, and the file's last
+ * bytes. It also covers any damaged bytes, so that it changes when an intact copy replaces a damaged file. The index
+ * must then be rebuilt, because it lacks the events of the part that was damaged.
  */
 export function fingerprintOf(
   disk: Pick<Disk, "open">,
@@ -63,7 +63,7 @@ export async function readHeader(disk: Pick<Disk, "open">, name: string): Promis
 
 export interface StoredIndexOptions {
   readonly disk: Pick<Disk, "open">;
-  /** The name of the log's file. */
+  /** The name of the log file that this index describes. */
   readonly name: string;
   readonly cache: IndexCache;
   /** Builds the index again. Called when a part of the index is damaged or missing. */

@@ -89,7 +89,7 @@ export class Gaps {
     return gaps.around(n) === undefined ? gaps : gaps.with(n, n);
   }
 
-  /** Returns a set in which the numbers `first` to `last` are in a gap too. */
+  /** Returns a copy of this set with an additional gap from `first` to `last`. */
   with(first: number, last: number): Gaps {
     if (first > last) return this;
     const from = this.around(first - 1)?.[0] ?? first;

@@ -24,8 +24,9 @@ export interface Origin {
 }
 
 /**
- * Lists incarnations as numbers, latest first, each with the number of its first event. If the list does not reach back
- * to event 1, `names` ends with one more incarnation, whose first event is not listed.
+ * An incarnation and its predecessors, latest first. `names[i]` is an incarnation's id as a number, and `froms[i]` is
+ * the number of that incarnation's first event. If the list does not reach back to event 1, the last entry of `names`
+ * has no entry in `froms`.
  */
 export interface Lineage {
   readonly names: number[];
@@ -35,8 +36,8 @@ export interface Lineage {
 /** A run of consecutive incarnations on one branch, stored as the entries `start` to `end` of an `OriginTable`. */
 interface Chain {
   /**
-   * The table that holds the chain's entries. Undefined if there is no record of which event the chain's oldest
-   * incarnation follows.
+   * The table that stores this run of incarnations. Undefined if no table records where the run's oldest incarnation
+   * began.
    */
   readonly table: OriginTable | undefined;
   readonly start: number;
@@ -61,7 +62,9 @@ export class Incarnations {
   #tables = new Map<string, OriginTable>();
   #known: Incarnations | undefined;
 
-  /** Lookups try `known` first. This instance never changes `known`. */
+  /**
+   * The new instance looks for an incarnation in `known` first, and then in its own tables. It never changes `known`.
+   */
   constructor(known?: Incarnations) {
     this.#known = known;
   }
@@ -124,10 +127,10 @@ export class Incarnations {
   }
 
   /**
-   * Returns the chain (a run of consecutive incarnations) that ends with the incarnation `name`. If the number of that
-   * incarnation's first event is not less than `below`, the incarnation is treated as unknown. Each step back to an
-   * earlier chain thus lowers the event number, so a search ends even if wrong data makes incarnations follow each
-   * other in a cycle.
+   * Returns the chain (a run of consecutive incarnations) that ends with the incarnation `name`. That incarnation must
+   * begin before the event number `below`, or it is treated as unknown. A caller that walks back from chain to chain
+   * passes the current chain's first event number as `below`. The number then falls with each step, so the walk ends
+   * even if wrong data links incarnations in a cycle.
    */
   #chainOf(writer: string, name: number, below = Number.POSITIVE_INFINITY): Chain {
     const table = this.#tableWith(writer, name);
@@ -139,8 +142,8 @@ export class Incarnations {
   }
 
   /**
-   * Returns the preceding chain on the same branch. Returns undefined if this chain begins at event 1, or if its
-   * predecessor is unknown.
+   * A chain is a run of consecutive incarnations. Returns the chain that precedes the given chain on the same branch.
+   * Returns undefined if the given chain begins at event 1, or if this instance has no record of its predecessor.
    */
   #before(writer: string, { table, start, from }: Chain): Chain | undefined {
     const previous = table?.previousAt(start);
@@ -154,8 +157,8 @@ export class Incarnations {
   }
 
   /**
-   * Follows an incarnation's predecessors back, until this instance does not know which event an incarnation follows.
-   * Returns that incarnation, or undefined if there is none.
+   * Walks back from an incarnation through its predecessors. Returns the first incarnation for which this instance has
+   * no record of where it began. Returns undefined if all of them are recorded.
    */
   #firstUnknown(writer: string, name: number): number | undefined {
     const { oldest } = this.#oldestChain(writer, name);
@@ -176,8 +179,9 @@ export class Incarnations {
   }
 
   /**
-   * Records which event an incarnation follows, unless this instance can already look that up. A reader's position thus
-   * stores no copies of what the log has recorded.
+   * Records the event after which an incarnation began to write, unless this instance can already look that up. A
+   * reader's instance can look up everything that the log's instance has recorded, so it stores no copies of those
+   * entries.
    */
   learnIfUnknown(writer: string, incarnation: string, origin: Origin): void {
     if (!this.knows(writer, incarnation)) this.learn(writer, incarnation, origin);
@@ -189,7 +193,10 @@ export class Incarnations {
     return table;
   }
 
-  /** Records which event each listed incarnation follows. Skips the incarnations that this instance already knows. */
+  /**
+   * For each incarnation in `names`, records the event after which it began to write. Skips the incarnations that this
+   * instance already knows.
+   */
   learnLineage(writer: string, { names, froms }: Lineage): void {
     if (froms.length === 0 || this.#firstUnknown(writer, names[0]!) === undefined) return;
     const isAllNew = !this.#knowsWriter(writer);
@@ -226,8 +233,8 @@ export class Incarnations {
   }
 
   /**
-   * Lists an incarnation and its predecessors, latest first. The list ends early with an incarnation if `isWanted`
-   * rejects it, or if this instance does not know which event it follows.
+   * Lists an incarnation and its predecessors, latest first. The list stops at the first incarnation that `isWanted`
+   * rejects, or whose predecessor this instance does not know. That incarnation is still included.
    */
   lineageOf(writer: string, incarnation: string, isWanted: (name: number, from: number) => boolean): Lineage {
     return this.#lineageOf(writer, numberOf(incarnation), isWanted);
@@ -247,7 +254,10 @@ export class Incarnations {
     return lineage;
   }
 
-  /** Counts the steps of a walk back through all predecessors of an incarnation. Each `Chain` is one step. */
+  /**
+   * Returns how many steps it takes to walk back through all predecessors of an incarnation. Consecutive incarnations
+   * that are stored together (a `Chain`) take only one step.
+   */
   stepsOf(writer: string, incarnation: string): number {
     let steps = 0;
     let chain: Chain | undefined = this.#chainOf(writer, numberOf(incarnation));
@@ -270,9 +280,9 @@ export class Incarnations {
   }
 
   /**
-   * Compares two branches: one ends with event `n` of `incarnation`, the other with event `otherN` of `other`. Returns
-   * the number of the last event that is on both branches, or 0 if they share no event. `others` knows the lineage of
-   * `other`.
+   * Compares two branches. The first ends with event `n` of `incarnation`, and the second with event `otherN` of the
+   * incarnation `other`. Returns the number of the last event that is on both branches, or 0 if they share no event.
+   * The incarnations of the second branch are looked up in the instance `others`.
    */
   shared(writer: string, incarnation: string, n: number, other: string, otherN: number, others: Incarnations = this) {
     let last = Math.min(n, otherN);
@@ -280,8 +290,9 @@ export class Incarnations {
     let own: Chain | undefined = this.#chainOf(writer, numberOf(incarnation));
     let theirs: Chain | undefined = others.#chainOf(writer, numberOf(other));
     while (own !== undefined && theirs !== undefined) {
-      // Go back along both branches, one chain (run of consecutive incarnations) at a time. If the two current chains
-      // have no incarnation in common, the branches fork before the chain that begins later.
+      // A chain is a run of consecutive incarnations. Walk back along both branches, one chain at a time, until the two
+      // current chains have an incarnation in common. If they have none, the branches can share only events from before
+      // the start of the later chain.
       const isOwnLater: boolean = own.from >= theirs.from;
       const fork = isOwnLater ? forkOf(own, theirs) : forkOf(theirs, own);
       if (fork !== undefined) return Math.min(last, fork);
@@ -323,8 +334,9 @@ function forkOf(later: Chain, earlier: Chain): number | undefined {
 }
 
 /**
- * Returns the number of the last event that the incarnation at `index` contributes to this chain. Returns infinity for
- * the chain's latest incarnation.
+ * In a chain of consecutive incarnations, each incarnation ends where the next one begins. Returns the number of the
+ * last event of the incarnation at `index`. Returns infinity for the chain's latest incarnation, because it has no
+ * successor in the chain.
  */
 const lastEventOf = ({ table, end }: Chain, index: number): number =>
   index < end ? table!.fromAt(index + 1) - 1 : Number.POSITIVE_INFINITY;

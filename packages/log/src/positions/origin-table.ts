@@ -18,10 +18,11 @@ import { randomInt } from "node:crypto";
  */
 const FIELDS = 3;
 /**
- * The value of an entry's link field if the incarnation has no predecessor. A chain is a run of entries in which each
- * incarnation continues the one before it. The first entry of a chain has a negative link: either this value, or the
- * previous incarnation encoded as `NO_PREVIOUS - 1 - previous`. In all other entries, the link is the index of the
- * chain's first entry.
+ * The value of an entry's link field if the incarnation has no predecessor.
+ *
+ * The link field describes chains. A chain is a run of entries in which each incarnation continues the one before it.
+ * The first entry of a chain has a negative link: `NO_PREVIOUS`, or `NO_PREVIOUS - 1 - previous` if it has a
+ * predecessor with the id `previous`. In all other entries, the link is the index of the chain's first entry.
  */
 const NO_PREVIOUS = -1;
 /**
@@ -50,7 +51,10 @@ export class OriginTable {
     return this.#fields[FIELDS * index + 1]!;
   }
 
-  /** Returns the index of the first entry of this entry's chain. */
+  /**
+   * Returns the index at which this entry's chain begins. A chain is a run of entries in which each incarnation
+   * continues the one before it.
+   */
   chainStartOf(index: number): number {
     const link = this.#fields[FIELDS * index + 2]!;
     return link < 0 ? index : link;
@@ -91,8 +95,9 @@ export class OriginTable {
   }
 
   /**
-   * Returns a copy of the table in which the entry `changed` has a different origin, given by `from` and `previous`.
-   * This is needed only if a writer reports two origins for the same incarnation.
+   * Returns a copy of the table in which the incarnation at index `changed` has a different origin: its first event
+   * number is `from`, and its predecessor is `previous`. This is needed only if a writer reports two origins for the
+   * same incarnation.
    */
   with(changed: number, from: number, previous: number | undefined): OriginTable {
     const table = new OriginTable();

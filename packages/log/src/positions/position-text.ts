@@ -32,13 +32,14 @@ export const POSITION_LIMITS = {
   /** The maximum number of branches of all writers together. */
   ends: 40_000,
   /**
-   * The maximum number of branches of one writer. A writer gets a branch for each restored backup. A writer that runs
-   * an earlier version also gets one for each restart without its disk.
+   * The maximum number of branches of one writer. A writer gets a new branch each time that it is restored from a
+   * backup. With an earlier version of meshwork, it also gets a new branch each time that it restarts after losing its
+   * disk.
    */
   branches: 10_000,
   /**
-   * The maximum number of incarnations of one writer. It also limits the steps needed to walk back through the
-   * incarnations of all the writer's branches.
+   * The maximum number of incarnations of one writer. The same limit applies to the sum of the incarnations of all the
+   * writer's branches. In that sum, a shared incarnation counts once for each branch.
    */
   incarnations: 100_000,
 } as const;
@@ -66,9 +67,9 @@ export function bytesOfPosition(given: Uint8Array | string): Uint8Array {
 }
 
 /**
- * Encodes a position as bytes. For each branch, it lists at most `namedIncarnations` incarnations, newest first. Once a
- * list has three incarnations, it stops early at an incarnation that the receiving node already knows. That node knows
- * the incarnations in `receiverHas`, and those already listed for another branch.
+ * Encodes a position as bytes. For each branch, it lists at most `namedIncarnations` incarnations, newest first. From
+ * its third entry on, a list ends at the first incarnation that the receiving node already knows. An incarnation counts
+ * as known to the receiver if it is in `receiverHas`, or has already been listed for another branch.
  */
 export function encodePosition(
   position: Position,
@@ -102,9 +103,9 @@ export function encodePosition(
 
 /**
  * Returns the number of the last event that lies both on the branch of `end` and on a branch of `receiver`. `receiver`
- * is the position of the node that will decode the encoded position. At most `COMPARED_BRANCHES` of its branches are
- * compared, so the result may be too low. The encoded position then lists more incarnations than necessary, which is
- * harmless.
+ * lists the events that the receiving node already has. The encoder uses the result to omit incarnations that this node
+ * need not send. At most `COMPARED_BRANCHES` branches of `receiver` are compared, so the result may be too low. The
+ * encoder then lists more incarnations than necessary, which is harmless.
  */
 function lastSharedWith(receiver: Position, { incarnations }: Position, writer: string, end: End): number {
   const sharedBy = ({ incarnation, n }: End) =>
@@ -142,8 +143,9 @@ export interface EndShape {
 }
 
 /**
- * Decodes a position. Throws a `DecodeError`, or what `onEnd` throws. `isOwn` means that the bytes come from this
- * node's disk, so `POSITION_LIMITS` do not apply. For positions from requests and events, use `Log.admit` instead.
+ * Decodes a position. Throws a `DecodeError`, or any error from the callback `onEnd`, which is called for each branch.
+ * `isOwn` means that the bytes come from this node's disk, so the size limits in `POSITION_LIMITS` do not apply. For
+ * positions from requests and events, use `Log.admit` instead.
  */
 export function decodePosition(
   bytes: Uint8Array,
@@ -190,7 +192,8 @@ export function decodePosition(
 
 /**
  * Whether other nodes could still decode the position if this writer got one more branch. `own` lists the writer's
- * current branches. To leave a margin for more branches, the position may use only half of each limit.
+ * current branches. A decoder limits the numbers of branches and incarnations. This check allows only half of each
+ * limit, to leave a margin for later branches.
  */
 export function hasRoomForBranch(
   position: Position,

@@ -1,9 +1,11 @@
 /**
- * Limits the complexity of positions that come from outside. The weight of a position estimates the time needed to
- * compare and merge it. A position may be only a little heavier than the log that it is used with.
+ * Limits the complexity of positions that arrive in requests or events. The weight of a position estimates the time
+ * needed to compare and merge it. A log accepts a position only if it weighs at most a little more than the log's own
+ * positions.
  *
- * A position that is too heavy is refused as a whole. Reducing it to the log's events would be wrong: a reader that is
- * ahead of this log would silently get events twice.
+ * A position that is too heavy is refused as a whole. It would be wrong to simplify it by dropping the events that this
+ * log lacks. The reader may have read those events elsewhere, and would silently get them again when they reach this
+ * log.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Incarnations } from "./incarnations.js";
@@ -17,13 +19,13 @@ import { bytesOfPosition, decodePosition, type EndShape } from "./position-text.
 export const WEIGHT_MARGIN = 10_000;
 /**
  * The weight (estimated processing cost) of one gap in a position. It is low, because a gap is quick to process and
- * honest readers collect many gaps. For example, a table misses compactions while its machine is off at night. Each
- * missed compaction adds up to 250 gaps per writer to the table's position.
+ * honest readers collect many gaps. For example, while a table's machine is off at night, compaction deletes events
+ * that the table has not read yet. Each such compaction adds up to 250 gaps per writer to the table's position.
  */
 const GAP_WEIGHT = 1 / 10;
 /**
  * This many incarnations per branch add nothing to a position's weight (estimated processing cost), because an ordinary
- * position string lists that many. The position that a writer sends when it opens a stream can list more.
+ * position string lists that many. Positions that nodes exchange during replication can list more incarnations.
  */
 const FREE_INCARNATIONS = 3;
 const INCARNATION_WEIGHT = 1 / 4;
@@ -74,8 +76,8 @@ const weightOfWriter = (branches: number, gaps: number, lineage: number): number
 
 /**
  * Returns the weight of a position, which estimates the cost of comparing and merging it. `logged` holds the
- * incarnations that the log knows. They may include older incarnations of a branch than the position lists, and those
- * add to the cost too.
+ * incarnations that the log knows. The log may know earlier incarnations of a branch, which the position does not list.
+ * These earlier incarnations also add to the weight.
  */
 export function weightOf(position: Position, logged: Incarnations = position.incarnations): number {
   let weight = 0;

@@ -33,9 +33,9 @@ interface Branch {
 /** If a writer has at most this many branches, checking each branch costs less than building an index. */
 const FEW_ENDS = 8;
 /**
- * Caches an index for each writer with many branches. Each branch is represented by an `End`, which names the branch's
- * last event. `roots` holds the ends whose incarnation begins with event 1; its keys are the incarnations. `others`
- * holds the remaining ends.
+ * For a writer with many branches, this cache speeds up the search for branches that share events. Each branch is
+ * represented by an `End`, which names the branch's last event. `roots` holds the branches that a single incarnation
+ * wrote from event 1 on, and is keyed by that incarnation. `others` holds the remaining branches.
  */
 const families = new WeakMap<
   readonly End[],
@@ -98,9 +98,9 @@ export class Position {
   }
 
   /**
-   * Returns the ends of the writer's branches that may share events with the given branch. A writer with many branches
-   * has usually lost its disk many times, and restarted at event 1 each time. Those branches share no events with each
-   * other, so most of them can be skipped.
+   * Returns the last event (`End`) of each of the writer's branches that may share events with the given branch. A
+   * writer with many branches has usually lost its disk many times, and restarted at event 1 each time. Branches that
+   * begin with different first events share nothing, so this method can skip most branches.
    */
   #relatives(writer: string, { incarnations, incarnation }: Branch): readonly End[] {
     const ends = this.endsOf(writer);
@@ -159,9 +159,9 @@ export class Position {
   }
 
   /**
-   * Each of `ends` names the last event of one of the writer's branches. Removes these ends from the position, and
-   * merges them back in one by one. Afterwards no end lies on another end's branch, and branches agree on the gaps in
-   * the events that they share.
+   * Each of `ends` names the last event of one of the writer's branches. This method removes these branches from the
+   * position, and merges them back in one by one. Afterwards, no branch is just the first part of another branch, and
+   * two branches have the same gaps in the part that they share.
    */
   #joinAgain(writer: string, ends: readonly End[]): void {
     const again = new Set(ends);
@@ -216,8 +216,8 @@ export class Position {
       known = Math.max(known, shared);
       if (shared >= added.n) isCovered = true;
       else if (shared >= end.n) continue;
-      // The branch of `end` and the merged branch `joined` share the events up to `shared`. For these events, use the
-      // gaps of `joined`, which are a subset of `end.gaps`.
+      // The branch of `end` and the newly merged branch `joined` have the same events up to the number `shared`. The
+      // merge may have filled gaps in that common part, so give `end` the gaps of `joined` there.
       others.push({ ...end, gaps: joined.gaps.followedBy(end.gaps, shared) });
     }
     this.#ends.set(writer, isCovered ? others : [...others, joined]);
@@ -245,7 +245,7 @@ export class Position {
     }
   }
 
-  /** Returns the events of this position that `other` lacks. */
+  /** Returns a copy of this position without the events that `other` contains. */
   without(other: Position): Position {
     const rest = this.copy();
     rest.removeAll(other);
@@ -253,10 +253,12 @@ export class Position {
   }
 
   /**
-   * Returns a position with the same events, in which no branch ends with a gap. This matters because an encoded
-   * position lists only the last incarnations of each branch. After a long trailing gap, the last included event may
-   * belong to an earlier incarnation that is not listed. A reader could then not tell that this incarnation's events
-   * belong to the branch.
+   * Returns a position with the same events, in which each branch ends at the last event that the position contains,
+   * and not in a gap.
+   *
+   * An encoded position lists only the last few incarnations of each branch. If a branch ended in a long gap, all those
+   * incarnations could lie within the gap. The incarnations of the contained events would then not be listed, so a
+   * reader could not tell that the position contains these events.
    */
   trimmed(): Position {
     const { incarnations } = this;
@@ -275,7 +277,7 @@ export class Position {
     return trimmed;
   }
 
-  /** Returns the events that both positions have. */
+  /** Returns the intersection of this position and `other`, as a new position. */
   sharedWith(other: Position): Position {
     return this.without(this.without(other));
   }
@@ -335,8 +337,9 @@ export class Position {
   }
 
   /**
-   * Returns a copy that uses `incarnations`. The incarnations of this position's branches are first copied into that
-   * object. Adding or removing events in one of the two positions does not affect the other.
+   * Returns a copy of this position that looks up the order of incarnations in the given object. The method first adds
+   * the incarnations of this position's branches to that object. Adding or removing events in one of the two positions
+   * does not affect the other.
    */
   rebasedOn(incarnations: Incarnations): Position {
     for (const [writer, ends] of this.#ends)
@@ -364,9 +367,10 @@ export class Position {
 }
 
 /**
- * The events `first` to `last` lie on one branch, and `end` describes which events a position has on another branch.
- * Returns the events in that range that `end` does not cover. The two branches share the events up to `shared`. So the
- * result consists of the gaps of `end` up to `shared`, and all numbers after `shared`.
+ * Returns those of the events `first` to `last` that one branch of a position lacks. `end` holds that branch's last
+ * event and its gaps. The requested events may lie on a different branch, which has the same events only up to the
+ * number `shared`. Up to `shared`, an event is therefore lacking if it is in a gap of `end`. After `shared`, every
+ * event is lacking.
  */
 function lackedBy(end: End, shared: number, first: number, last: number): Ranges {
   const lacked = end.gaps.ranges(first, Math.min(last, shared));
@@ -375,10 +379,13 @@ function lackedBy(end: End, shared: number, first: number, last: number): Ranges
 }
 
 /**
- * Each of `ends` names the last event of one branch. Returns the ends that are inconsistent with `ends[nearest]`. An
- * end is inconsistent if it lies on the branch of `ends[nearest]`, or if the two ends have different gaps among their
- * shared events. That happens if two branches turn out to be related only after both were added. For each end, `shared`
- * holds the number of the last event that it shares with the branch that is being added.
+ * Finds inconsistent branches while events are added to a position. Each of `ends` names the last event of one branch.
+ * `shared[i]` is the number of the last event that branch i shares with the branch of the new events. `nearest` is the
+ * index of the branch that shares the most.
+ *
+ * Returns the end of each other branch that is just the first part of the nearest branch, or that has different gaps in
+ * their common part. Both cases arise if the position learns that two branches are related only after it has added
+ * them.
  */
 function endsBreakingRules(ends: readonly End[], shared: readonly number[], nearest: number): End[] {
   return ends.filter(({ n, gaps }, at) => {

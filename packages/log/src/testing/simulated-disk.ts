@@ -9,8 +9,8 @@ import type { BufferedFile, BufferingDisk, DiskFile } from "../disk/disk.js";
 
 const SECTOR_BYTES = 512;
 /**
- * A write takes this many steps of the microtask queue. Before the write has finished, readers can already copy its
- * events to another disk, as they can during a real write.
+ * A write takes this many steps of the microtask queue. During these steps, readers can already see the events that are
+ * being written, and copy them to another disk. A real disk allows that too.
  */
 const WRITE_STEPS = 50;
 

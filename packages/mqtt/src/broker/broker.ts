@@ -122,8 +122,9 @@ export class Broker {
     this.system = new SystemTopics({
       ...{ ...options, clock, onError, sessions: sessionsTopic },
       figures: () => this.#systemFigures(),
-      // When another hub appears, write the pending retained messages to `<topic>.retained` at once. A new hub skips
-      // the earlier events of the main topic, so it can learn those messages only from `<topic>.retained`.
+      // Retained messages are copied from the main topic to `<topic>.retained` with a delay. When another hub appears,
+      // copy them at once. A new hub skips the earlier events of the main topic, so it can learn those messages only
+      // from `<topic>.retained`.
       onHub: () => dispatcher.retained.writes.hurry(),
       announce: (message) => dispatcher.announce(message),
     });

@@ -67,8 +67,9 @@ export class Dispatcher {
   /** The numbers of this node's events that were already delivered directly, without waiting for the log. */
   readonly #passedOn = new Queue<number>();
   /**
-   * A session that catches up can be offered a topic's newest retained message instead of older ones. This map records
-   * those MQTT topics for each session, so that the offer is not repeated.
+   * When a session catches up on missed messages, the hub may offer it an MQTT topic's newest retained message in place
+   * of the outdated ones. For each session, this map holds the MQTT topics for which the hub has done so, so that the
+   * offer is not repeated.
    */
   readonly #replacements = new WeakMap<Session, Set<string>>();
 
@@ -99,8 +100,9 @@ export class Dispatcher {
   }
 
   /**
-   * After a restart, scans the latest events of the main topic for retained messages. The hubs that received these
-   * messages may not have written them to `<topic>.retained` yet.
+   * After a restart, searches for retained messages among the latest events of the topic that stores all MQTT messages.
+   * The search is needed because the hubs that received these messages may not have written them to `<topic>.retained`
+   * yet.
    */
   async recallRetained(stored: Position): Promise<void> {
     const after = stored.copy();
@@ -130,8 +132,8 @@ export class Dispatcher {
   }
 
   /**
-   * Clears the retained messages after the topic was deleted. Also forgets which event numbers were delivered directly,
-   * because numbers restart at 1 in a new log.
+   * Clears the retained messages after the topic was deleted. Also forgets the numbers of the events that the hub has
+   * delivered without waiting for the log, because a new log reuses these numbers from 1.
    */
   topicDeleted(): void {
     this.retained.clear();
@@ -142,8 +144,8 @@ export class Dispatcher {
   // The following methods dispatch new messages.
 
   /**
-   * Estimates the work of dispatching a message, as a number of deliveries. Returns 0 if the hub has no more than `few`
-   * subscriptions in all.
+   * Estimates the work of dispatching a message to its subscribers. The unit is one delivery. Returns 0 if the hub's
+   * total number of subscriptions is at most `few`.
    */
   deliveriesFor(topic: string, few: number): number {
     const [connected, away] = [this.subscriptions, this.mailboxes.subscriptions];
@@ -151,8 +153,9 @@ export class Dispatcher {
   }
 
   /**
-   * Marks this node's event number `n` as already delivered, so that the live read skips it. There is no race, because
-   * the log reports an event's number before readers see the event.
+   * Marks this node's event number `n` as already delivered, so that the hub's live read of the topic skips it. The
+   * mark is always set in time, because the log tells the caller of an append the event's number before readers see the
+   * event.
    */
   leaveOut(n: number): void {
     if (!this.#options.isDeleted()) this.#passedOn.push(n);
@@ -196,8 +199,8 @@ export class Dispatcher {
 
   #offer(message: Message, origin: Origin): void {
     this.subscriptions.match(message, origin, (session, delivery) => {
-      // A closed session's subscriptions can still match until a new connection takes them over. Skip the session,
-      // because `Mailboxes` buffers the message for the offline client.
+      // A closed session's subscriptions can still match until the client's next connection takes them over. Skip the
+      // closed session. The message is not lost, because the class `Mailboxes` buffers messages for offline clients.
       if (session.isClosed) return;
       session.offer(delivery, origin.event);
       if (session.behind === undefined) return;
@@ -226,8 +229,9 @@ export class Dispatcher {
   }
 
   /**
-   * Offers a topic's newest retained message in place of a superseded message. This is needed only if the newest
-   * message has QoS 0, because catching up from the log skips QoS 0.
+   * Offers the session an MQTT topic's newest retained message in place of an outdated one. This is needed only if the
+   * newest message has QoS 0. A session that catches up from the log gets the messages with QoS 1 and 2 anyway, but
+   * skips those with QoS 0.
    */
   #offerReplacement(session: Session, topic: string): void {
     const message = this.retained.latest(topic);
@@ -248,8 +252,8 @@ export class Dispatcher {
   }
 
   /**
-   * Whether another site has since replaced this retained message. A late message from a site that was cut off must not
-   * restore an old state.
+   * Whether another hub has replaced this retained message with a newer one. A message from a hub that was cut off can
+   * arrive late, and must not make subscribers go back to an outdated value.
    */
   isReplaced({ retain, topic }: Message, eventId: string, changedAtMs: number): boolean {
     return retain && this.retained.isReplaced(topic, writerOfId(eventId), changedAtMs);
@@ -264,9 +268,9 @@ export class Dispatcher {
       const { message, eventId } = delivery;
       if (changedAtMs !== undefined && this.isReplaced(message, eventId!, changedAtMs)) replaced.push(message.topic);
       else session.outbox.queue.add(delivery, session.behind && since);
-      // Unacknowledged messages from the previous connection are resent even if they are outdated, because the client
-      // may already hold their packet ids. If the topic's newest retained message came from another hub, offer that
-      // message afterwards.
+      // A retained message that the client did not acknowledge on its previous connection is resent even if a newer one
+      // has replaced it, because the client may already hold its packet id. If the MQTT topic's newest retained message
+      // came from another hub, offer the newest message after the resent one.
       const isLeftover = changedAtMs === undefined && message.retain && delivery.qos > 0;
       if (isLeftover && !this.retained.isChangedHere(message.topic)) replaced.push(message.topic);
     }
@@ -285,8 +289,9 @@ export class Dispatcher {
   *#deliveriesOf(session: Session, filter: string, sources: readonly Iterable<Message | undefined>[]) {
     for (const messages of sources) {
       for (const message of messages) {
-        // For a resumed session, `filter` can be the topic of an unacknowledged retained message rather than a
-        // subscription's filter. That message is sent only if one of the session's subscriptions still matches it.
+        // Normally `filter` belongs to one of the session's subscriptions. When a session resumes, `filter` can instead
+        // be the MQTT topic of a retained message that the client has not acknowledged. That message is sent only if
+        // one of the session's subscriptions still matches it.
         const own = session.subscriptions.get(filter);
         const subscriptions = message === undefined ? [] : own ? [own] : this.subscriptions.of(session, message.topic);
         if (message === undefined) yield undefined;

@@ -1,10 +1,10 @@
 /**
- * Passes the subscriptions of a persistent session from one connection to the connection that takes over its client id.
- * The subscriptions stay in the dispatcher's index meanwhile. Removing thousands of them, reading them from the store
- * and adding them again would delay all other clients.
+ * Passes the subscriptions of a persistent session from a client's old connection to a new connection with the same
+ * client id. Meanwhile, they stay in the hub's index of subscriptions. Removing thousands of them, reading them from
+ * the store and adding them again would delay all other clients.
  *
- * `SessionRegistry` owns this object. It holds the subscriptions of at most one session, and only until a microtask
- * releases them.
+ * `SessionRegistry` owns this object. The object holds the subscriptions of at most one session. Unless a new
+ * connection takes them at once, a microtask removes them from the index.
  */
 import type { Session } from "../sessions/session.js";
 import type { Subscribed } from "../sessions/subscription-set.js";
@@ -35,8 +35,8 @@ export class Handover {
   }
 
   /**
-   * Takes over the subscriptions that `pagesFor` returned, so that they stay in the hub's index of subscriptions. From
-   * now on, the caller is responsible for removing them.
+   * Call this when a new connection takes over the subscriptions of the client's old connection. Pass the result of
+   * `pagesFor`. The subscriptions then stay in the hub's index, and the caller is responsible for removing them.
    */
   accept(pages: Pages | undefined): void {
     if (pages === this.#offered?.pages) this.#offered = undefined;

@@ -33,12 +33,14 @@ const COPIES_MS = 2 ** 31 - 1;
  */
 const WITHOUT_COPIES = { copies: 0, timeoutMs: COPIES_MS, hooks: { staysUntilStored: true } } as const;
 /**
- * After a crash, the hub searches this many of its latest events for retained messages whose values it had not stored.
+ * After a crash, the hub searches this many of its latest events for retained messages that it had not yet written to
+ * `<topic>.retained`.
  */
 const LAST_EVENTS = 10_000;
 /**
- * The hub writes its unsaved retained values to disk each time that it has stored this many events. After a crash, the
- * hub recovers unsaved values from its last `LAST_EVENTS` events, so this number must be well below `LAST_EVENTS`.
+ * Each time the hub has stored this many events, it writes its pending retained messages to `<topic>.retained`. After a
+ * crash, the hub recovers the unwritten retained messages by searching its last `LAST_EVENTS` events, so this number
+ * must be well below `LAST_EVENTS`.
  */
 const WRITE_RETAINED_EVERY = 2_000;
 
@@ -126,8 +128,8 @@ export class Intake {
   }
 
   /**
-   * Stores a message with QoS 1 or 2. The callbacks in this method keep no reference to the payload once it is on disk,
-   * because they may wait for days until other keepers confirm the message.
+   * Stores a message with QoS 1 or 2. The callbacks in this method may wait for days until other keepers confirm the
+   * message. To save memory, they keep no reference to the payload once it is on disk.
    */
   #store({ event: { key }, value, bytes }: Prepared, { heardAtMs, onStored, onDone }: Publishing): void {
     const { topic, dispatcher } = this.#options;

@@ -21,15 +21,18 @@ import { memoryOfFilter, type Subscribed } from "../sessions/subscription-set.js
 import type { Message } from "../topics/message.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
 
-/** The approximate memory overhead of each message in a mailbox. `ONE_BOX_BYTES` does not include it. */
+/**
+ * The approximate memory overhead of each message that is buffered for an offline client. This overhead does not count
+ * towards the size limit of a client's buffer (`ONE_BOX_BYTES`).
+ */
 const LETTER_BYTES = 400;
 const ONE_BOX_BYTES = 256 * 1024;
 
 export interface Letter {
   readonly delivery: Delivery;
   /**
-   * The `changedAtMs` of the message's event, by which the hub tells whether a newer retained message has replaced this
-   * message. Undefined if the message is left over from the client's last connection.
+   * The timestamp of the event that stores this message. The hub uses it to tell whether a newer retained message has
+   * replaced this message. Undefined if the message is left over from the client's last connection.
    */
   readonly changedAtMs: number | undefined;
 }
@@ -55,12 +58,12 @@ export interface Missed {
   readonly letters: readonly Letter[];
   /**
    * A stored session lists the retained messages that still have to be delivered to its client. This field is true if
-   * the mailbox's messages (`letters`) include all of them.
+   * `letters`, the messages buffered for the offline client, already includes all those retained messages.
    */
   readonly hasLeftovers: boolean;
   /**
-   * The position at which the mailbox began to collect messages. Missed events up to this position must be sent before
-   * the collected messages (`letters`).
+   * The position at which the hub began to buffer messages for the offline client. If the client has also missed events
+   * before this position, the hub must send them before the buffered messages (`letters`).
    */
   readonly since: Position;
 }
@@ -75,8 +78,9 @@ export const letsMessagesWait = ({ qos, earlier, filter }: Subscribed | StoredSu
 export class Mailboxes {
   readonly #subscriptions = new Subscriptions<Mailbox>();
   /**
-   * The newest mailbox, whose subscriptions are not in the index yet. Indexing is deferred because it may be wasted: if
-   * the client is only replacing its connection, the mailbox is removed immediately.
+   * The newest mailbox (message buffer of an offline client), if its subscriptions have not been added to the index
+   * `#subscriptions` yet. Indexing is deferred because it may be wasted: if the client is only replacing its
+   * connection, the mailbox is removed immediately.
    */
   #unindexed: Mailbox | undefined;
   readonly #boxes = new Map<string, Mailbox>();
@@ -170,7 +174,8 @@ export class Mailboxes {
   take(clientId: string, stored: string, followed: Position): Missed {
     const box = this.#boxes.get(clientId);
     this.remove(clientId);
-    // Take the incarnations from `followed`, because a stored position names only the last incarnations of each writer.
+    // A stored position names only the last incarnations of each writer. Look up the earlier incarnations in the hub's
+    // current position (`followed`).
     const passed = new Position(new Incarnations(followed.incarnations));
     passed.merge(positionFromText(stored));
     const { letters = [], since = followed, until = followed, hasLeftovers = false } = box ?? {};

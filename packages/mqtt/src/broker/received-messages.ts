@@ -12,8 +12,8 @@ import { senderOf } from "../topics/message.js";
 
 const MAX_CLIENTS = 1_000;
 /**
- * After a crash, the hub searches this many of its latest events for resent messages. The number exceeds MQTT's 65,535
- * packet ids.
+ * After a crash, a client may resend a QoS 2 message that the hub has already stored. To recognise such duplicates, the
+ * hub searches this many of its latest events. The number exceeds MQTT's 65,535 packet ids.
  */
 const OWN_EVENTS = 70_000;
 

@@ -34,8 +34,8 @@ const CHECKPOINT_MS = 5_000;
  */
 const QUIET_CHECKPOINTS = 120;
 /**
- * A will's delay can run out while the hub is down. After a restart, the hub holds that will for up to this long, so
- * that the client has time to reconnect.
+ * A client's last will can become due while the hub is down. After a restart, the hub waits up to this long before it
+ * publishes such a will, so that the client has time to reconnect.
  */
 const RETURN_MS = 60_000;
 const DRAIN_CHECK_MS = 20;
@@ -95,8 +95,8 @@ export class SessionRegistry {
     const { store } = this.#options;
     const { clientId, expirySeconds, endedAtMs = store.nowMs, lastPacketId = 0 } = record;
     const isCrash = record.endedAtMs === undefined;
-    // After a crash, advance the session's packet id by `MAX_IN_FLIGHT`. The ids that the hub used just before the
-    // crash were not stored, and must not be used again for other messages.
+    // After a crash, skip as many packet ids as a client can have unacknowledged messages (`MAX_IN_FLIGHT`). The ids
+    // that the hub used just before the crash were not stored, and must not be used again for other messages.
     const ended = {
       ...record,
       endedAtMs,
@@ -151,8 +151,9 @@ export class SessionRegistry {
       if (!maySubscribe(filter)) throw new Error("the user has lost the right to it");
       this.#attach(session, subscription, false)?.catch(giveUp);
     } catch (error) {
-      // The subscription cannot be restored. Drop the client's offline buffer, because some of its messages may have
-      // matched only this subscription. Messages for the other subscriptions are then read from the log.
+      // The subscription cannot be restored. Drop the messages that the hub has buffered while the client was offline,
+      // because some of them may have matched only this subscription. Messages for the other subscriptions are then
+      // read from the log.
       this.#options.dispatcher.mailboxes.remove(session.clientId);
       giveUp(error);
     }
@@ -174,9 +175,9 @@ export class SessionRegistry {
   }
 
   /**
-   * Stops sending to persistent sessions, and waits for their outstanding acknowledgements, so that no message is
-   * delivered twice. Sessions with shared subscriptions are skipped. A shared subscription is served by a group, which
-   * itself waits for the acknowledgements when it closes.
+   * Stops sending to persistent sessions, and waits for their outstanding acknowledgements. An unacknowledged message
+   * would be delivered again after the hub restarts. This method skips sessions with shared subscriptions. A shared
+   * subscription is served by a group, and the group waits for the acknowledgements when it closes.
    */
   async drain(drainMs: number): Promise<void> {
     const lasting = [...this.connected].filter(({ isLasting, subscriptions }) => isLasting && !subscriptions.hasShared);
@@ -202,8 +203,8 @@ export class SessionRegistry {
     const known = session.subscriptions.get(wanted.filter);
     const since = known === undefined && session.behind !== undefined ? dispatcher.feed.position : known?.since;
     const ofShared = parseShared(wanted.filter) && { sinceMs: known?.sinceMs ?? Date.now() };
-    // A client may subscribe to the same filter again with another QoS. Its undelivered messages in the log then keep
-    // the old QoS, so that they are neither lost nor repeated (MQTT-3.8.4-4).
+    // A client may subscribe to the same filter again with another QoS. Messages that already wait for the client in
+    // the log are still delivered with the old QoS, so that they are neither lost nor repeated (MQTT-3.8.4-4).
     const hasOtherQos = known !== undefined && known.qos !== wanted.qos;
     const qos = known?.earlier !== undefined && known.earlier.qos > known.qos ? known.earlier.qos : known?.qos;
     const change = hasOtherQos ? { qos: qos!, until: dispatcher.feed.position } : known?.earlier;
@@ -268,8 +269,8 @@ export class SessionRegistry {
   #publishWill(last: LastWill): void {
     const { store, publishWill } = this.#options;
     publishWill(last);
-    // If the will was delayed, the stored session still contains it. Remove it there, so that it is not sent again
-    // after a restart.
+    // If the client's last will was published after a delay, the stored session still contains it. Remove the will from
+    // the stored session, so that the hub does not publish it again after a restart.
     const record = store.get(last.clientId);
     if (record?.will !== undefined && record.endedAtMs !== undefined) store.save({ ...record, will: undefined });
   }
@@ -312,8 +313,8 @@ export class SessionRegistry {
   }
 
   /**
-   * Stops the checkpoints, and advances each offline session's stored position past the events that did not match its
-   * subscriptions. After a restart, the session then need not read those events.
+   * Stops the timer that stores the sessions' progress. Also advances each offline session's stored position past the
+   * events that did not match its subscriptions. After a restart, the session then need not read those events.
    */
   stop(): void {
     const { store, dispatcher } = this.#options;

@@ -1,11 +1,12 @@
 /**
  * Implements shared subscriptions: `$share/checks/home/#` delivers each message to only one subscriber across all
- * sites. Each pair of share name and filter is a group of the mesh. So an unacknowledged message goes to another
- * client, and waits in the log while no client is connected. `UnusedGroups` deletes the group when no session has the
+ * sites. Each pair of a name (here `checks`) and a filter (here `home/#`) is a meshwork group, and each message is a
+ * job of that group. If a client does not acknowledge a message, the group gives the message to another client. While
+ * no client is connected, messages wait in the log. `UnusedGroups` deletes the group when no session has the
  * subscription any more.
  *
  * `Broker` owns this object, whose size is bounded by the hub's limit on shared subscriptions. The hub leaves a group
- * when its last local subscriber has gone.
+ * when the group's last subscriber at this hub has gone.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Groups, Joining, Membership, Topic } from "@meshwork/events";
@@ -22,18 +23,18 @@ import { type KeyedEvent, type Message, messageOf } from "../topics/message.js";
 import { groupOf } from "./shared-groups.js";
 
 /**
- * How often the group retries a message. The limit is very high, because in MQTT the client decides how often it tries
- * to receive a message.
+ * The maximum number of times that the group retries a message. The number is very high, because MQTT itself sets no
+ * limit on how often an unacknowledged message is delivered again.
  */
 const RETRIES = 1_000;
 /**
- * The timeout for leaving a group after the hub's last subscriber has gone. If the leader is not told, it waits 30 s
- * for the hub.
+ * When a shared subscription's last subscriber at this hub has gone, the hub tries for this long to tell the group's
+ * leader that it is leaving. If the leader is not told, the leader waits 30 s for the hub to return.
  */
 const LEAVING_MS = 1_000;
 /**
- * A large MQTT message is stored in several parts, which can arrive later than the message's job. The job waits this
- * long for them.
+ * A large MQTT message is stored as several events, its parts. A hub can get the message's job from the group before
+ * all parts have reached the hub. The hub then waits up to this long for the parts.
  */
 const PARTS_MS = 60_000;
 /**
@@ -42,8 +43,8 @@ const PARTS_MS = 60_000;
  */
 const FULL_QUEUES_MS = 100;
 /**
- * While the MQTT user's share is short of memory, loading a large message is delayed by up to this many times
- * `FULL_QUEUES_MS`.
+ * While the MQTT user's share is short of memory, the hub pauses before it loads a large message. It pauses at most
+ * this many times, for `FULL_QUEUES_MS` each time.
  */
 const TIGHT_WAITS = 20;
 const JOIN_AGAIN_MS = 1_000;
@@ -62,8 +63,8 @@ export interface SharedSubscriptionsOptions {
    */
   readonly checked: (message: Message, job: GroupJob) => Message | undefined;
   /**
-   * Resolves with the events that a new shared subscription must skip. If no other session has the same subscription,
-   * it must skip all earlier events.
+   * Resolves with a position that lists the events that a new shared subscription must skip. If no other session has
+   * the same subscription, the position lists all events from before the client subscribed.
    */
   readonly unwanted: (filter: string, share: Share) => Promise<Position | undefined>;
   readonly onError: (error: unknown) => void;
@@ -71,8 +72,8 @@ export interface SharedSubscriptionsOptions {
 
 interface Group {
   /**
-   * The share to which the group is charged. It belongs to the MQTT user who subscribed first, and outlives that user's
-   * connection.
+   * The share to which the group's use of this node's resources is charged. The share belongs to the MQTT user who
+   * subscribed first, and outlives that user's connection.
    */
   readonly account: Share;
   readonly slot: Hold;
@@ -82,7 +83,10 @@ interface Group {
   readonly ready: Set<Session>;
   /** The jobs that arrived while no subscriber was ready. */
   readonly early: (() => void)[];
-  /** The events to skip, because the group had queued them for sessions that have since ended. */
+  /**
+   * This position lists the events that the hub does not deliver, because the group had queued them for sessions that
+   * have since ended.
+   */
   unwanted?: Position | undefined;
   membership?: Membership;
   begun?: Promise<unknown>;
@@ -102,7 +106,8 @@ export class SharedSubscriptions {
 
   /**
    * Adds a session to a shared subscription. `filter` is the subscription's filter without `$share/…/`. Resolves when
-   * this node has joined the group. Throws a LimitError.
+   * this node has joined the subscription's group. Throws a LimitError if the MQTT user has too many shared
+   * subscriptions.
    */
   add(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Promise<unknown> {
     const group = this.#joined.get(subscription.filter) ?? this.#join(session, subscription, filter, isNew);
@@ -113,9 +118,9 @@ export class SharedSubscriptions {
   #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
     const { groups, topic, unwanted } = this.#options;
     const { account } = session.share;
-    // Limit memory as well as the number of subscriptions. The number alone is not enough, because a client can
-    // unsubscribe at once. Its subscription then no longer counts, although the group is still starting and using
-    // memory.
+    // Check the MQTT user's memory as well as its number of shared subscriptions. The number alone is not enough,
+    // because a client can subscribe and unsubscribe in quick succession. The subscription then no longer counts,
+    // although its group is still starting and using memory.
     if (isNew && !account.hasRoom("overhead", BEGINNING_BYTES)) throw noRoom(account, "overhead", BEGINNING_BYTES);
     const slot = account.tryHold("mqttSharedSubscriptions");
     if (slot === undefined)
@@ -130,8 +135,9 @@ export class SharedSubscriptions {
     };
     const joining: Joining = {
       ...{ group: groupOf(subscription.filter), parallel: WORK_LIMITS.parallel, retries: RETRIES, isUnordered: true },
-      // If a resumed subscription's group is unknown to the keeper, the group must start at the time of the original
-      // subscription. Otherwise the messages since then would be missed.
+      // When a session resumes, the keeper may have no stored progress for the subscription's group. The group must
+      // then begin with the messages from the time at which the client first subscribed. Otherwise the client would
+      // miss the messages since then.
       ...{ fromNow: true, fromMs: isNew ? undefined : subscription.sinceMs },
       user: account.user,
       onJob: (job, answer) => this.#run(group, job, answer),
@@ -187,14 +193,16 @@ export class SharedSubscriptions {
   }
 
   /**
-   * Loads a large message once the group's share has enough memory. A group hands out 1,000 jobs at once, and each job
-   * can refer to megabytes of data.
+   * Loads a large message from the log. It first waits until it can reserve the memory in `account`, the share to which
+   * the group is charged. The memory must be limited because a group hands out 1,000 jobs at once, and each job can
+   * refer to megabytes of data.
    */
   async #loadLarge({ account, members }: Group, id: string, headers: Record<string, string>, parts: number) {
     const { topic, signal } = this.#options;
     const room = await account.queue("mqttLargeJobs", 2 * parts * PART_BYTES, signal);
     try {
-      // The job is safe on disk, so let incoming messages use the scarce memory first.
+      // While memory is short, delay loading this message, so that messages arriving from clients get the memory first.
+      // This message can wait, because it is already on disk.
       for (let left = TIGHT_WAITS; left > 0 && !signal.aborted && account.isTight("memory"); left--)
         await sleep(FULL_QUEUES_MS, undefined, { ref: false });
       while (members.size > 0 && !signal.aborted && [...members.keys()].every(({ outbox }) => !outbox.queue.hasRoom))

@@ -51,8 +51,8 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
   }
 
   /**
-   * Estimates the work of dispatching a message with this MQTT topic. The result is the number of matching
-   * subscriptions, and is higher if finding them requires searching many filters.
+   * Estimates the work of dispatching a message with this MQTT topic. The result is normally the number of matching
+   * subscriptions. It is higher if many filters have to be searched to find those subscriptions.
    */
   cost(topic: string): number {
     return this.#tree.size === 0 ? 0 : this.#tree.cost(topic);

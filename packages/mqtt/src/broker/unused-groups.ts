@@ -12,14 +12,14 @@ import { isSharedGroup, sharedFilters } from "./shared-groups.js";
 
 /**
  * How long a group must be idle before it is deleted. The time is long enough for clients without a persistent session
- * to reconnect after a crash. It is shorter than the five minutes after which the idle group would raise the alert
- * M025.
+ * to reconnect after a crash. It is under five minutes, so that the group is deleted before it raises the alert M025
+ * ("Group stands still").
  */
 const UNUSED_MS = 100_000;
 /**
- * Normally, the group of a shared subscription is kept while any session has that subscription. But the sessions of a
- * hub that never comes back are never marked as ended. So a group is also deleted if it has been idle for longer than
- * this time. The idle time must also exceed the expiry interval of every session that has the subscription.
+ * Normally, the group of a shared subscription is kept while any session has that subscription. But if a hub never
+ * comes back, its sessions are never marked as ended, and would keep the group forever. So a group is deleted despite
+ * its sessions once it has been idle for longer than this time, and longer than each session's expiry interval.
  */
 const ABANDONED_MS = 31 * 86_400_000;
 const ANSWER_MS = 5_000;

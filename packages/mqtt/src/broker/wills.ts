@@ -1,6 +1,7 @@
 /**
- * Holds the wills of clients that have disconnected unexpectedly, until each will's delay has passed. Publishing a will
- * counts against its MQTT user's CPU time, because hundreds of wills are due at once when a network fails.
+ * Holds the wills of clients that have disconnected unexpectedly, until each will's delay has passed. When a network
+ * fails, hundreds of wills are due at once. To keep them from blocking the hub, publishing a will counts against its
+ * MQTT user's share of CPU time.
  *
  * `SessionRegistry` owns this object and calls `close`. This object holds at most one will for each client, and charges
  * the wills' memory to the pool `stored`.

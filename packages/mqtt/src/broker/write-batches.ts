@@ -17,8 +17,8 @@ export class WriteBatches {
   #writes: (() => void)[] = [];
   #bytes = 0;
   /**
-   * The time until which earlier writes have used up the rate limit. Each batch advances this time by `batchMs`. While
-   * the hub is quiet, the time lies in the past.
+   * This time implements the rate limit of one batch per `batchMs`. Each batch moves the time forward by `batchMs`, and
+   * the next batch has to wait if the time is too far in the future. While the hub is quiet, the time lies in the past.
    */
   #paidUntilMs = Number.NEGATIVE_INFINITY;
   #cancel: (() => void) | undefined;

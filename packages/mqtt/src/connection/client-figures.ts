@@ -21,7 +21,7 @@ export interface ConnectedClient {
   readonly address: string;
 }
 
-/** What is known of a client after its connection has ended. */
+/** What the hub remembers about a client after the client's connection has ended. */
 export interface ClientThatLeft extends Pick<ConnectedClient, "address"> {
   readonly atMs: number;
   readonly published: Session["published"];
@@ -47,7 +47,10 @@ export function clientThatLeft({ session, address }: ConnectedClient): ClientTha
   return { address, atMs: performance.now(), published: { ...published, topic }, isLasting };
 }
 
-/** Builds the figures. Up to half of the listed rows are reserved for persistent sessions whose client is offline. */
+/**
+ * Builds the statistics about this hub's MQTT clients. The result lists at most `MAX_CLIENTS` clients. Up to half of
+ * that list is reserved for offline clients that have a persistent session.
+ */
 export function figuresOf({ connected, away, left, followed }: ClientsSource): MqttFigures {
   const waiting = away.slice(0, Math.max(MAX_CLIENTS / 2, MAX_CLIENTS - connected.length));
   const here = [...connected].sort(byTrouble).slice(0, MAX_CLIENTS - waiting.length);
@@ -66,7 +69,10 @@ export function figuresOf({ connected, away, left, followed }: ClientsSource): M
   };
 }
 
-/** Clients that are behind come first, then those with lost or unconfirmed messages, then the last ones to publish. */
+/**
+ * Sorts clients by three criteria. Clients that lag behind the log come first. Next come the clients with the most
+ * dropped or unconfirmed messages, and then the clients that published most recently.
+ */
 function byTrouble({ session: one }: ConnectedClient, { session: other }: ConnectedClient): number {
   const behind = Number(other.behind !== undefined) - Number(one.behind !== undefined);
   const open = other.dropped + other.outbox.size - one.dropped - one.outbox.size;

@@ -2,9 +2,10 @@
  * Charges the memory of one connection to its MQTT user. If the user's memory is used up, the hub closes the user's
  * connection that holds the most memory.
  *
- * A message to many clients exists in memory only once, but a small message can keep a large chunk of the log alive. So
- * each large buffer is charged once per user, however many of the user's connections refer to it. Finding these buffers
- * requires a scan of all queued messages (`#walk`). Between two scans, the sizes of new messages are simply added.
+ * A queued message can be a slice of a large buffer that was read from the log. The message then keeps that whole
+ * buffer in memory, and many connections may refer to the same buffer. So each large buffer is charged in full, but
+ * only once per user. Finding these buffers requires a scan of all queued messages (`#walk`). Between two scans, each
+ * new message is charged at its own size.
  *
  * Each `Connection` owns one instance and calls `close`.
  */
@@ -18,8 +19,8 @@ const SHARED_FROM_BYTES = 16 * 1024;
 /** This much memory is not counted, because the connection's fixed memory charge covers it. */
 const FREE_BYTES = 2 * 1024;
 /**
- * An exact count of the queued messages' memory is due when their size has grown by `WALK_BYTES`. For a long queue, the
- * threshold rises to `WALK_BYTES_EACH` times the number of messages.
+ * The queued messages are scanned again, to measure their memory exactly, when their size has grown by `WALK_BYTES`
+ * since the last scan. For a long queue, this threshold rises to `WALK_BYTES_EACH` times the number of messages.
  */
 const WALK_BYTES = 64 * 1024;
 const WALK_BYTES_EACH = 256;
@@ -27,9 +28,15 @@ const WALK_BYTES_EACH = 256;
 const STALLED_MS = 500;
 
 export interface MemorySource {
-  /** The bytes that belong to this connection alone: unfinished packets, and encoded ones that wait to be sent. */
+  /**
+   * The bytes that belong to this connection alone: partly received packets, and encoded packets that have not been
+   * sent yet.
+   */
   readonly ownBytes: () => number;
-  /** The size and the number of the messages that wait for the client, or for its confirmation. */
+  /**
+   * The total size and the number of the messages that have not been sent to the client yet, or that the client has not
+   * acknowledged yet.
+   */
   readonly messageBytes: () => number;
   readonly messages: () => number;
   readonly payloads: () => Iterable<Uint8Array>;
@@ -45,8 +52,8 @@ export class ClientMemory {
   readonly #source: MemorySource;
   readonly #hold: Hold;
   /**
-   * `#walkedBytes` is the size of the client's queued messages at the last exact count. `#sharedBytes` is the part of
-   * that size that was in shared buffers.
+   * `#walkedBytes` is the size of the client's queued messages when the queue was last scanned. `#sharedBytes` is the
+   * part of that size that was in large buffers, which several messages can share.
    */
   #walkedBytes = 0;
   #sharedBytes = 0;

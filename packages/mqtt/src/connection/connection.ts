@@ -46,14 +46,15 @@ const CONNECTION_BYTES = POOLS.mqttConnections.within!.bytes;
 /** Payloads from this size on are written without being copied, so that all receivers share one buffer. */
 const UNCOPIED_BYTES = 16 * 1024;
 /**
- * Limits the work spent on the remaining packets of a closing connection, which must be handled without yielding the
- * CPU. One unit is the work of delivering one message to one subscriber.
+ * When a connection closes, the hub must handle its remaining packets without yielding the CPU. This constant limits
+ * that work. One unit is the work of delivering one message to one subscriber.
  */
 const REST_WORK = 10_000;
 const PACKET_WORK = 10;
 /**
- * The work units that one packet of a closing connection costs if its MQTT user already has too many bytes waiting for
- * the disk. A closing connection may spend `REST_WORK` units in total.
+ * A closing connection may spend `REST_WORK` units of work on its remaining packets. A packet normally costs
+ * `PACKET_WORK` units. It costs this many if the client's MQTT user already has too many bytes waiting to be written to
+ * disk.
  */
 const CROWDED_PACKET_WORK = 2_500;
 
@@ -84,7 +85,7 @@ export interface ConnectionOptions {
   readonly newClientId: () => string;
 }
 
-/** The parts of a connection whose client has logged in. */
+/** The objects that a connection has only after its client has logged in. */
 interface Parts extends Peer {
   readonly publications: Publications;
   readonly subscribing: Subscribing;
@@ -103,8 +104,8 @@ export class Connection implements SessionClient {
   #silenceMs = Number.POSITIVE_INFINITY;
   #excusedUntilMs = 0;
   /**
-   * Holds a deferred CONNECT from a client that has already disconnected. The CONNECT is handled only if a later packet
-   * needs the session.
+   * Holds the CONNECT of a client that disconnected before the hub could handle it. The hub handles this CONNECT only
+   * if the client has also sent a packet that needs the session.
    */
   #lateConnect: Connect | undefined;
   #isLoginPrepared = false;
@@ -147,8 +148,8 @@ export class Connection implements SessionClient {
       onEnd: () => this.#close(),
     });
     stream.once("close", () => this.#lingers());
-    // Charge the connection's memory to the pool `overhead`. A logged-in connection pays for this memory through its
-    // slot in the pool `mqttConnections`, but this client has not logged in yet.
+    // Until the client has logged in, charge the connection's memory to the pool `overhead`. After the login, the
+    // connection has a slot in the pool `mqttConnections`, and that slot includes this memory.
     if (this.#share.tryHold("overhead", CONNECTION_BYTES) === undefined)
       queueMicrotask(() => this.fail(noRoom(this.#share, "overhead", CONNECTION_BYTES)));
   }
@@ -304,7 +305,7 @@ export class Connection implements SessionClient {
     if (will !== undefined) eventOf(given, { ...will, packetId: undefined });
     if (Buffer.byteLength(given) > MAX_CLIENT_ID_BYTES)
       throw new PacketError(Reason.clientIdNotValid, "a client id has at most 1,024 bytes");
-    // Prefix the user name, so that different users can have the same client id.
+    // Put the user name before the client id, so that different users can have the same client id.
     const clientId = `${access.user}/${given}`;
     const wantedSeconds =
       version === 5 ? (properties.sessionExpiryInterval ?? 0) : cleanStart ? 0 : this.#longestSeconds;
@@ -442,8 +443,8 @@ export class Connection implements SessionClient {
 
   /**
    * Ends the connection, although the client has done nothing wrong. Packets that have already arrived are still
-   * handled, until the work limit `REST_WORK` is reached. That limit does not apply when the hub shuts down. The
-   * remaining packets get no acknowledgement, so the client resends those with QoS 1 and 2.
+   * handled, until the work limit `REST_WORK` is reached. Packets beyond the limit get no acknowledgement, so the
+   * client resends those with QoS 1 and 2. The limit does not apply when the hub shuts down.
    */
   end(reason: number, why?: string): void {
     const publications = this.#parts?.publications;
@@ -454,8 +455,9 @@ export class Connection implements SessionClient {
         workLeft -= this.#share.hasRoom("diskQueue") ? PACKET_WORK : CROWDED_PACKET_WORK;
         if (reason !== Reason.serverShuttingDown && publications!.exceedsCopyWaits(packet)) continue;
         if (packet.type === "publish") workLeft -= publications!.deliveriesFor(packet);
-        // Skip a QoS 2 packet if the hub would first have to search the log for the messages that it stored before a
-        // crash. The client resends the packet, because it gets no answer.
+        // After a crash, the hub must look up which QoS 2 messages it has already stored, before it can handle a QoS 2
+        // packet. A closing connection cannot wait for that lookup, so skip such a packet. The client gets no answer,
+        // and therefore resends the packet.
         if (!publications!.needsRecall(packet)) this.#handle(packet);
       }
     } catch (error) {

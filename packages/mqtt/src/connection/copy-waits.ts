@@ -1,7 +1,8 @@
 /**
  * Limits a client's messages that wait to be copied to another hub (`--mqtt-copies`). That wait has no time limit, and
  * a device that gets no answer reconnects and resends its messages. A limit per connection would start from zero at
- * each reconnect. So the messages are charged to the MQTT user's share, which outlasts the connection.
+ * each reconnect, so waiting messages could pile up without bound. They are therefore charged to the MQTT user's share,
+ * which outlasts the connection.
  *
  * A connection's `Publications` owns this object. The pool `mqttCopyWaits` limits the memory of the waiting messages.
  */

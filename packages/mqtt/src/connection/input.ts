@@ -23,13 +23,13 @@ const LARGE_BYTES = 128 * 1024;
  * and the last read can add 64 KiB.
  */
 const READ_BYTES = 80 * 1024;
-/** A chunk takes about this much memory besides its bytes. */
+/** A chunk from the socket takes about this much memory in addition to its data. */
 const CHUNK_OBJECT_BYTES = 200;
 /** After a paused socket is resumed, its buffered bytes are assumed to arrive within this time. */
 const SETTLE_MS = 100;
 /**
- * For this long after a pause, arriving bytes may be an old backlog from socket buffers. The value is an estimate for a
- * busy hub.
+ * For this long after the hub resumes a paused socket, arriving bytes may be old data from the socket's buffers. Such
+ * bytes do not update the time at which the client was last heard. The value is an estimate for a busy hub.
  */
 const BACKLOG_MS = 5_000;
 
@@ -57,8 +57,8 @@ export interface InputOptions {
 
 export class Input {
   /**
-   * When fresh bytes last arrived, by the monotonic clock. Bytes that were buffered during a pause do not update it.
-   * This time becomes the timestamp of the client's will.
+   * When bytes last arrived from the client, by the monotonic clock. Bytes that were buffered while the hub paused
+   * reading do not count, because they may be old. This time becomes the timestamp of the client's will.
    */
   heardMs: number = performance.now();
   /** The start of the keep-alive timeout: when the hub last read any bytes, or resumed reading after a pause. */
@@ -84,7 +84,10 @@ export class Input {
   #isWaiting = false;
   #socketPauses = 0;
   #resumedMs = Number.NEGATIVE_INFINITY;
-  /** The promise that all callers of `whileBehind` share, so that they continue in the order of their calls. */
+  /**
+   * The promise that `whileBehind` returns while received packets may still be unhandled. All callers share it, so that
+   * they continue in the order of their calls.
+   */
   #behind: Promise<void> | undefined;
   #endBehind: (() => void) | undefined;
   #hasEnded = false;
@@ -111,7 +114,7 @@ export class Input {
   /** The memory of the received data that has not been handled yet. */
   get bytes(): number {
     const { splitter, stream } = this.#options;
-    // A waiting packet is in memory twice: as received bytes, and in decoded form.
+    // A packet that waits to be handled is in memory twice: as received bytes, and in decoded form.
     return (
       this.#bytes +
       (this.#next === undefined ? 1 : 2) * this.#currentBytes +

@@ -1,6 +1,6 @@
 /**
- * Authenticates MQTT clients and determines their rights. `Server` owns this object. Only its waiting and cached
- * password checks can grow in number, and `PasswordChecks` limits both.
+ * Authenticates MQTT clients and determines their rights. `Server` owns this object. Only two things in it can grow:
+ * the queue of password checks, and the cache of their results. `PasswordChecks` limits both.
  */
 
 import {
@@ -35,8 +35,9 @@ export class Logins {
   }
 
   /**
-   * Starts checking the client's password. A password that the operator has chosen is stored as a slow hash, so it is
-   * checked in the background. If this method returns a promise, wait for it before calling `accessOf`.
+   * Starts checking the client's password. If the operator has chosen the password, it is stored as a hash that is
+   * deliberately slow to compute, so the check runs in the background. If this method returns a promise, wait for it
+   * before calling `accessOf`.
    */
   prepare({ username, password }: Connect, share: Share): Promise<void> | undefined {
     const user = this.#named(username);
@@ -70,8 +71,8 @@ export class Logins {
   /** Authenticates the client. Returns undefined for a local client that needs no login. */
   #userOf({ isLocal, isOpenTo }: Incoming, { username, password }: Connect): Client | undefined {
     const found = password && this.#withPassword(username, password);
-    // While no MQTT user exists, a local client may send any user name, such as one from its previous broker. It gets
-    // the same rights as without a name.
+    // As long as the hub has no MQTT users, a local client may send any user name. It may still be configured for
+    // another broker, for example. Such a client gets the same rights as a local client that sends no name.
     const needsNoUser = isLocal && !this.#isRequired && (username === undefined || !this.#clients.hasMqttUsers);
     if (found === undefined && needsNoUser) return undefined;
     if (found === undefined && username === undefined && password === undefined)

@@ -2,7 +2,8 @@
  * Buffers the bytes that are sent to a client.
  *
  * Each `Connection` owns one `Output`. The buffer stays bounded, because messages are sent only while `hasRoom` is
- * true. If a client does not read its responses, the hub stops handling its packets (`untilTaken`).
+ * true. Responses to the client's packets are queued even without room. So if a client does not read those responses,
+ * the hub stops handling the client's packets (see `untilTaken`).
  */
 import type { Duplex } from "node:stream";
 
@@ -80,8 +81,8 @@ export class Output {
   }
 
   #sendUncopied(shared: Uint8Array): void {
-    // Create a separate view of the payload for each write. The same payload can be queued twice, and the set
-    // `uncopied` needs one entry for each write.
+    // Create a separate view of the payload for each write. The set `uncopied` tracks the unsent payloads, and needs
+    // one entry for each write, even if the same payload is queued twice.
     const payload = shared.subarray();
     this.#stream.cork();
     this.#flush();

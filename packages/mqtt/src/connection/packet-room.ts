@@ -5,9 +5,9 @@
 import type { Hold, Share } from "@meshwork/protocol";
 
 /**
- * A large packet waits until other large packets have fully arrived and released their memory. If the hub receives
- * little data for this long, the other packets are evidently on slow connections. The hub then reads the waiting packet
- * anyway.
+ * If there is no memory for a large packet, the hub does not read the packet until other large packets have fully
+ * arrived and released their memory. If the hub receives little data for this long, those other packets must be
+ * arriving over slow connections. The hub then stops waiting for them, and reads the packet anyway.
  */
 const WAIT_MS = 3_000;
 const MAX_WAITS = 10;

@@ -21,8 +21,8 @@ const MAX_UNSTORED_BYTES = 4 * 2 ** 20;
 /** A message that waits for the disk takes about this much memory besides its payload. */
 const MESSAGE_BYTES = 500;
 /**
- * Every client may have at least this many unacknowledged messages, because clients before MQTT 5 cannot learn the
- * hub's limit.
+ * The hub allows every client this many unacknowledged messages, even if the configured limit is lower. The reason is
+ * that clients before MQTT 5 cannot learn that limit.
  */
 const LEAST_UNCONFIRMED = 2_000;
 /** The approximate memory for tracking one message that awaits its acknowledgement or its PUBREL. */
@@ -35,7 +35,10 @@ export class Publications {
   readonly #peer: Peer;
   readonly #confirmations = new Confirmations((ack) => this.#confirm(ack));
   readonly #aliases = new Map<number, string>();
-  /** The QoS 2 messages that have arrived on this connection, and not only on an earlier connection of the session. */
+  /**
+   * The QoS 2 messages that the client has sent or resent on this connection. The session may also hold messages from
+   * earlier connections.
+   */
   readonly #own = new WeakSet<ReceivedMessage>();
   readonly #pace: PublishPace;
   /**
@@ -45,8 +48,8 @@ export class Publications {
   readonly #copyWaits: CopyWaits | undefined;
   #aliasBytes = 0;
   /**
-   * How many QoS 1 and 2 messages the hub had received from all clients (`Intake.count`) right after this client's last
-   * message.
+   * The value that `Intake.count` had right after this client's last message. That counter counts the QoS 1 and 2
+   * messages that the hub has received from all clients.
    */
   #lastCount = 0;
   #maxUnconfirmed: number;
@@ -59,7 +62,10 @@ export class Publications {
     this.#copyWaits = peer.broker.intake.needsCopies ? new CopyWaits(peer.share) : undefined;
   }
 
-  /** The memory of the client's messages that are not stored, confirmed or released yet, and of its topic aliases. */
+  /**
+   * The memory that the client's topic aliases and unfinished messages take. A message is unfinished while it waits for
+   * the disk, for the hub's acknowledgement or for the client's PUBREL.
+   */
   get bytes(): number {
     const open = this.#confirmations.size + this.#peer.session.received.size;
     return this.#pace.memoryBytes + OPEN_BYTES * open + this.#aliasBytes;
@@ -96,8 +102,8 @@ export class Publications {
   waitFor(packet: ClientPacket): Promise<unknown> | undefined {
     const { broker, session } = this.#peer;
     if (this.needsRecall(packet)) return broker.received.recall(session);
-    // Wait until the client's earlier messages are dispatched. A new subscription then receives those messages only if
-    // they were retained.
+    // Wait until the messages that the client published earlier have been passed to the existing subscriptions. A new
+    // subscription then receives those messages only if they were retained.
     if ((packet.type === "subscribe" || packet.type === "unsubscribe") && !broker.intake.isOffered(this.#lastCount))
       return new Promise<void>((resolve) => broker.intake.afterAll(resolve));
     if (packet.type !== "publish") return undefined;
@@ -121,7 +127,8 @@ export class Publications {
 
   /**
    * Whether the packet has to wait until the hub has looked up the QoS 2 messages that it stored before a crash. The
-   * DUP flag is ignored, because some clients do not set it when they resend.
+   * hub needs them to recognise resent messages. A PUBLISH waits even without the DUP flag, because some clients do not
+   * set that flag when they resend.
    */
   needsRecall(packet: ClientPacket): boolean {
     return (
@@ -129,7 +136,10 @@ export class Publications {
     );
   }
 
-  /** Whether the client has used more than this fraction of its limit of unstored bytes or unacknowledged messages. */
+  /**
+   * Whether the client has used more than the fraction `share` of one of two limits: the limit on bytes that are not
+   * stored yet, or the limit on unacknowledged messages.
+   */
   #isBusy(share: number): boolean {
     return (
       this.#pace.unstoredBytes > share * MAX_UNSTORED_BYTES || this.#confirmations.size > share * this.#maxUnconfirmed
@@ -196,8 +206,8 @@ export class Publications {
         confirm!(error === undefined ? Reason.success : Reason.quotaExceeded);
       });
     else if (confirm !== undefined) confirm(Reason.success);
-    // The first copy of this message is still being stored. Queue a PUBREC, unless that copy arrived on this connection
-    // and so already has one queued.
+    // The client has resent a message, and the original is still being stored. Queue a PUBREC only if the original
+    // arrived on an earlier connection. If it arrived on this connection, a PUBREC is already queued.
     else if (known !== undefined && !this.#own.has(known)) {
       this.#own.add(known);
       known.onEnd = this.#confirmations.begin("pubrec", packetId);
@@ -220,7 +230,8 @@ export class Publications {
       if (qos > 0) this.#copyWaits?.end();
       if (entry !== undefined) broker.received.ended(session, packetId, entry, error === undefined ? n : undefined);
       entry?.onEnd?.(reason);
-      // Delay the PUBACK: a client that subscribes to its own topic expects to receive the message first.
+      // Delay the PUBACK until the message has been dispatched. A client that publishes and subscribes to the same
+      // topic expects to receive the message before the PUBACK.
       if (qos === 1 && error === undefined) broker.dispatcher.feed.afterOwn(n, () => confirm!(reason));
       else confirm?.(reason);
     };
@@ -268,8 +279,9 @@ export class Publications {
     const known = session.received.get(packetId);
     session.received.delete(packetId);
     session.releasedN = Math.max(session.releasedN, known?.n ?? 0);
-    // Answer with success even if the packet id is unknown. In that case the client has missed the first PUBCOMP, and
-    // some clients would treat any other reason code as a failed message.
+    // Answer with success even if the session does not have this packet id. In that case the client is repeating its
+    // PUBREL because it has missed the first PUBCOMP. Some clients would treat any other reason code as a failed
+    // message.
     const complete = () => write({ type: "pubcomp", packetId, reason: Reason.success });
     // Send the PUBCOMP only after the message has been dispatched. A client that subscribes to the topic to which it
     // publishes expects the message before the PUBCOMP.
@@ -283,8 +295,8 @@ export const tooLarge = (bytes: number): LimitError =>
   new LimitError(Reason.packetTooLarge, `the packet has more than ${bytes} bytes`, "packetBytes");
 
 /**
- * Returns the reason code for a failed append. A rule can forbid the append or delete the topic; any other failure
- * counts as a lack of room.
+ * Returns the reason code for a failed append. The code is "not authorized" if a rule forbids the append or has deleted
+ * the topic. For any other failure, it is "quota exceeded".
  */
 const reasonFor = (error: unknown): number =>
   ["MESH_E_NOT_ADMITTED", "MESH_E_REFUSED"].includes((error as MeshError).code)

@@ -1,10 +1,10 @@
 /**
- * Makes a publisher wait while its MQTT user has too much pending work. Pending work means bytes that wait for the
- * disk, and outstanding deliveries to subscribers. The hub dispatches all messages through one queue, so the limit on
- * pending work also limits how long one user can delay other users.
+ * Makes a publisher wait while its MQTT user has too much pending work. Pending work means bytes that wait to be
+ * written to disk, and outstanding deliveries to subscribers. The hub dispatches all messages through one queue, so the
+ * limit on pending work also limits how long one user can delay other users.
  *
- * A connection's `Publications` owns this object. Messages can still be pending after their connection has closed, so
- * they are charged to the user's share and not to the connection's share.
+ * Each connection has one instance, which the connection's `Publications` object owns. Messages can still be pending
+ * after their connection has closed, so they are charged to the user's share and not to the connection's share.
  */
 import { type Hold, isThenable, type Share } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
@@ -14,11 +14,15 @@ import type { Broker } from "../broker/broker.js";
  * messages need no update of the share.
  */
 const STEP_BYTES = 8 * 1024;
-/** A message with up to this many subscribers is charged only for its bytes, and not for its deliveries. */
+/**
+ * A publisher's share is charged for the bytes of each message. If a message has more than this many subscribers, the
+ * share is also charged for the work of delivering it.
+ */
 const FEW_DELIVERIES = 8;
 /**
- * A large message counts as several deliveries per subscriber, because messages of up to 16 KiB are copied for each
- * subscriber. Copying this many bytes takes as long as delivering one small message.
+ * When the hub estimates the work of delivering a message, each block of this many bytes counts as one delivery per
+ * subscriber. The reason is that messages of up to 16 KiB are copied for each subscriber, and copying one block takes
+ * as long as delivering one small message.
  */
 const DELIVERY_BYTES = 1024;
 const MAX_WEIGHT = 16;
@@ -29,14 +33,14 @@ export class PublishPace {
   readonly #broker: Broker;
   readonly #unstored: Hold;
   /**
-   * The next message's reservation in the pool `diskQueue`. It is charged to the connection's share until the message
-   * is handled.
+   * Reserves room for the client's next message in the pool `diskQueue`, which limits the bytes that wait to be written
+   * to disk. The reservation is charged to the connection's share until the hub has handled the message.
    */
   #forBytes: Hold | undefined;
   #forDeliveries: Hold | undefined;
   /**
-   * After the connection has ended, this charges the MQTT user for the memory of the messages that still wait for the
-   * disk.
+   * After the connection has ended, some of its messages may still wait to be written to disk. This reservation charges
+   * their memory to the MQTT user.
    */
   #leftBehind: Hold | undefined;
 
@@ -46,7 +50,10 @@ export class PublishPace {
     this.#unstored = share.account.count("diskQueue");
   }
 
-  /** Returns a promise if the next message has to wait. Call it again when the promise has resolved. */
+  /**
+   * Returns a promise if the client's next message has to wait before it is published. Call this method again when the
+   * promise has resolved.
+   */
   waitFor(topic: string, bytes: number): Promise<unknown> | undefined {
     const more = this.unstoredBytes + bytes - this.#unstored.amount;
     if (more >= STEP_BYTES && this.#forBytes === undefined) {

@@ -92,7 +92,8 @@ export class Server {
       },
       waitForEarlier: (connect) => {
         if (connect.clientId === "" || performance.now() - connection.sinceMs > TAKEOVER_MS) return undefined;
-        // Skip the password check for enhanced authentication, which is refused with its own reason code.
+        // If the client asks for the enhanced authentication of MQTT 5, skip the password check below. The hub refuses
+        // such a client later, with a specific reason code.
         if (connect.properties.authenticationMethod !== undefined) return undefined;
         const { user } = logins.accessOf(incoming, connect, connect.clientId);
         return this.#byClient.get(`${user}/${connect.clientId}`)?.whileBehind();
@@ -129,7 +130,8 @@ export class Server {
    */
   #beginChecks(): void {
     this.#checkedAtMs = performance.now();
-    // `setImmediate` delays the check until Node.js has read the bytes that are waiting in the sockets.
+    // `setImmediate` delays the check of the connections until Node.js has read the bytes that are waiting in the
+    // sockets. Otherwise a client whose bytes are still unread could seem silent.
     this.#timer = setInterval(() => setImmediate(() => this.#check()), CHECK_MS).unref();
   }
 
@@ -137,7 +139,8 @@ export class Server {
     this.#connections.delete(known);
     if (clientId !== undefined && this.#byClient.get(clientId) === known.connection) {
       this.#byClient.delete(clientId);
-      // Do not remember a client whose id the hub has assigned, because it returns under a different id.
+      // Do not remember a client whose id the hub has assigned, because that client gets a different id when it
+      // reconnects.
       for (const client of isNamed ? clientOf(known) : [])
         setNewest(this.#left, clientId, clientThatLeft(client), MAX_LEFT);
     }

@@ -35,7 +35,8 @@ export class Subscribing {
    */
   #working: Promise<void> | undefined;
   /**
-   * The estimated memory of the packet that is paused until the client gets more CPU time. 0 if no packet is paused.
+   * A packet with many filters may have to pause until the client gets more CPU time. This field estimates the memory
+   * that the paused packet takes, and is 0 if no packet is paused.
    */
   bytes = 0;
 
@@ -82,8 +83,8 @@ export class Subscribing {
     const reasons: number[] = [];
     const joining: Promise<unknown>[] = [];
     if (subscriptions.some(({ filter }) => filter.startsWith("$SYS"))) broker.system.update();
-    // Hold messages back, so that retained messages follow the SUBACK. Shared subscriptions are exempt: they get no
-    // retained messages, and their SUBACK can take seconds.
+    // Pause the session's deliveries until the SUBACK is sent, so that retained messages arrive after it. Do not pause
+    // if the packet has only shared subscriptions: they get no retained messages, and their SUBACK can take seconds.
     const release = subscriptions.every(({ filter }) => parseShared(filter)) ? undefined : session.holdBack();
     const subscribeTo = (subscription: Subscription, at: number) => {
       const { filter, qos, retainHandling } = subscription;

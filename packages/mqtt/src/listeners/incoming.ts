@@ -22,8 +22,9 @@ export interface Incoming {
   /** Set if a layer below the stream buffers bytes, as a WebSocket does with its frames. */
   readonly framing?: Framing;
   /**
-   * Whether the client runs on this machine, and so needs no user name. This is always false at the HTTP port, where
-   * web pages and proxied clients also appear local.
+   * Whether the client runs on this machine, and so needs no user name. This is always false for a connection through
+   * the HTTP port. There, a local address proves nothing, because it could belong to a proxy or to a browser that runs
+   * a foreign web page.
    */
   readonly isLocal: boolean;
   /** The authenticated client, if the HTTP server has already checked a token. */

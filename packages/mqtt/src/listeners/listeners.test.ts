@@ -140,8 +140,8 @@ test("a stranger may send little before it has logged in", async () => {
   socket.resume().write(Buffer.alloc(200_000));
   // Do not use `events.once` here, because it would reject if the hub resets the connection.
   await new Promise((resolve) => socket.once("close", resolve));
-  // A client may send only a limited number of bytes before it logs in. This limit must also stop an endless WebSocket
-  // frame, although the bytes of that frame never reach the broker.
+  // A client may send only a limited number of bytes before it logs in. This limit must also stop a WebSocket message
+  // that never ends, although the WebSocket layer buffers such a message and never passes it to the MQTT code.
   const webPage = webSocket();
   webPage.on("error", () => {});
   await once(webPage, "open");

@@ -14,7 +14,7 @@ import { Reason } from "../packets/packet.js";
 
 /**
  * The maximum number of connections that have not logged in yet. The number is high, so that all devices of a user can
- * reconnect at once. These connections may also take at most half of the hub's connection limit.
+ * reconnect at once. If half of the hub's connection limit is less than this number, that lower value applies.
  */
 const MAX_STRANGERS = 2_048;
 const LOGIN_MS = 10_000;
@@ -81,8 +81,9 @@ export class Places {
         stream.on("data", count);
       },
       trust: (user, isReplacing = false) => {
-        // A sensor may disconnect before its password is checked. Accept the login anyway, so that the hub still
-        // handles the sensor's packets. The closed connection does not count towards its user's connection limit.
+        // A sensor may publish and disconnect before its password is checked. Accept the login anyway, so that the hub
+        // still handles the packets that have arrived. The closed connection does not count towards its user's
+        // connection limit.
         if (socket.destroyed) return true;
         const share = this.#shares.open(clientUser(user));
         const slot = isReplacing ? share.count("mqttConnections", 1) : share.tryHold("mqttConnections");

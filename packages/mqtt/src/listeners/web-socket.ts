@@ -12,8 +12,9 @@ import type { OnRefused, Places } from "./places.js";
 const WEB_SOCKET_PATH = "/mqtt";
 const SUBPROTOCOLS = ["mqtt", "mqttv3.1"];
 /**
- * A WebSocket frame may be this many times as large as the packet limit, because some clients put several packets into
- * a frame. The margin also lets a slightly oversized packet reach the broker, which answers with an MQTT error.
+ * A WebSocket frame may be this many times as large as the largest allowed MQTT packet, because some clients put
+ * several packets into a frame. A slightly oversized packet also fits into such a frame, so the hub can answer it with
+ * an MQTT error.
  */
 const PACKETS_OF_FRAME = 2;
 const FRAME_HEAD_BYTES = 6;
@@ -119,9 +120,10 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
         webSocket.pause();
         void turn.then(() => {
           waitingForTime.delete(webSocket);
-          // The processing of a socket read cannot be interrupted, so charge its CPU time to the MQTT user in advance.
-          // The time is estimated from the previous read. Without this charge, the user would still seem to have CPU
-          // time left, and all its paused sockets would resume in the same turn of the event loop.
+          // Charge the CPU time of the next socket read to the MQTT user in advance, because the processing of a read
+          // cannot be interrupted. The time is estimated from the previous read. Without this charge, the user would
+          // still seem to have CPU time left, and all its paused sockets would resume in the same turn of the event
+          // loop.
           spend(FRAME_MS * framesOfRead);
           if (stream.readableLength < stream.readableHighWaterMark) webSocket.resume();
         });

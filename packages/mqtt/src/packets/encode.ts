@@ -107,7 +107,10 @@ function encodeSuccess({ type, packetId }: Ack): Buffer {
 /** Encodes a PUBLISH without its payload. The caller must send the payload right after it. */
 export const encodeHead = (packet: Publish, version: Version): Buffer => encodePublish(packet, version, false);
 
-/** Encodes a PUBLISH with a single allocation, because a message is encoded again for each subscriber. */
+/**
+ * Encodes a PUBLISH with a single allocation. Speed matters here, because a message is encoded again for each
+ * subscriber.
+ */
 function encodePublish(packet: Publish, version: Version, hasPayload = true): Buffer {
   const { topic, payload, qos, packetId, properties } = packet;
   const propertyBytes = version === 5 ? propertiesSize(properties) : 0;

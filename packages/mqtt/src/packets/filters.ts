@@ -1,7 +1,10 @@
 /** Validates MQTT topic names and topic filters, and matches names against filters (section 4.7 of MQTT 5). */
 import { keyMatcher } from "@meshwork/protocol";
 
-/** Matches control characters and non-characters, which the standard lets a server refuse in names. */
+/**
+ * Matches Unicode's control characters and non-characters. The MQTT standard lets a server refuse names that contain
+ * them.
+ */
 const UNWANTED = /[\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
 const UNWANTED_IN_TOPICS = /[+#\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
 /** Matches a misplaced wildcard. A wildcard must fill a whole level, and `#` must be the last level. */
@@ -37,9 +40,15 @@ export function topicMatcher(filter: string): (topic: string | undefined) => boo
   return /^[+#]/.test(filter) ? (topic) => topic?.[0] !== "$" && matches(topic) : matches;
 }
 
-/** A search that visits up to this many tree nodes adds nothing to `cost`. Ordinary topics need fewer. */
+/**
+ * If a search visits up to this many tree nodes, `FilterTree.cost` estimates its work from the number of matches alone.
+ * The search for an ordinary topic visits fewer nodes.
+ */
 const FREE_NODES = 64;
-/** The cost estimate assumes that visiting this many tree nodes takes as long as handling one match. */
+/**
+ * `FilterTree.cost` estimates the work of a search. It assumes that visiting this many tree nodes takes as long as
+ * handling one match.
+ */
 const NODES_PER_MATCH = 4;
 
 interface Node<T> {
@@ -66,7 +75,7 @@ export class FilterTree<T> {
   readonly #exact: Node<T> = {};
   #size = 0;
 
-  /** The number of values, counted once for each of their filters. */
+  /** The number of pairs of a filter and a value in the tree. */
   get size(): number {
     return this.#size;
   }
@@ -109,7 +118,7 @@ export class FilterTree<T> {
     return hasWildcard ? { node: this.#root, levels: filter.split("/") } : { node: this.#exact, levels: [filter] };
   }
 
-  /** Returns how often `match` would call back, without visiting the values. */
+  /** Counts the values of all filters that match the topic, without iterating over those values. */
   count(topic: string): number {
     let count = 0;
     this.#visit(topic, ({ size }) => {

@@ -14,8 +14,9 @@ const nothing: Buffer = Buffer.alloc(0);
  * A packet within one chunk is decoded in place. A packet that spans chunks is collected in a buffer that doubles as
  * data arrives. A client therefore cannot use up memory just by announcing a large length.
  *
- * Before MQTT 5, a client cannot know the size limit, and would resend an oversized PUBLISH after each reconnect. So
- * the splitter skips the payload of such a packet, and marks the packet as too large.
+ * Before MQTT 5, a client cannot learn the hub's size limit for packets. If the hub disconnected it for an oversized
+ * PUBLISH, the client would resend that packet after each reconnect. So the splitter skips the payload of such a packet
+ * instead, and marks the packet as too large.
  */
 export class PacketSplitter {
   /** The MQTT version from the client's CONNECT. While it is undefined, only a CONNECT is accepted. */
@@ -61,9 +62,9 @@ export class PacketSplitter {
   }
 
   /**
-   * Yields the packets that the chunk completes, in order. Each packet is decoded on demand, so all packets before a
-   * malformed packet are handled before the PacketError. After the error, or if the caller leaves the loop, further
-   * chunks are ignored. Consume all packets of a chunk before you push the next chunk.
+   * Yields the packets that the chunk completes, in order. A malformed packet throws a PacketError. Packets are decoded
+   * one at a time, so the caller gets all earlier packets first. After that error, or if the caller stops iterating
+   * early, further chunks are ignored. Consume all packets of a chunk before you push the next chunk.
    *
    * Payloads can be views of the chunk, so the chunk must not be modified.
    */

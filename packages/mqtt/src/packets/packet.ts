@@ -51,8 +51,8 @@ export interface Connect {
   /** If the id is empty, the server assigns one. */
   readonly clientId: string;
   /**
-   * Whether the client is another broker, which must not get its own messages back. Before MQTT 5, subscriptions have
-   * no option for that.
+   * Whether the client is another broker, which must not get its own messages back. In MQTT 5, a client asks for this
+   * behaviour with the subscription option No Local, which earlier versions lack.
    */
   readonly isBridge?: boolean;
   /** Before MQTT 5, this flag is called Clean Session. */

@@ -37,7 +37,10 @@ export class EarlyValues {
     return this.#values.get(topic)?.value;
   }
 
-  /** Adds a value. If it replaces a waiting value of the same topic, the wait does not restart. */
+  /**
+   * Adds a retained value that has to wait for its event. If the value replaces a waiting value of the same topic, the
+   * timeout does not restart.
+   */
   set(topic: string, value: Value): void {
     const known = this.#values.get(topic);
     this.#bytes += (value.body?.length ?? 0) - (known?.value.body?.length ?? 0);
@@ -56,8 +59,9 @@ export class EarlyValues {
   }
 
   /**
-   * Call this for each event from another node. A retained value that is waiting for its event does not time out while
-   * older events from the same hub are still arriving.
+   * Call this for each event from another node. A retained message arrives both as a retained value and as an event,
+   * and the value waits for the event. That wait does not time out while older events from the same hub are still
+   * arriving.
    */
   eventArrived(node: string, writtenMs: number): void {
     if (this.#values.size > 0) this.#progress.set(node, { atMs: performance.now(), writtenMs });

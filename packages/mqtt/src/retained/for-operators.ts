@@ -1,11 +1,13 @@
 /**
- * Lists and deletes retained messages. The node that runs this code need not be a hub. A deletion is appended to
- * `<topic>.retained`, so the node needs the right to append to the hubs' topic.
+ * Lists and deletes retained messages. The node that runs this code need not be a hub. Hubs store MQTT messages in a
+ * main topic, and retained messages also in its companion `<topic>.retained`. A deletion is appended to the companion,
+ * which requires the right to append to the main topic.
  *
- * When a retained message changes, a hub normally waits for the matching event in the main topic (`early-values.ts`).
- * These deletions have no such event, so subscribers get them only after that wait has timed out.
+ * When a hub sees a change in the companion, it waits for the matching event in the main topic before it tells
+ * subscribers (`early-values.ts`). A deletion by this code has no such event, so subscribers get it only after that
+ * wait has timed out.
  *
- * During a call, only the first `TEXT_BYTES` of each retained message stay in memory.
+ * While this code reads the retained messages, it keeps only the first `TEXT_BYTES` of each message in memory.
  */
 import { checkWritable, type Events, isExpired } from "@meshwork/events";
 import { isLaterChange } from "@meshwork/protocol";
@@ -64,7 +66,8 @@ export async function deleteRetained(events: OfNode, query: RetainedQuery, name:
   const large = new LargeValues("");
   const known = (await newestOf(events, query, large)).get(name);
   if (known?.content === undefined) return false;
-  // Date the deletion after the retained message, even if that message came from a hub whose clock is ahead.
+  // Give the deletion a later timestamp than the retained message, even if that message came from a hub whose clock is
+  // ahead.
   const changedAtMs = Math.max(events.clock.wallMs(), known.changedAtMs + 1);
   const deletion = large.encode({ key: name, body: undefined, changedAtMs });
   await new Promise<void>((resolve, reject) =>

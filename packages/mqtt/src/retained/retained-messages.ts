@@ -39,7 +39,10 @@ export interface RetainedOptions extends Pick<StoredValuesOptions, "topic" | "cl
   readonly limits: Pick<HubLimits, "retainedMessages" | "retainedBytes">;
   /** Whether the time is before the hub's first start. Events from that period are not delivered to clients. */
   readonly isHistory: (timeMs: number) => boolean;
-  /** Sends subscribers a change that has arrived in `<topic>.retained` without a matching event in the main topic. */
+  /**
+   * Delivers a retained message to subscribers. Called if the message has arrived only in `<topic>.retained`, and not
+   * in the topic that stores all MQTT messages.
+   */
   readonly announce: (message: Message) => void;
 }
 
@@ -63,12 +66,14 @@ export class RetainedMessages {
   readonly #values: StoredValues;
   readonly #index = new TopicIndex();
   /**
-   * For each MQTT topic, the timestamp of the latest retained message that this hub has accepted but not yet applied.
+   * For each MQTT topic, holds the timestamp of the latest retained message that this hub has accepted from a client
+   * but has not yet added to its retained messages.
    */
   readonly #begun = new Map<string, number>();
   /**
-   * For each MQTT topic, the memory that is reserved for retained messages that are not applied yet. Without these
-   * reservations, many concurrent messages could together exceed their user's share.
+   * For each MQTT topic, holds the memory reservations for retained messages that the hub has accepted but not yet
+   * added to its retained messages. Without these reservations, an MQTT user could exceed its share of memory by
+   * publishing many messages at once.
    */
   readonly #coming = new Map<string, readonly Hold[]>();
   #visited = 0;
@@ -142,12 +147,13 @@ export class RetainedMessages {
   }
 
   /**
-   * Returns the timestamp for a new retained message. The timestamp is later than all known changes of the MQTT topic.
-   * Call `ended` afterwards.
+   * Returns the timestamp for a new retained message. Normally the timestamp is later than every change of the MQTT
+   * topic that this hub knows of. Call `ended` when the message has been applied or has failed.
    *
-   * For a will, pass `heardAtMs`, the time at which its client was last heard. The will gets that timestamp, or one
-   * just after this hub's own last change if that is later. So if the device has since moved to another hub and
-   * published there, the will does not override that message.
+   * A will message is an exception. Its client may have moved to another hub and published a retained message there,
+   * which the will must not override. So pass `heardAtMs`, the time at which this hub last heard from the client, and
+   * the will gets that timestamp. If this hub itself has changed the topic since then, the will is dated just after
+   * that change.
    */
   begin(topic: string, heardAtMs?: number): number {
     const { self, clock } = this.#options;
@@ -160,8 +166,9 @@ export class RetainedMessages {
   }
 
   /**
-   * Call this when a change to a retained message has been applied or has failed. It forgets the timestamp that `begin`
-   * has recorded, and frees the memory that `reserve` has reserved.
+   * Call this when a change to a retained message has been applied or has failed. It forgets the change's timestamp and
+   * releases the memory that was reserved for the MQTT topic. It does nothing if a later change to the same topic is
+   * pending.
    */
   ended(topic: string, changedAtMs: number): void {
     if (this.#begun.get(topic) !== changedAtMs) return;
@@ -184,11 +191,11 @@ export class RetainedMessages {
     return this.#values.lastOf(topic)?.changedAtMs ?? 0;
   }
 
-  // The following methods handle changes from all hubs.
+  // The following methods handle the changes that this hub or any other hub makes to retained messages.
 
   /**
-   * Applies a retained message, and returns the message to send to subscribers. Returns undefined if another hub has a
-   * newer retained message for the topic.
+   * Makes the message its MQTT topic's retained message in this hub's memory, unless the hub has a newer one. Returns
+   * the message to send to subscribers, or undefined if another hub has a newer retained message for the topic.
    */
   take(message: Message, value: Value): Message | undefined {
     const { topic } = message;
@@ -196,7 +203,8 @@ export class RetainedMessages {
     const early = this.early.get(topic);
     if (early !== undefined && !isNews(early, value)) this.early.delete(topic);
     if (newest !== undefined && writerOfId(newest.id) !== writerOfId(value.id)) return undefined;
-    // Use the stored payload, so that a message in a slow client's queue needs no memory of its own.
+    // Use the payload that the store of retained messages already holds in memory, so that a slow client's queue does
+    // not keep a second copy.
     return newest?.id === value.id && newest.body !== undefined ? { ...message, payload: newest.body } : message;
   }
 
@@ -264,8 +272,9 @@ export class RetainedMessages {
 type Stamp = Pick<Value, "changedAtMs" | "id">;
 
 /**
- * Whether `change` is newer than `known`. A retained message is stored both in the hub's topic and in
- * `<topic>.retained`, under different event ids. Two changes with the same hub and time are therefore treated as equal.
+ * Whether `change` is newer than `known`. One retained message can arrive twice with different event ids, because it is
+ * stored both with all other MQTT messages and in `<topic>.retained`. Two changes from the same hub with the same time
+ * therefore count as one change.
  */
 function isNews(change: Stamp, known: Stamp | undefined): boolean {
   if (known === undefined) return true;

@@ -24,8 +24,8 @@ export interface Delivery {
 
 export interface Share {
   /**
-   * Called once, when the delivery ends. If `isDone` is false, the message returns to its group, and another client may
-   * get it.
+   * Called once, when the delivery ends. If `isDone` is false, the message goes back to the shared subscription's
+   * group, and another client may get it.
    */
   readonly onEnd?: (isDone: boolean) => void;
 }

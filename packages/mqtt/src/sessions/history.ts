@@ -26,8 +26,8 @@ interface Note {
   readonly begunMs: number;
   readonly history?: string | undefined;
   /**
-   * The ids of the nodes for which the hub has recorded which events can date from before its first start. The position
-   * `history` covers those events.
+   * The ids of the nodes whose existing events the hub has recorded in the position `history`. Any other event of these
+   * nodes counts as published after the hub's first start, whatever its timestamp.
    */
   readonly met?: readonly string[];
 }
@@ -58,9 +58,9 @@ export class History {
   start(stored: Position): void {
     const { store, self, directory } = this.#options;
     const note = store.readNote<Note>(BEGUN);
-    // The hub has run before if it finds the time of its first start (`note`), stored sessions, or events that it
-    // wrote. `note` alone is not enough, because it is missing if the hub ran an earlier version or was killed during
-    // its first start.
+    // The hub has run before if it finds any of these: the stored time of its first start (`note`), stored sessions, or
+    // events that it wrote. Checking only `note` would miss a hub that ran an earlier version or was killed during its
+    // first start.
     const hasServed = note !== undefined || store.count > 0 || stored.endsOf(writerOf(self)).length > 0;
     const isKnown = hasServed && (stored.count > 0 || (note !== undefined && store.isOfThisDisk));
     this.#events = new Position(new Incarnations(stored.incarnations));
@@ -106,8 +106,8 @@ export class History {
 
   /**
    * Registers a newly seen node that is not a keeper. All of that node's events then count as published after this
-   * hub's first start. The method does nothing while there is a keeper from which the hub has not pulled yet, because
-   * that keeper may hold older events of the node.
+   * hub's first start, so the hub delivers them to its clients. The method does nothing until the hub has pulled from
+   * every keeper, because a keeper may hold events that the node published before that start.
    */
   #meetIfProgram(id: string): void {
     if (this.#met.size === 0 || this.#met.size >= MAX_MET) return;
@@ -129,8 +129,8 @@ export class History {
   /** Whether this time is before the hub's first start. */
   isBefore(timeMs: number): boolean {
     if (timeMs >= this.#begunMs) return false;
-    // Correct the stored time of the hub's first start if the clock was ahead then. The first start cannot be later
-    // than the start of this process.
+    // The hub's first start cannot be later than the start of this process. If the stored time of the first start is
+    // later, the clock was ahead when that time was stored, so correct it.
     const latestMs = Date.now() - (performance.now() - this.#startedAtMs) - CLOCKS_MS;
     if (latestMs < this.#begunMs - CLOCKS_MS) this.#begin(latestMs);
     return timeMs < this.#begunMs;

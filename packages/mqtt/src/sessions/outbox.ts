@@ -15,22 +15,27 @@ const PACKET_IDS = 65_535;
  */
 const OBJECT_BYTES = 250;
 /**
- * While the MQTT user is short of memory, a client is sent further messages only if it has fewer unacknowledged bytes
- * than this.
+ * The clients of one MQTT user have a common share of the hub's memory. While that share is running out, a client is
+ * sent further messages only if it has fewer unacknowledged bytes than this.
  */
 const TIGHT_BYTES = 64 * 1024;
 
 /** Sends packets to the client. */
 export interface Sender {
-  /** False while the connection's send buffer is full. The sender calls `pump` when it has room again. */
+  /**
+   * False while the connection's send buffer is full. When the buffer has room again, the `Sender` calls `Outbox.pump`
+   * to resume sending.
+   */
   readonly hasRoom: boolean;
-  /** Whether the client's user is short of memory. */
+  /** Whether the MQTT user as which this client has logged in is running out of its share of the hub's memory. */
   readonly isTight: boolean;
-  /** Resolves when the client's user gets CPU time. */
+  /**
+   * The hub's users take turns on the CPU. Resolves when it is the turn of the user as which this client has logged in.
+   */
   turn(): Promise<void>;
   /**
-   * Called when the client's queued or unacknowledged messages may have changed, so that the connection can recount its
-   * memory.
+   * Called when messages may have been added to or removed from the client's queued or unacknowledged messages. The
+   * connection then recalculates how much memory those messages take.
    */
   onQueued(): void;
   /**
@@ -57,8 +62,8 @@ export interface OutboxOptions {
   /** The QoS 2 packet ids from an earlier connection for which the client has sent a PUBREC, but no PUBCOMP. */
   readonly unreleased: Set<number>;
   /**
-   * The last packet id in use. New ids continue after it, because a client would ignore a new message as a duplicate if
-   * it still remembers that packet id.
+   * The packet id that the session has assigned last. New ids continue after it instead of starting at 1. If a new
+   * message reused an id that the client still remembers, the client would ignore the message as a duplicate.
    */
   readonly lastId: number;
 }
@@ -105,7 +110,10 @@ export class Outbox {
     return this.bytes + this.queue.otherBytes + OBJECT_BYTES * this.size;
   }
 
-  /** Returns the payloads of the queued and unacknowledged messages. Their sizes are included in `bytes`. */
+  /**
+   * Returns the payloads of the queued and unacknowledged messages. The outbox's total, `Outbox.bytes`, already
+   * includes the sizes of these payloads.
+   */
   payloads(): Uint8Array[] {
     return this.unconfirmed.map(({ message }) => message.payload);
   }
@@ -201,8 +209,9 @@ export class Outbox {
   }
 
   /**
-   * Frees the packet ids that an earlier connection used, unless their messages are queued again. An expired message,
-   * for example, is not queued again. Call this when the session has caught up with the log.
+   * A message that an earlier connection left unacknowledged keeps its packet id, so that it can be resent with that
+   * id. This method frees the id if the message has not been queued for resending, for example because it has expired.
+   * Call this method when the session has caught up with the log.
    */
   forgetEarlier(): void {
     const { earlier } = this.#options;

@@ -18,16 +18,18 @@ import type { HubLimits } from "../limits.js";
 import { bytesOf, type Delivery, hasEvent } from "./delivery.js";
 
 /**
- * The queue holds at most this many events, and further events wait in the log. Each queued event is a gap in the
- * session's stored position, so this limit keeps that position small.
+ * The queue holds at most this many events, and further events wait in the log. The limit keeps the session's stored
+ * position small. That position must exclude the queued events, because the client has not received them, and each
+ * excluded event can add a gap to it.
  */
 const MAX_EVENTS = 1_000;
 const MAX_LATEST = 50_000;
 const MAX_CANCELLED = 1_000;
 const MAX_UNROLLED = 1_000;
 /**
- * When a session ends, `unroll` finishes its searches for retained messages without yielding the CPU. To limit that
- * work, `unroll` stops once the searches have asked to yield this many times.
+ * A search for retained messages regularly asks for a pause, so that other work can run. When a session ends, `unroll`
+ * finishes the session's searches without pausing. It gives up after skipping this many pauses, so that it does not
+ * block the process for long.
  */
 const MAX_UNROLL_PAUSES = 40;
 const TIGHT_BYTES = 64 * 1024;
@@ -58,7 +60,7 @@ interface Entry {
    * The bytes that this entry counts towards the queue's limits. It is 0 for an entry that is exempt from the limits.
    */
   readonly bytes: number;
-  /** If the entry is held back, these are the events that must be sent before it. */
+  /** If the entry is held back, this position lists the events that must be sent before the entry. */
   readonly after: Position | undefined;
 }
 
@@ -130,8 +132,8 @@ export class SendQueue {
   }
 
   /**
-   * Whether the queue has room for an event from the log. With `share` 0.5, it tells whether the queue is less than
-   * half full.
+   * Whether the queue has room for an event from the log. `share` is the fraction of the queue's capacity that may be
+   * used. With 0.5, the result is true if the queue is less than half full.
    */
   hasRoomForEvents(share = 1): boolean {
     const { count, bytes } = this.#ready;
@@ -211,8 +213,8 @@ export class SendQueue {
   }
 
   /**
-   * Drops this MQTT topic's retained message if it was queued beyond the queue's limits (see `addLatest`). Call this
-   * when a newer retained message of the topic is being sent.
+   * When the queue is full, `addLatest` still queues the newest retained message of an MQTT topic. This method removes
+   * that message from the queue. Call it when a newer retained message of the topic is being sent.
    */
   cancelLatest(topic: string): void {
     this.#cancel(this.#latest, topic);
@@ -245,8 +247,8 @@ export class SendQueue {
   }
 
   /**
-   * Entries are held back while the session reads older events from the log. This method makes the entries that precede
-   * the event `eventId` ready to send. Without `eventId`, it makes all entries ready.
+   * The queue holds back new entries while the session reads older events from the log. This method releases the
+   * entries that must be sent before the event `eventId`. Without `eventId`, it releases all entries.
    */
   release(eventId?: string): void {
     for (let entry = this.#held.entries.first; entry !== undefined; entry = this.#held.entries.first) {

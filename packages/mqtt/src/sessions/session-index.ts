@@ -12,7 +12,7 @@ import type { SessionRecord } from "./session-record.js";
 interface Entry {
   /**
    * Counts the session towards its user's share. The amount is 1 for a persistent session, and 0 for a non-persistent
-   * session. A non-persistent session is stored too if it has an MQTT will.
+   * session. Non-persistent sessions can occur in this index, because the hub stores them if they have an MQTT will.
    */
   readonly lasting: Hold;
   shared: readonly string[];

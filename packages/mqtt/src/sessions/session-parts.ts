@@ -1,7 +1,8 @@
 /**
- * Encodes the parts of a session that would make its stored record too large. Subscriptions are split into pages, and
- * each page after the first is a part. An unacknowledged QoS 2 message is also a part if it cannot be reread from the
- * log. Each part is stored under its own key, and the session's record lists its parts.
+ * Encodes a session's parts. A part is data that is stored outside the session's record, because it would make the
+ * record too large. Subscriptions are split into pages: the first page is in the record, and each further page is a
+ * part. An unacknowledged QoS 2 message is also a part if it cannot be reread from the log. Each part is stored under
+ * its own key, and the session's record lists its parts.
  */
 import type { Delivery } from "./delivery.js";
 import {

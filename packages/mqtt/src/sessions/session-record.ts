@@ -11,8 +11,8 @@ import { addEvent } from "./delivery.js";
 export interface StoredSubscription extends Subscription {
   readonly identifier?: number | undefined;
   /**
-   * A position that covers the events from before the subscription. It is set if the client subscribed while it still
-   * had a backlog of events.
+   * A position that lists the events that arrived before the client subscribed. The subscription does not apply to
+   * these events. The field is set only if the client subscribed while it still had a backlog of events.
    */
   readonly after?: string | undefined;
   /**
@@ -45,7 +45,10 @@ export interface SessionRecord {
    * some are stored in separate pages.
    */
   readonly subscriptionCount?: number | undefined;
-  /** The packet ids of the unacknowledged QoS 2 messages that are stored with the session (`session-parts.ts`). */
+  /**
+   * An unacknowledged QoS 2 message is stored with the session if it cannot be reread from the log
+   * (`session-parts.ts`). This field lists the packet ids of those messages.
+   */
   readonly shares?: readonly number[] | undefined;
   /**
    * The session's position. It covers the events that have reached the client, and the events that were skipped because
@@ -64,8 +67,8 @@ export interface SessionRecord {
    */
   readonly retained: readonly string[];
   /**
-   * An event number in this node's log. The client has sent a PUBREL for all its QoS 2 messages up to this number,
-   * except for those in `received`.
+   * An event number in this node's log. The client has sent a PUBREL for each of its QoS 2 messages that was stored
+   * under this number or a lower one. The exceptions are listed in `received`.
    */
   readonly released: number;
   readonly received: readonly (readonly [packetId: number, n: number])[];
@@ -115,9 +118,10 @@ export const CHECKPOINT = "checkpoint";
 type Written = Pick<Value, "body" | "changedAtMs">;
 
 /**
- * Returns the position of a stored session. The hub also stores a checkpoint, which is a position that its connected
- * clients have reached. The checkpoint advances a session only if its client was connected when the checkpoint was
- * written. A client that connected later may not have caught up with the checkpoint.
+ * Returns the position that a stored session has reached. Besides each session's own position, the hub stores one
+ * common position for its connected clients, the checkpoint. The result includes the checkpoint only if this session's
+ * client was connected when the checkpoint was written. A client that connected later may not have received all events
+ * in the checkpoint.
  */
 export function reachedIn(record: SessionRecord, changedAtMs: number, checkpoint: Written | undefined): Position {
   const reached = positionFromText(record.position);
@@ -127,7 +131,10 @@ export function reachedIn(record: SessionRecord, changedAtMs: number, checkpoint
   return reached;
 }
 
-/** Returns the events that the client was sent before the unconfirmed message with this packet id. */
+/**
+ * Returns a position that lists the events that the hub sent to the client before one unconfirmed message. `packetId`
+ * identifies that message.
+ */
 export function sentBefore({ position, packetIds, lastPacketId = 0 }: SessionRecord, packetId: number): Position {
   const ageOf = (id: number) => (lastPacketId - id) & 0xffff;
   const events = positionFromText(position);

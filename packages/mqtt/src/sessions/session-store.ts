@@ -36,7 +36,10 @@ const RECORD_BYTES = 1_024;
  */
 const RECORD_LEVELS = 3;
 
-/** Returns the MQTT user that a key belongs to, or undefined for the hub's own entries, such as the checkpoint. */
+/**
+ * Returns the MQTT user that a key of the session store belongs to. Returns undefined for the keys under which the hub
+ * stores its own data.
+ */
 function ownerOf(key: string): User | undefined {
   const levels = key.split("/");
   return levels.length >= RECORD_LEVELS ? clientUser(levels[1]!) : undefined;
@@ -84,8 +87,9 @@ export class SessionStore {
   }
 
   /**
-   * Adds a session's record to the index if the record was read from the topic, and did not come through `save`.
-   * Records are read at startup, and when another node sends them back after this node has lost its disk.
+   * Adds a session's record to the index of sessions. This method is for records that were read from the sessions'
+   * topic rather than passed to `save`. Such records arrive at startup, and when another node sends them back after
+   * this node has lost its disk.
    */
   #indexStored(key: string): void {
     const record = readSession(this.#bodyOf(key));
@@ -114,9 +118,9 @@ export class SessionStore {
   }
 
   /**
-   * The current time, but never earlier than the timestamp of the newest record in this store. A clock without a
-   * battery can start in 1970. A session that ended with a timestamp from 1970 would expire as soon as the clock is
-   * corrected.
+   * The current time, but never earlier than the timestamp of the newest record in this store. The lower bound is
+   * needed because a clock without a battery can start in 1970. If a client's disconnection were dated 1970, its
+   * session would expire as soon as the clock is corrected.
    */
   get nowMs(): number {
     return Math.max(Date.now(), this.#values.latestMs);
@@ -156,7 +160,10 @@ export class SessionStore {
     return expirySeconds > 0 && endedAtMs + expirySeconds * 1_000 > Date.now();
   }
 
-  /** Returns the records of clients that were connected when the node crashed, or whose will is still delayed. */
+  /**
+   * Returns the session records of clients that were connected when the node crashed, and of disconnected clients whose
+   * will message has not been published yet.
+   */
   unfinished(): readonly SessionRecord[] {
     const checkpoint = this.#values.get(this.#keyOf(CHECKPOINT));
     return this.#ofClients().flatMap(([, { body, changedAtMs }]) => {
@@ -167,7 +174,10 @@ export class SessionStore {
     });
   }
 
-  /** Returns the records of the clients that are not connected, the most recently disconnected first. */
+  /**
+   * Returns the session records of the clients that are not connected. The client that disconnected most recently comes
+   * first.
+   */
   away(connected: readonly string[]): readonly Uint8Array[] {
     const others = new Set(connected.map((clientId) => this.#keyOfClient(clientId)));
     const away = this.#ofClients().filter(([key]) => !others.has(key));
@@ -280,8 +290,9 @@ export class SessionStore {
   }
 
   /**
-   * Stores a checkpoint: one position for all sessions that have received all their messages. `busy` lists the other
-   * sessions. The checkpoint does not apply to them, and the caller stores them individually.
+   * Stores a checkpoint: one position for all sessions that have received all their messages. `busy` lists the sessions
+   * that still have messages to receive. The checkpoint does not apply to the busy sessions, so the caller stores each
+   * of them individually.
    */
   note(position: Position, busy: readonly Session[]): void {
     const note: Checkpoint = {

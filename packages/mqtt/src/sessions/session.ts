@@ -1,8 +1,9 @@
 /**
  * The state of a connected client: its subscriptions, the messages that it was sent, and its position in the log.
  *
- * A session either follows the live feed or is behind. A session that is behind reads the log until it has caught up.
- * So no message with QoS 1 or 2 is dropped while a client sleeps or is slow.
+ * Normally the hub passes each new message to the session at once. If the client was offline or is slow, the session is
+ * "behind", and reads the messages from the log until it has caught up. Such a client therefore loses no message with
+ * QoS 1 or 2.
  *
  * `SessionRegistry` owns a session until its connection ends. `SubscriptionSet` and `Outbox` limit the session's
  * memory.
@@ -21,14 +22,15 @@ import { type SessionRecord, toStored } from "./session-record.js";
 import { SubscriptionSet } from "./subscription-set.js";
 
 /**
- * A stored session lists the topics whose retained messages the client still lacks. If that list exceeds this length,
- * all retained messages are resent instead.
+ * A stored session lists the topics whose retained messages the client still lacks. If that list has more than this
+ * many characters, the session stores the filter `#` instead. The hub then resends all retained messages when the
+ * session resumes.
  */
 const MAX_RETAINED_CHARS = 64 * 1024;
 
 /**
- * A session stores copies of unacknowledged retained messages up to this total size. Beyond it, only their topics are
- * stored.
+ * A session stores copies of unacknowledged retained messages up to this total size. For the messages that do not fit,
+ * the session stores only the MQTT topic names.
  */
 const MAX_PINNED_BYTES = 32 * 1024;
 
@@ -143,7 +145,10 @@ export class Session {
     return this.behind === undefined && this.outbox.size === 0 && this.outbox.packetIds.length === 0;
   }
 
-  /** Offers a live message to the client. `event` is undefined if the message has bypassed the log. */
+  /**
+   * Offers a newly published message to the client. `event` is the event that holds the message, and is undefined if
+   * the message was not read from the log.
+   */
   offer(delivery: Delivery, event?: ReadEvent): void {
     const { queue } = this.outbox;
     const { message, eventId, share } = delivery;
@@ -160,7 +165,8 @@ export class Session {
 
   /**
    * Queues a message that must wait in memory, because the session has no way to read it from the log later. Messages
-   * of shared subscriptions bypass the queue's limit, because their group already limits them.
+   * of shared subscriptions bypass the queue's limit, because the subscription's group already limits how many messages
+   * it hands out at once.
    */
   #queue(delivery: Delivery): void {
     const { queue } = this.outbox;
@@ -242,8 +248,9 @@ export class Session {
         room -= bytesOf(delivery);
         return room >= 0;
       }
-      // If the MQTT user's share has no room to store the message, the message goes back to the shared subscription's
-      // group. Another client may then get it too.
+      // The message belongs to a shared subscription. The session stores a copy only if the MQTT user's quota for
+      // sessions has room. Otherwise the message goes back to the subscription's group, which may deliver it to a
+      // second client.
       sharedBytes += 2 * bytesOf(delivery);
       return this.share.hasRoom("mqttSessionBytes", sharedBytes);
     };
@@ -269,9 +276,9 @@ export class Session {
     const retained = new Set(queue.filters);
     const searches = new FilterTree<string>();
     for (const filter of retained) searches.add(filter, filter);
-    // `pinned` holds the sent QoS 2 messages that cannot be reread from the log, so the hub stores copies of them. List
-    // only the messages that have such a copy. If a message was first sent on this connection, its copy is stored only
-    // when the connection ends.
+    // Some QoS 2 messages that the hub has sent cannot be reread from the log. `pinned` holds these messages, and the
+    // hub stores a copy of each. Select only the messages whose copy is stored by now. If a message was first sent on
+    // this connection, its copy is stored only when the connection ends.
     const shares = [...this.pinned].filter(([, { packetId }]) => endedAtMs !== undefined || packetId);
     const own = new Set(shares.map(([, delivery]) => delivery));
     for (const { eventId, message, share, qos } of unconfirmed.filter((each) => !own.has(each))) {
@@ -295,13 +302,15 @@ export class Session {
       retained: [...retained].join().length <= MAX_RETAINED_CHARS ? [...retained] : ["#"],
       ...(shares.length > 0 && { shares: shares.map(([packetId]) => packetId) }),
       released: this.releasedN,
-      // Messages for which the hub may not have sent a PUBREC yet are left out, because the client resends them.
+      // List the QoS 2 messages from the client that await their PUBREL. Leave out a message if the hub may not have
+      // acknowledged it with a PUBREC yet, because the client resends such a message.
       received: [...this.received].flatMap(([packetId, { n, isRecalled }]) =>
         n === undefined || isRecalled ? [] : [[packetId, n] as const],
       ),
-      // `hasCrashed` makes the hub search the log for QoS 2 messages that this record lacks. It is set after a crash.
-      // It is also set if the connection ends while a message is being stored, because the hub could stop before
-      // updating this record.
+      // If the stored session has the flag `hasCrashed`, it may not list all QoS 2 messages that the client has sent.
+      // The hub then searches the log for them when the client resumes. The flag is set after a crash. It is also set
+      // if the connection ends while such a message is being appended, because the hub could stop before it adds the
+      // message to the stored session.
       ...((this.hasCrashed || (endedAtMs !== undefined && isStoring)) && { hasCrashed: true }),
       ...(this.will !== undefined && { will: toStored(this.will), heardAtMs: this.client.heardAtMs }),
     };
@@ -310,7 +319,8 @@ export class Session {
   close(): void {
     this.isClosed = true;
     this.outbox.close();
-    // Free this memory now, because it is no longer accounted for, and pending work can keep the session object alive.
+    // Free the queue and the subscriptions now. A closed session no longer counts towards any memory limit, but pending
+    // work can keep it from being garbage-collected.
     this.outbox.queue.clear();
     this.subscriptions.clear();
     this.pump();

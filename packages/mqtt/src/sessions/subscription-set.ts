@@ -1,10 +1,10 @@
 /**
- * Holds the subscriptions of one session. They are stored in pages, so that a change costs the same with ten
- * subscriptions as with ten thousand. The first page is part of the session's record. That page also holds all shared
- * subscriptions, because other hubs look for them there.
+ * Holds the subscriptions of one session. They are stored in small sets, called pages. A change rewrites only its page,
+ * so it costs the same with ten subscriptions as with ten thousand. The first page is part of the session's stored
+ * record. That page also holds all shared subscriptions, because other hubs look for them in that record.
  *
- * Each `Session` owns one set. The hub's limit `subscriptions` bounds the number of filters, and `AVERAGE_BYTES` bounds
- * their average size.
+ * Each `Session` owns one `SubscriptionSet`. The hub's limit `subscriptions` bounds the number of filters, and
+ * `AVERAGE_BYTES` bounds their average size.
  */
 
 import { type Position, positionFromText, positionToText } from "@meshwork/log";
@@ -22,7 +22,10 @@ const MAX_FILTER_BYTES = 1_024;
  * which is about the memory that a level takes.
  */
 const LEVEL_BYTES = 100;
-/** The allowed average size of a client's filters: 10 levels and 200 bytes. */
+/**
+ * The allowed average size of a client's topic filters. It is the size that is counted for a filter that has 10 levels
+ * and is 200 bytes long.
+ */
 const AVERAGE_BYTES = 10 * LEVEL_BYTES + 200;
 /**
  * The limit on the total size of a client's filters is at least this, so that one filter of the maximum size always
@@ -32,8 +35,8 @@ const LEAST_BYTES = MAX_FILTER_BYTES * (LEVEL_BYTES + 2);
 
 export interface Subscribed extends Omit<StoredSubscription, "after" | "earlier"> {
   /**
-   * The events that came before the subscription. This field is set only if the client subscribed while its session was
-   * still catching up from the log.
+   * The events that were already in the log when the client subscribed. This field is set only if, at that moment, the
+   * session was still reading its backlog of messages from the log.
    */
   readonly since: Position | undefined;
   readonly earlier?: { readonly qos: Subscribed["qos"]; readonly until: Position } | undefined;
@@ -156,7 +159,7 @@ export class SubscriptionSet {
     this.#count(filter, -1);
   }
 
-  /** Call this only when the session has ended and is stored. */
+  /** Removes all subscriptions from memory. Call this only after the session has ended and has been stored. */
   clear(): void {
     for (const each of [this.#all, this.#pageOf, ...this.#pages]) each.clear();
   }

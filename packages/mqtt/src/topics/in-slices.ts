@@ -6,8 +6,8 @@ import { SLICE_MS } from "@meshwork/protocol";
  * of each such time slice, and returns false to stop. `inSlices` returns a promise only if the items take more than one
  * slice.
  *
- * The hub uses this function for work that serves all users. That work must continue even if one user has used up its
- * CPU time.
+ * This function ignores the users' limits on CPU time. The hub uses it for work that serves all users, and that must
+ * continue even if one user has reached its limit.
  */
 export function inSlices<T>(
   items: readonly T[],

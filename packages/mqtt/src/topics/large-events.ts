@@ -3,7 +3,8 @@
  * followed by a "head" event.
  *
  * The head has the message's headers and no body. Its header `mqtt-parts` holds the number of parts and the message's
- * key. The keys of parts are not valid MQTT topic names, so hubs of earlier versions do not deliver them.
+ * key. Hubs of earlier versions do not deliver the parts to clients, because the keys of parts are not valid MQTT topic
+ * names.
  */
 import type { ReadEvent, Topic } from "@meshwork/events";
 import { type Appended, MAX_EVENT_BYTES, writerOf } from "@meshwork/log";
@@ -16,7 +17,10 @@ export const PART_BYTES = 512 * 1024;
  * ignored. The header cannot be trusted, because any member can write it.
  */
 const MAX_PARTS = 65;
-/** The key of all events that make up a split message in the hub's main topic. */
+/**
+ * A large MQTT message is split into several events. In the topic in which the hub stores its messages, all of these
+ * events have this key.
+ */
 export const LARGE_KEY = "+large";
 
 type Appending = Parameters<Topic["append"]>[1];
@@ -129,9 +133,9 @@ export class EventContents {
   }
 
   /**
-   * Returns the MQTT message of an event. A large message that was reassembled from parts is also removed from the
-   * cache `#loaded`. Otherwise its payload would stay in memory as long as the event, which an idle read can hold for a
-   * long time.
+   * Returns the MQTT message of an event. If the message was reassembled from parts, this method also removes it from
+   * the cache `#loaded`. Otherwise its large payload would stay in memory as long as the event does. A read that waits
+   * for new events can hold its last event for a long time.
    */
   take(event: ReadEvent): KeyedEvent {
     const { key, body, labels } = event;

@@ -1,10 +1,11 @@
 /**
- * Stores values beyond 1 MiB as several part events and a final head event (`large-events.ts`). The head has the
- * value's key, and each part has a key derived from it. A new value therefore reuses the same keys, so compaction
- * removes the parts of the earlier value.
+ * Stores a value of more than 1 MiB as several events (`large-events.ts`): first the value's parts, and then a closing
+ * event, called the head. The head has the value's key. Each part's key is derived from the value's key and the part's
+ * index. When the value is replaced, the new parts therefore get the same keys as the old parts, and compaction removes
+ * the old parts.
  *
- * `StoredValues` owns this object. It holds at most one incomplete value for each writer, and one number for each key
- * with a large value.
+ * `StoredValues` owns this object. The object holds at most one partly read value for each writer, and the number of
+ * parts of each large value.
  */
 import { createHash } from "node:crypto";
 import type { ReadEvent } from "@meshwork/events";
@@ -21,14 +22,17 @@ export class LargeValues {
   /** For each key with a large value, the number of parts in which that value is stored. */
   readonly #counts = new Map<string, number>();
 
-  /** The keys of parts begin with `prefix`. */
+  /**
+   * A large value is split into parts, and each part is stored as an event. The keys of these events begin with
+   * `prefix`.
+   */
   constructor(prefix: string) {
     this.#prefix = prefix;
   }
 
   /**
-   * Returns the events that store a value. If the key's previous value had more parts, the result also includes
-   * deletions of the surplus parts.
+   * Returns the events that store a value. A large value is split into parts, with one event for each part. If the
+   * key's previous value had more parts, the result also includes deletions of the surplus parts.
    */
   encode(event: LabelledEvent & { readonly key: string }): Uint8Array[] {
     const { key, changedAtMs } = event;
@@ -41,8 +45,9 @@ export class LargeValues {
   }
 
   /**
-   * Call this with each event of the topic. Returns the value that the event completes. Returns undefined if the event
-   * is only one part of a large value, or if compaction has already removed the value's parts.
+   * Call this with each event of the topic. Returns the value if the event holds a whole value, or is the closing event
+   * of a large value. Returns undefined if the event is only one part of a large value, or if compaction has already
+   * removed the value's parts.
    */
   decode(event: ReadEvent): Content | undefined {
     const { key = "", headers, labels, from, changedAtMs } = event;

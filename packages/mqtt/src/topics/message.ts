@@ -33,9 +33,10 @@ export interface Message {
   readonly sender: string | undefined;
   readonly properties: Properties;
   /**
-   * Set only for a retained will, which is backdated to when its client was last heard (`RetainedMessages.begin`). Hubs
-   * use this time to decide whether another retained message has replaced the will. The event's `changedAtMs` has the
-   * same value, but the jobs of a shared subscription do not carry that field.
+   * The time at which the hub last heard from the client. It is set only for a retained will, which counts as published
+   * at that time (`RetainedMessages.begin`). Hubs use this time to decide whether another retained message has replaced
+   * the will. The event's `changedAtMs` has the same value, but the jobs of a shared subscription do not carry that
+   * field.
    */
   readonly datedMs?: number | undefined;
 }

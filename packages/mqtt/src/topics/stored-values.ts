@@ -1,7 +1,7 @@
 /**
- * A key-value store on top of a topic, which holds the newest bytes and headers of each key. Retained messages and
- * sessions are stored this way. They therefore need no files of their own, and can be recovered from other keepers
- * after a disk is lost.
+ * A key-value store that is backed by a topic. The store holds the newest body and headers of each key. A hub stores
+ * its sessions and retained messages this way. They therefore need no files of their own, and can be recovered from
+ * other keepers after a disk is lost.
  *
  * The code that creates a store must call `close`. A store holds at most `maxKeys` keys and `maxBytes` bytes. When it
  * is full, it refuses changes by this node and ignores changes by other nodes.
@@ -39,7 +39,7 @@ export interface Value {
   readonly headers: Readonly<Record<string, string>>;
   readonly expiresAtMs: number | undefined;
   readonly changedAtMs: number;
-  /** The id of the event: `<writer>/<incarnation>/<number>`. */
+  /** The id of the event that has set this value: `<writer>/<incarnation>/<number>`. */
   readonly id: string;
 }
 
@@ -51,7 +51,10 @@ export interface Owners {
   readonly of: (key: string, value: Pick<Value, "headers" | "id">) => User | undefined;
   readonly keys?: Pool;
   readonly bytes: Pool;
-  /** Called with 1 when a key gets a value of this user, and with -1 when it loses that value. */
+  /**
+   * Called with `count` 1 when a key gets a value that is charged to `owner`, and with -1 when the key loses that
+   * value.
+   */
   readonly onValue?: (owner: User, count: 1 | -1, key: string) => void;
 }
 
@@ -67,7 +70,7 @@ export interface StoredValuesOptions {
    * because other nodes can append events with any key.
    */
   readonly isPrivate?: boolean;
-  /** Counts each value against the user who has set it. */
+  /** If this option is set, each value counts towards the limits of the MQTT user who has set the value. */
   readonly owners?: Owners;
   readonly maxKeys?: number;
   readonly maxBytes?: number;
@@ -86,7 +89,7 @@ export interface StoredValuesOptions {
 type Change = Partial<Omit<Value, "id">>;
 
 export class StoredValues {
-  /** Whether this disk had values at the start. */
+  /** Whether the local disk already had values when `start` was called. */
   wasOnDisk = false;
   /** Counts the changes that the store has been asked to apply in memory, including changes that it has ignored. */
   changes = 0;
@@ -147,7 +150,10 @@ export class StoredValues {
     return { key: this.#options.filter, includeExpired: true, signal: this.#end.signal };
   }
 
-  /** Resolves with the position after the last event, or with undefined if there is no event. */
+  /**
+   * Reads the topic's stored events and applies them in memory. Resolves with the position after the last event that
+   * was read, or with undefined if there was no event.
+   */
   async #catchUp(query: ReadQuery): Promise<Position | undefined> {
     let last: ReadEvent | undefined;
     for await (const events of this.#options.topic.read({ ...this.#query, ...query })) {
@@ -179,7 +185,10 @@ export class StoredValues {
       if (!this.#isGone(value)) yield [key, value as Value & { readonly body: Uint8Array }];
   }
 
-  /** Like `get`, but it also returns a deletion, and a value that has expired. */
+  /**
+   * Returns the key's latest entry. Unlike `get`, it returns the entry even if it marks the key as deleted, or has
+   * expired.
+   */
   lastOf(key: string): Value | undefined {
     return this.#latest.lastOf(key);
   }
@@ -195,13 +204,14 @@ export class StoredValues {
   }
 
   /**
-   * Returns a timestamp with which a new change overrides the key's current value. The result does not depend on the
-   * timestamps that other nodes gave to other keys, because another node's clock may be years ahead.
+   * Returns the timestamp for a new change of the key. The timestamp is late enough for the change to override the
+   * key's current value. The timestamps that other nodes gave to other keys are ignored. Otherwise one node whose clock
+   * is years ahead would push the timestamps of all keys into the future.
    */
   nextMs(key: string): number {
     const { clock, isPrivate } = this.#options;
-    // A private store holds MQTT sessions, and the hub compares the timestamps of its different keys with each other.
-    // Its timestamps must therefore increase across all keys, even if the clock is set back.
+    // A store with `isPrivate` holds the hub's MQTT sessions. The hub compares timestamps between different keys of
+    // that store. The timestamps must therefore increase across all keys, even if the clock is set back.
     this.#ownMs = Math.max(clock.wallMs(), this.#ownMs + 1, isPrivate ? this.#latestMs + 1 : 0);
     return this.#latest.nextTime(key, this.#ownMs) ?? MAX_TIME_MS;
   }
@@ -257,9 +267,9 @@ export class StoredValues {
   }
 
   /**
-   * Frees memory by forgetting deletions and expired values. These entries are needed only in the rare case that an
-   * older change of their key arrives late. A sweep visits all values, so sweeps are rate-limited. Returns false if it
-   * is too early for another sweep.
+   * Frees memory by forgetting the entries of deleted keys and expired values. These entries serve only to reject an
+   * older change of the same key that arrives late, which is rare. A sweep visits all values, so sweeps are
+   * rate-limited. Returns false if it is too early for another sweep.
    */
   sweep(except?: string): boolean {
     const startMs = performance.now();

@@ -1,7 +1,7 @@
 /**
- * Decides which peers may connect, and which gossip swarms they may join. The node implements this interface with the
- * charters of its meshes. The transport consults the gatekeeper before it answers a hello, so a refused peer learns
- * nothing.
+ * Decides which peers may connect, and which gossip swarms they may join. The node implements this interface, and
+ * decides by the charters of its meshes. The transport consults the gatekeeper before it answers a peer's first message
+ * (the hello), so a refused peer learns nothing about this node.
  */
 import type { Hello, HelloCredential, Refusal } from "@meshwork/protocol";
 
@@ -46,7 +46,10 @@ export interface Gatekeeper {
   isKnown(peerId: string): boolean;
   /** True if the peer's charter may be newer than that of this node. */
   mayBeNewer(credential: HelloCredential): boolean;
-  /** Receives a charter that a peer has sent after its hello. The charter has not been verified yet. */
+  /**
+   * Receives a charter that a peer has sent after its hello, the first message of a connection. The charter has not
+   * been verified yet.
+   */
   learnCharter(content: Uint8Array): void;
   /**
    * Returns the charters to send after this node's hello message. The hello lists this node's credentials for its

@@ -1,9 +1,9 @@
 /**
  * Serves guests, which here are nodes that have no pass yet and want to redeem a ticket. A guest connects with a
- * separate protocol, sends one request and gets one answer. It never exchanges hellos and never becomes a peer.
+ * separate protocol, sends one request and gets one answer. It skips the normal handshake, and never becomes a peer.
  *
  * `Transport` owns this object. At most `maxGuests` guests are served at a time, each for at most `guestMs`. At the
- * limit, a new guest replaces the guest that has been silent longest.
+ * limit, a new guest replaces the guest that has been idle longest.
  */
 import { encodeFrame, MeshError } from "@meshwork/protocol";
 import { type Clock, withTimeout } from "../clock.js";

@@ -82,8 +82,8 @@ async function answer(exchange: HelloExchange): Promise<Greeting> {
 }
 
 /**
- * Sends the hello and the charters in one write. Earlier versions stop the stream once they have read the hello, so a
- * second write could fail.
+ * Sends this node's handshake message (the hello) and the charters in one write. A peer with an older version of
+ * meshwork stops the stream once it has read the hello, so a second write could fail.
  */
 async function send(stream: LinkBiStream, { own, gate, counters }: HelloExchange): Promise<void> {
   const bytes = Buffer.concat([encodeHello(own()), ...gate.charters()].map(encodeFrame));

@@ -21,7 +21,10 @@ export class AddressBook {
     return this.#addresses.size;
   }
 
-  /** Ignores anything that is neither `ip:port` nor the URL of a relay, because addresses come from other nodes. */
+  /**
+   * Adds addresses of a peer. They come from other nodes and may be invalid, so this method ignores anything that is
+   * neither `ip:port` nor the URL of a relay.
+   */
   learn(peerId: string, addresses: readonly string[]): void {
     if (!isNodeId(peerId)) return;
     const valid = addresses

@@ -12,7 +12,7 @@ import { StreamWriter } from "../streams/stream-writer.js";
 import { type BiChannel, CloseCode, type FramedWriter, StreamTag } from "../types.js";
 import type { PeerConnection } from "./peer-connection.js";
 
-/** Options that differ between probe streams and all others. */
+/** Options that differ between ordinary streams and probe streams. A probe checks whether the peer still answers. */
 export interface StreamOptions {
   /** Which of the connection's stream counters includes this stream. */
   readonly count: "other" | "probe-in" | "probe-out";
@@ -136,8 +136,9 @@ export class Channels {
   ): StreamWriter {
     const kind = kindOfTag(tag);
     return new StreamWriter(stream, {
-      // Only a stream that this node has opened has a `prefix` (the bytes before its first frame). The send queue of
-      // such a stream may briefly grow to 16 times its normal limit, which is enough for 1,024 requests of 16 KiB.
+      // If this node has opened the stream, its send queue may briefly grow to 16 times the normal limit, which is
+      // enough for 1,024 requests of 16 KiB. Only such a stream has a `prefix`, the bytes that are sent before the
+      // first frame.
       maxQueuedBytes: this.#limits.streamQueueBytes,
       maxBurstBytes: (prefix === undefined ? 1 : 16) * this.#limits.streamQueueBytes,
       prefix,

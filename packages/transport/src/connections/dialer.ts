@@ -1,28 +1,28 @@
 /**
- * Dials peers, one dial per peer at a time. If a peer refuses because it is busy, the dialer retries for up to a
- * second. A flood of unknown callers at that peer can therefore delay the mesh's members, but cannot keep them from
- * connecting.
+ * Opens connections to peers. A dial is one attempt to connect. Callers that want the same peer normally share one
+ * dial. If a peer refuses because it is busy, the dialer retries for up to a second. If strangers flood that peer with
+ * connections, the mesh's members are therefore delayed, but can still connect.
  *
- * The dialer tries `/meshwork/1` first, and `/iroh-gossip/1` if the peer refuses that protocol. A timeout is not a
- * refusal. The order is reversed if an earlier dial showed that the peer is foreign, which means that it runs another
- * implementation. The timeout adapts to how fast peers answer (`DialTimeout`).
+ * The dialer tries the protocol `/meshwork/1` first, and `/iroh-gossip/1` if the peer refuses `/meshwork/1`. The order
+ * is reversed if an earlier dial showed that the peer is foreign, which means that it does not run meshwork. After a
+ * timeout, the dialer does not try the other protocol. The timeout adapts to how fast peers answer (`DialTimeout`).
  *
- * A node that is just starting may refuse the first protocol and accept the second a moment later. A node registers
- * both protocols together, so by then it would also accept the first. The dialer therefore tries `/meshwork/1` again. A
- * peer counts as foreign only if it refuses that protocol twice.
+ * A meshwork node can look foreign while it starts. It refuses `/meshwork/1` because it has registered no protocol yet,
+ * then registers both protocols, and accepts `/iroh-gossip/1`. The dialer therefore tries `/meshwork/1` again. A peer
+ * counts as foreign only if it refuses that protocol twice.
  *
  * If either side does not admit the other, further dials to the peer fail at once until a pause is over (`#refused`).
  *
  * If the peer does not answer, the dialer looks up the peer's addresses once (option `lookUp`), and tries again if it
  * finds new ones.
  *
- * A peer that restarts may have a new address. If this node learns new addresses during a dial, the next call of `dial`
- * starts a second dial. The first connection to the peer, whichever side opened it, then resolves all waiting calls.
+ * In two cases, a caller starts a second dial while the first dial keeps running:
+ * - This node has learned a new address of the peer, for example because the peer has restarted. All waiting callers
+ *   then get the first connection to the peer, whichever side opened it.
+ * - The caller needs gossip, but the first dial was started with `forCalls`, which opens a connection without gossip.
  *
- * A connection that was dialled with `forCalls` carries no gossip, so a caller that needs gossip starts another dial.
- *
- * `Transport` owns the dialer. A dial is removed when it settles, or when a dial to newer addresses replaces it. A dial
- * lasts at most twice `dialTimeoutMaxMs`, plus the timeouts of the look-up and the handshake.
+ * `Transport` owns the dialer. The dialer tracks only the newest dial to each peer, until that dial succeeds or fails.
+ * A dial lasts at most twice `dialTimeoutMaxMs`, plus the timeouts of the look-up and the handshake.
  */
 import { DialTimes, MeshError, setNewest } from "@meshwork/protocol";
 import { isRefusal } from "../admission/refusals.js";
@@ -182,8 +182,8 @@ export class Dialer {
   }
 
   /**
-   * Tries `/meshwork/1` once more, and returns that connection. Returns `gossip` if the peer refuses the protocol
-   * again.
+   * Called after the peer has refused `/meshwork/1` and accepted the connection `gossip`. Tries `/meshwork/1` once
+   * more. Returns the new connection if the peer accepts it, and `gossip` if the peer refuses again.
    */
   async #confirmForeign(target: Target, gossip: LinkConnection): Promise<LinkConnection> {
     let isForeign = false;
@@ -256,8 +256,9 @@ export class Dialer {
   }
 
   /**
-   * Pauses dials to a peer after one side has refused to admit the other. The pause doubles with each refusal. It does
-   * not grow if `forCalls` is true, because such dials happen only when a program makes a call.
+   * Pauses dials to a peer after one side has refused to admit the other. The pause doubles with each refusal. If
+   * `forCalls` is true, the pause stays at its minimum. Such dials need no back-off, because they do not repeat by
+   * themselves: each is caused by a program's call.
    */
   #refused(peerId: string, error: MeshError, forCalls: boolean): void {
     const before = forCalls ? undefined : this.#refusals.get(peerId);
@@ -278,9 +279,9 @@ function asMeshError(peerId: string, error: unknown): MeshError {
 }
 
 /**
- * The timeout for dials. It is short while peers answer quickly, and grows while they answer slowly. On a loaded
- * machine or a slow path, an abandoned dial costs both ends as much as a successful one. With a fixed timeout, a mesh
- * that starts under these conditions could keep repeating dials that time out.
+ * The timeout for dials. It is short while peers answer quickly, and grows while they answer slowly. A fixed timeout
+ * could be too short on a loaded machine or a slow path. A dial that times out costs both ends as much work as a
+ * successful dial. The retries would therefore keep the load high, and could time out again and again.
  *
  * `Dialer` owns the only instance.
  */
@@ -309,8 +310,8 @@ export class DialTimeout {
   }
 
   /**
-   * Records a successful dial. The timeout becomes three times that dial's duration, but shrinks by at most half per
-   * dial.
+   * Records a successful dial. The timeout for later dials becomes three times this dial's duration, but at least half
+   * of the previous timeout.
    */
   succeeded(tookMs: number, nowMs: number): void {
     this.#set(Math.max(DURATION_FACTOR * tookMs, this.timeoutMs(nowMs) / 2));
@@ -318,8 +319,8 @@ export class DialTimeout {
   }
 
   /**
-   * Lengthens the timeout after a dial has timed out. If the last successful dial was quick, the timeout stays as it
-   * is, because this peer is probably just dead.
+   * Lengthens the timeout after a dial has timed out. If the last successful dial to any peer was quick, the timeout
+   * stays as it is. The peer that did not answer is then probably dead rather than slow.
    */
   timedOut(nowMs: number): void {
     const wasQuick = this.#last !== undefined && DURATION_FACTOR * this.#last.tookMs <= this.#minMs;

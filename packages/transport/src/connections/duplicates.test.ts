@@ -48,8 +48,9 @@ function pairOnClock() {
 }
 
 /**
- * Opens a second connection to `target` as the peer with the id `SMALL`. The handshake has the same boot nonce as
- * before, so the peer seems not to have restarted, but to have silently lost its first connection.
+ * Opens a second connection to `target`, posing as the peer with the id `SMALL`. The handshake repeats that peer's boot
+ * nonce, a value that changes with each restart. To `target`, the peer therefore seems to have silently lost its first
+ * connection, without restarting.
  */
 function dialAgain(network: MemoryNetwork, target: Transport) {
   const twin = network.bind({ id: SMALL, alpns: [ALPN_MESHWORK] });
@@ -130,9 +131,9 @@ test("a channel on the connection that gives way reports that it is retired", as
     told += 1;
   });
   expect(channel.retired).toBe(false);
-  // A channel is retired when its connection is replaced. A connection from an unrelated peer must not cause that.
-  // Afterwards, the peer with the smaller id opens a second connection, as if both nodes had dialled each other at
-  // once.
+  // A channel is marked as `retired` when its connection is replaced. First an unrelated peer connects, which must not
+  // retire the channel. Then the channel's own peer, which has the smaller id, opens a second connection, as if both
+  // nodes had dialled each other at once. That connection must retire the channel.
   const endpoint = network.bind({ id: idOf(1), alpns: [ALPN_MESHWORK] });
   const third = dialRaw(endpoint, b, helloOf(3));
   await clock.advance(20);
@@ -461,7 +462,7 @@ test("close leaves no timer behind, whatever was in progress", async () => {
   const closing = Promise.all([a.close(), b.close()]);
   await clock.advance(2_100);
   await closing;
-  // Advance the clock, because the endpoint keeps dialling the unused address until that dial times out.
+  // The dial to 127.0.0.1:1, where no node listens, goes on after `close`. Advance the clock until that dial times out.
   await clock.advance(3_000);
   await Promise.all(failures);
   expect(clock.pendingTimers).toBe(0);

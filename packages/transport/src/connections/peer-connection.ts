@@ -15,7 +15,7 @@ import { BufferBudget, type SharedBuffers } from "../streams/stream-reader.js";
 import { Turns } from "../streams/turns.js";
 import { ALPN_LEAF, ALPN_MESHWORK, CloseCode, type PeerInfo, protocolOf } from "../types.js";
 
-/** How long a draining connection without streams stays open, in addition to two round trips. */
+/** After `drain` is called, a connection closes once it has had no streams for this time plus two round trips. */
 const EMPTY_MS = 100;
 /** How long a request may run without any data on its stream. */
 export const LONGEST_REQUEST_MS = 3_600_000;
@@ -33,10 +33,16 @@ export class PeerConnection {
   readonly setUpAtMs: number;
   readonly budget: BufferBudget;
   readonly turns: Turns;
-  /** The time of the last frame in either direction. Indirect probes and obituaries update it, but pings do not. */
+  /**
+   * The time of the last frame in either direction, from which the connection's idle time is measured. Pings do not
+   * count. Obituaries do count, and so do requests to probe a suspected member.
+   */
   lastUsedMs: number;
   violations = 0;
-  /** The number of open streams of each kind. Only streams of the kind `other` mark the connection as in use. */
+  /**
+   * The number of open streams of each kind. Only an open stream of the kind `other` marks the connection as in use, so
+   * that it is not closed after the normal idle timeout.
+   */
   readonly streams = { "gossip-in": 0, "gossip-out": 0, "probe-in": 0, "probe-out": 0, other: 0 };
   readonly #clock: Clock;
   readonly #limits: TransportLimits;
@@ -124,7 +130,8 @@ export class PeerConnection {
   }
 
   /**
-   * Records that a stream has begun (1) or ended (-1). A draining connection closes after its last stream has ended.
+   * Records that a stream has begun (1) or ended (-1). If `drain` has been called, the connection closes after its last
+   * stream has ended.
    */
   countStream(kind: keyof PeerConnection["streams"], change: 1 | -1): void {
     this.streams[kind] += change;
@@ -153,8 +160,9 @@ export class PeerConnection {
   }
 
   /**
-   * Returns the time of the peer's last sign of life. Also requests the next QUIC acknowledgement if one is due. Only
-   * one of the two connected nodes makes these requests regularly, and `leads` is true on that node (see `LifeSigns`).
+   * Returns the time of the peer's last sign of life. If it is time for a new sign of life, this method also asks the
+   * peer's QUIC stack for an acknowledgement. Only one of the two connected nodes asks regularly, and `leads` is true
+   * on that node (see `LifeSigns`).
    */
   lifeMs(leads: boolean): number {
     const nowMs = this.#clock.now();
@@ -164,8 +172,8 @@ export class PeerConnection {
   }
 
   /**
-   * Requests a QUIC acknowledgement at the end of the current task, unless a ping was sent by then. QUIC acknowledges
-   * the ping too, so a separate request would only add two packets.
+   * Requests a QUIC acknowledgement in a microtask, unless a ping was sent as a datagram by then. QUIC acknowledges
+   * that ping too, so a separate request would only add two packets.
    */
   #requestAck(): void {
     this.#wantsAck = true;
@@ -179,8 +187,8 @@ export class PeerConnection {
   }
 
   pinged(by: "datagram" | "stream"): void {
-    // QUIC acknowledges a datagram ping, so no separate acknowledgement has to be requested. After a ping on a stream,
-    // the request is still needed, because flow control can hold that ping back.
+    // The peer's QUIC stack acknowledges a datagram ping, so cancel the pending request for an acknowledgement. After a
+    // ping on a stream, that request is still needed, because flow control can delay the ping.
     if (by === "datagram") this.#wantsAck = false;
     this.#signs.pinged(this.#clock.now());
   }
@@ -232,10 +240,12 @@ export class PeerConnection {
   }
 
   /**
-   * Stops opening streams on the connection, and closes it with `code` once its streams have ended. After `drainMs`,
-   * idle streams no longer delay the close. Just before the close, `mayClose` is called. It returns false if the
-   * connection that was to replace this connection has ended meanwhile. In that case, this connection is put back into
-   * use.
+   * Stops opening streams on the connection, and closes it with `code` once its streams have ended. After the time
+   * limit `drainMs`, gossip and probe streams no longer delay the close. Other streams delay it until the connection
+   * has been idle for `LONGEST_REQUEST_MS`.
+   *
+   * Just before the close, `mayClose` is called. If it returns false, this connection is put back into use. That is
+   * needed if another connection was meant to replace this connection, but has ended meanwhile.
    */
   drain(code: number, mayClose: () => boolean): void {
     if (this.#drain !== undefined || this.closing) return;
@@ -246,8 +256,9 @@ export class PeerConnection {
   }
 
   /**
-   * Closes a draining connection shortly after its last stream has ended. The delay is needed because the peer may just
-   * have opened a stream, and the last bytes may not be acknowledged yet.
+   * If `drain` has been called, this method closes the connection shortly after its last stream has ended. The delay
+   * has two reasons: the peer may just have opened a new stream, and the peer may not yet have acknowledged the last
+   * bytes that this node sent.
    */
   #streamsChanged(): void {
     if (this.#drain === undefined || this.#closed) return;

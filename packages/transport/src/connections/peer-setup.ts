@@ -1,10 +1,10 @@
 /**
- * Turns a raw QUIC connection into a registered peer. It counts the connection, exchanges hellos, asks the gatekeeper
- * whether the peer may connect, and adds the connection to the registry. All accepted and dialled connections take this
- * path, including dials that succeed after their timeout. The only exception is a node that connects to redeem a ticket
- * (admission/guests.ts).
+ * Turns a raw QUIC connection into a registered peer. It counts the connection in the statistics, exchanges handshake
+ * messages (hellos), asks the `Gatekeeper` whether the peer may connect, and adds the connection to the `Registry` of
+ * open connections. All accepted and dialled connections take this path, including dials that succeed after their
+ * timeout. The only exception is a node that connects to redeem a ticket (admission/guests.ts).
  *
- * `Transport` owns this object. The number of hellos in progress is bounded, and each has a time limit.
+ * `Transport` owns this object. The number of handshakes in progress is bounded, and each has a time limit.
  */
 import { type Hello, invariant, MeshError, peerUser, type Shares } from "@meshwork/protocol";
 import type { Gatekeeper, Judgement } from "../admission/gatekeeper.js";
@@ -34,7 +34,10 @@ export interface PeerSetupOptions {
   readonly hello: () => Hello;
   readonly gate: Gatekeeper;
   readonly guests: Guests;
-  /** Whether a peer that is in no directory may connect from this socket address. */
+  /**
+   * Whether a stranger may connect from this socket address. A stranger is a peer that this node's member directories
+   * do not list.
+   */
   readonly mayStrangerCall: (address: string) => boolean;
   /** Whether this node is a leaf. A leaf's connections carry only calls, and no gossip. */
   readonly isLeaf: boolean;
@@ -45,7 +48,7 @@ export interface PeerSetupOptions {
   readonly onAdmitted: (connection: PeerConnection, isNews: boolean) => void;
   readonly onEnded: (connection: PeerConnection, reason: string) => void;
   readonly emit: (event: TransportEvent) => void;
-  /** Called if a peer breaks the protocol during its hello, before it is registered. */
+  /** Called if a peer breaks the protocol during the handshake (hello), before the connection is registered. */
   readonly onViolation: (peerId: string, what: string) => void;
 }
 
@@ -106,8 +109,8 @@ export class PeerSetup {
   }
 
   /**
-   * Exchanges hellos and registers the connection. If the peer is not admitted, closes the connection and rejects.
-   * `forCalls` is explained at `ConnectOptions`.
+   * Exchanges the handshake messages (hellos) and registers the connection. If the peer is not admitted, closes the
+   * connection and rejects. With `forCalls`, the connection carries only calls and no gossip (see `ConnectOptions`).
    */
   async establish(link: LinkConnection, forCalls = this.#options.isLeaf): Promise<PeerConnection> {
     const { clock, limits, counters, registry, buffers, isClosing, isLeaf } = this.#options;
@@ -120,8 +123,9 @@ export class PeerSetup {
       counters.countClosed(token);
       if (isLeaf) this.closedTraffic = withTrafficOf(this.closedTraffic, link);
       const refusal = refusalOf(reason);
-      // Report a peer's refusal of the connection only if it concerns this node's own membership. A refused call to
-      // another mesh simply fails. A leaf calls only its own mesh, so it reports every refusal that it receives.
+      // If the peer has refused the connection, emit `refused` to signal a problem with this node's membership. Skip a
+      // connection that was opened only for calls, because it may lead to another mesh; the call simply fails. A leaf
+      // calls only its own mesh, so it reports every refusal that it receives.
       if (refusal !== undefined && (isLeaf || !forCalls))
         this.#options.emit({ kind: "refused", peerId: link.remoteId, why: refusal });
       if (registered !== undefined) this.#options.onEnded(registered, token);
@@ -190,7 +194,10 @@ export class PeerSetup {
 
 const withoutTopics = (hello: Hello): Hello => ({ ...hello, topics: [] });
 
-/** A peer may have two pending hellos: for a connection that is being replaced, and for its successor. */
+/**
+ * A peer may have two handshakes in progress at once, because it may open a new connection to replace one whose
+ * handshake has not finished.
+ */
 export const MAX_PER_PEER = 2;
 
 interface PendingHellosOptions {
@@ -200,8 +207,9 @@ interface PendingHellosOptions {
 }
 
 /**
- * The accepted connections whose hello has not arrived yet. When all slots are taken, the oldest connection from an
- * unknown peer is closed. A flood of unknown peers therefore cannot keep members out.
+ * The accepted connections whose handshake message (hello) has not arrived yet. When the set is full, it closes the
+ * oldest connection from a stranger, which is a peer that this node's directories do not list. A flood of strangers
+ * therefore cannot keep members out.
  *
  * `PeerSetup` owns this set. A connection is removed when its hello arrives or times out, or to make room for a newer
  * connection.

@@ -82,7 +82,8 @@ export class Registry {
 
   current(peerId: string): PeerConnection | undefined {
     const current = this.#entries.get(peerId)?.current;
-    // A draining `current` connection belongs to a peer that we are disconnecting. Callers that need the peer again must dial.
+    // If the current connection is draining, this node is sending its last data before it disconnects the peer. Callers
+    // that need the peer again must dial a new connection.
     return current === undefined || current.closing || current.draining ? undefined : current;
   }
 
@@ -162,10 +163,11 @@ export class Registry {
         this.#retire(drop, keep, entry, CloseCode.duplicate, this.#isSmaller(other.peerId));
         continue;
       }
-      // Decide whether this end may close the older connection. If the two ends dialled about `simultaneousMs` apart,
-      // one end might see the dials as simultaneous while the other end does not. Each end could then keep a different
-      // connection, and both connections would be closed. So if the dials were that close together, only the end with
-      // the smaller id closes a connection.
+      // Decide whether this end may close the older connection. Normally both ends keep the newer connection. After
+      // simultaneous dials, they keep the connection that the end with the smaller id dialled. If the dials were about
+      // `simultaneousMs` apart, the ends may disagree about which rule applies. Each end could then close the
+      // connection that the other end keeps. So if the dials were that close together, only the end with the smaller id
+      // closes a connection.
       const decided =
         other.direction === added.direction ||
         added.setUpAtMs - other.setUpAtMs > 2 * this.#limits.simultaneousMs ||

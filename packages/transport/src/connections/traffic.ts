@@ -1,4 +1,4 @@
-/** Counts the bytes of connections as a carrier bills them, with the headers of UDP and IP. */
+/** Counts the bytes of connections including the UDP and IP headers, because a network provider bills those too. */
 import type { LinkConnection } from "../link/link.js";
 
 const IPV4_HEADERS_BYTES = 28;

@@ -74,8 +74,9 @@ export class GossipSendStream {
     this.#clock.clearTimer(this.#deadline);
     const dueMs = this.#clock.now() + this.#stallMs;
     this.#deadline = this.#clock.setTimer(() => {
-      // If the timer fires late, this node itself was stalled. Restart the timer, because the write may have finished
-      // without its callback having run yet.
+      // If the timer fires late, this node's own event loop was blocked, and the peer may not be at fault. The write
+      // may have finished, with its callback still waiting to run. So restart the timer instead of closing the
+      // connection.
       if (this.#clock.now() - dueMs >= this.#stallMs / 5) this.#watch();
       else this.connection.close(CloseCode.stalled);
     }, this.#stallMs);

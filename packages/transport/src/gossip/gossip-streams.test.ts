@@ -142,7 +142,7 @@ test("a frame that is too large is dropped without ending the stream", async () 
   await Promise.all([a.close(), b.close()]);
 });
 
-/** A peer that exchanges hellos and then never reads. */
+/** Connects a peer that completes the handshake and then never reads. */
 async function stuckPeer(network: MemoryNetwork, target: Transport, n: number): Promise<LinkConnection> {
   return settled(dialRaw(network.bind({ id: idOf(n), alpns: [ALPN_MESHWORK] }), target, helloOf(n)));
 }

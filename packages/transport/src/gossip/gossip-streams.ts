@@ -1,7 +1,8 @@
 /**
  * Sends and receives gossip frames over unidirectional streams. Each connection has at most one open send stream per
- * gossip swarm (a "topic" in iroh-gossip). A stream starts with a byte that marks it as gossip (on `/meshwork/1` only)
- * and a frame with the swarm's id. Each inbound stream is read independently, so none blocks another.
+ * gossip swarm (a "topic" in iroh-gossip). A stream's first frame holds the swarm's id. If the connection uses the
+ * protocol `/meshwork/1`, one byte before that frame marks the stream as gossip. Each inbound stream is read
+ * independently, so none blocks another.
  *
  * `Transport` owns this object. If there is no connection to a peer, a bounded number of frames wait while the peer is
  * dialled. A send stream is removed when it ends or when its connection ends.
@@ -143,7 +144,8 @@ export class GossipStreams {
   }
 
   /**
-   * Call this when a dial has settled. It sends the waiting frames, or drops and counts them if there is no connection.
+   * Call this when a dial to the peer has succeeded or failed. It sends the frames that were queued during the dial. If
+   * there is no connection, it drops the frames and counts them in `droppedFrames`.
    */
   flush(peerId: string): void {
     const queue = this.#waiting.get(peerId);
@@ -186,8 +188,8 @@ export class GossipStreams {
       budget: connection.budget,
       onBytes: () => connection.heard(),
       initial,
-      // Gossip has its own share, separate from the peer's other traffic, so that membership updates do not wait behind
-      // a busy peer's events.
+      // A peer's gossip has its own share of CPU time, separate from the peer's other traffic, so that membership
+      // updates do not wait behind a busy peer's events.
       share: this.#options.shares.open({ name: `the gossip of ${connection.peerId}` }),
     });
     try {

@@ -1,11 +1,11 @@
 /**
  * Parses socket addresses and decides which sockets to bind.
  *
- * An endpoint uses only the requested address. A firewall rule for that address is therefore enough to cut the endpoint
- * off from other nodes.
+ * An endpoint uses only the address that it was told to bind. A firewall rule for that address is therefore enough to
+ * cut the endpoint off from other nodes.
  *
- * A container often has no IPv6, and some hosts have no IPv4. A family without any address cannot be bound, so it is
- * left out of the plan.
+ * A container often has no IPv6, and some hosts have no IPv4. If the machine has no address of an IP family, no socket
+ * is bound for that family.
  */
 import { networkInterfaces } from "node:os";
 import { MeshError, parseListenAddress, type SocketAddressParts } from "@meshwork/protocol";
@@ -29,8 +29,9 @@ export type Families = ReadonlySet<4 | 6>;
 const BOTH: Families = new Set([4, 6] as const);
 
 /**
- * Returns the IP families in which this machine has an address. If it has no address at all, returns both families, so
- * that binding fails instead of opening a wildcard socket.
+ * Returns the IP families in which this machine has an address. If the machine has no address at all, returns both
+ * families, so that binding fails. With an empty result, iroh would get no address to bind, and would listen on every
+ * interface.
  */
 export function localFamilies(interfaces = networkInterfaces()): Families {
   const families = Object.values(interfaces).flatMap((entries) =>
@@ -63,10 +64,10 @@ function loopback(families: Families): BindPlan {
 }
 
 /**
- * Adds a loopback address for each IP family that `sockets` lacks. The npm package of iroh always opens one socket of
- * each family, and binds a socket to every interface if it gets no address for it. The added address is neither
- * published nor dialled. If the machine has no address of a family, nothing is added for it, because that family's
- * socket is unreachable anyway.
+ * Adds a loopback address for each IP family that `sockets` lacks. The npm package of iroh always opens one IPv4 and
+ * one IPv6 socket. Without the added address, the unwanted socket would listen on every interface. The added address is
+ * neither published nor dialled. If the machine has no address of a family, nothing is added for that family, because
+ * its socket is unreachable anyway.
  */
 export function completed(sockets: readonly string[], families: Families): string[] {
   const { v4, v6 } = loopback(families);
@@ -75,7 +76,10 @@ export function completed(sockets: readonly string[], families: Families): strin
   return [...sockets, ...missing.filter((socket) => socket !== undefined).map(formatSocketAddress)];
 }
 
-/** Returns the plan with each port 0 replaced by the port of the last run, or undefined if that changes nothing. */
+/**
+ * Makes the node bind the same ports as in its previous run. Returns a copy of `plan` in which each port 0 (any free
+ * port) is replaced by the port from `lastSockets`. Returns undefined if no port would change.
+ */
 export function planAgain(plan: BindPlan, lastSockets: readonly string[]): BindPlan | undefined {
   const last = lastSockets.map(parseSocketAddress);
   const again = (socket: SocketAddress | undefined) => {

@@ -19,7 +19,10 @@ export interface IrohEndpointOptions {
    * families, with free ports.
    */
   readonly bind?: string | undefined;
-  /** The sockets of the node's last run. If `bind` allows any free port, the endpoint tries the previous port first. */
+  /**
+   * The socket addresses that the node used in its last run. If the option `bind` does not fix the port, the endpoint
+   * tries the previous port first.
+   */
   readonly lastSockets?: readonly string[];
   /** Whether relays can be set later. Default false: no packet of this endpoint ever goes to a relay. */
   readonly relays?: boolean;

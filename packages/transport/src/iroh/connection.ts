@@ -109,7 +109,7 @@ export class IrohConnection implements LinkConnection {
     try {
       const limit = this.#native.maxDatagramSize();
       if (limit === null || bytes.length > limit) return false;
-      // With a full buffer, the binding would silently drop older datagrams. Refuse the new datagram instead.
+      // If the send buffer is full, iroh would silently drop older datagrams. Refuse the new datagram instead.
       if (this.#native.datagramSendBufferSpace() < bytes.length) return false;
       this.#native.sendDatagram(toNative(bytes));
       return true;
@@ -137,7 +137,7 @@ export class IrohConnection implements LinkConnection {
   }
 
   rttMs(): number | undefined {
-    // The binding reports whole milliseconds, so the result is 0 on loopback.
+    // iroh's npm package reports whole milliseconds, so the result is 0 on loopback.
     return this.#isClosed ? undefined : (this.#native.rtt() ?? undefined);
   }
 

@@ -27,8 +27,8 @@ import { IrohNetwork, type NetworkCalls } from "./network.js";
 import { retained } from "./retained.js";
 
 /**
- * The maximum number of handshakes in progress plus connections that are not accepted yet. Further connections are
- * refused.
+ * The maximum number of incoming connections that are either in their handshake or waiting to be accepted. Further
+ * connections are refused.
  */
 const MAX_PENDING_INBOUND = 256;
 /**
@@ -38,9 +38,9 @@ const MAX_PENDING_INBOUND = 256;
 const ACCEPTING_AT_ONCE = 8;
 const CLOSE_LIMIT_MS = 1_500;
 /**
- * The minimum time between dials to a peer whose relay is dead. iroh keeps sending to that relay, up to 12 datagrams
- * for each dial. Once 64 such datagrams are queued, iroh stops sending to all other relays too. The native library has
- * a fix for this (scripts/lib/patched-iroh.mjs).
+ * The minimum time between dials to a peer whose relay is dead. For each dial, iroh queues up to 12 datagrams for the
+ * dead relay. Once 64 such datagrams are queued, iroh stops sending to all other relays too. Only the npm package of
+ * iroh has this problem, because the native library is patched (scripts/lib/patched-iroh.mjs).
  */
 const DEAD_RELAY_DIAL_MS = 30_000;
 const MAX_DEAD_RELAY_DIALS = 256;
@@ -267,9 +267,10 @@ let isWatching = false;
  * Closes the endpoints of a worker thread when the thread ends by itself: by `process.exit`, by an error or because its
  * work is done.
  *
- * The binding aborts the whole process if a thread ends while native calls are pending. Every open endpoint has pending
- * calls, so the thread waits for those calls to end. A thread that is stopped from outside with `worker.terminate()`
- * runs no more code, so this function cannot protect it.
+ * The npm package of iroh aborts the whole process if a thread ends while calls into its native code are pending. Every
+ * open endpoint has such calls, so the thread closes its endpoints and waits for the calls to end. A thread that is
+ * stopped from outside with `worker.terminate()` runs no more code, so this function cannot prevent the abort in that
+ * case.
  */
 function closeWithWorker(): void {
   if (isMainThread || isWatching) return;

@@ -19,12 +19,14 @@ export async function untilFree(sockets: readonly string[], beforeRound = async 
 }
 
 /**
- * Like `untilFree`, for an endpoint of the npm package. Its sockets stay open until its native objects have been
- * garbage-collected, which may take minutes. So this function triggers a collection.
+ * Waits until the sockets of a closed endpoint are free, if that endpoint used iroh's npm package. Such an endpoint's
+ * sockets stay open until its native objects have been garbage-collected, which may take minutes. So this function
+ * triggers a collection.
  */
 export function collectUntilFree(sockets: readonly string[]): Promise<void> {
   return untilFree(sockets, async (round) => {
-    // Repeat the collection now and then, because some objects may still have been referenced the last time.
+    // Repeat the garbage collection now and then, because some objects may still have been referenced during the
+    // previous collection.
     if (round % ROUNDS_PER_COLLECTION !== 0) return;
     await collectSoon();
     await sleep(PAUSE_MS);

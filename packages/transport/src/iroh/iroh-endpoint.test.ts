@@ -127,8 +127,9 @@ test("a family of which the machine has no address is neither planned nor report
   expect(plannedSockets(plan)).toEqual(["127.0.0.1:0"]);
   expect(usableSockets(plan, ["127.0.0.1:7", "[::]:8"])).toEqual(["127.0.0.1:7"]);
   expect(plannedSockets(planBind("[::1]:5", localFamilies({ lo: [loopback] })))).toEqual(["[::1]:5"]);
-  // If the machine has no address at all, the plan still binds loopback for both families. Otherwise the endpoint could
-  // get a wildcard socket, which would become reachable when an interface comes up later.
+  // If the machine has no address at all, `planBind` still chooses the loopback addresses of IPv4 and IPv6. Otherwise
+  // the endpoint could get a socket on a wildcard address, which other machines could reach when a network interface
+  // comes up later.
   expect(plannedSockets(planBind(undefined, localFamilies({})))).toEqual(["127.0.0.1:0", "[::1]:0"]);
 });
 

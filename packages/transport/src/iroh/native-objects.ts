@@ -1,8 +1,11 @@
 /**
- * Maps the wrappers of one endpoint to their native objects. The npm package closes an endpoint's sockets only when all
- * its native objects have been garbage-collected. A program may keep a stream's wrapper after its node has closed, and
- * that must not keep the sockets open. So only this map holds the native objects between calls, and `clear` releases
- * all of them.
+ * The transport wraps the native objects of iroh's npm package, such as connections and streams. This class maps each
+ * wrapper to its native object.
+ *
+ * The npm package closes an endpoint's sockets only when all of the endpoint's native objects have been
+ * garbage-collected. A program may keep a wrapper after its node has closed. If the wrapper referred to its native
+ * object, the sockets would stay open. So a wrapper looks its native object up here for each use, and `clear` releases
+ * all native objects.
  *
  * Each endpoint owns one instance.
  */
@@ -15,7 +18,7 @@ export class NativeObjects {
     this.#byWrapper?.set(wrapper, native);
   }
 
-  /** Returns the native object of a wrapper. Throws once the endpoint is closed. */
+  /** Returns the iroh object that `wrapper` wraps. Throws once the endpoint is closed. */
   of<T extends object>(wrapper: object): T {
     const native = this.#byWrapper?.get(wrapper);
     if (native === undefined) throw new LinkError("closed", "the endpoint is closed");

@@ -81,8 +81,8 @@ class NativeHalf<Native extends SendStream | RecvStream> {
   }
 
   /**
-   * Closes this half of the stream by calling `last` on the native stream. If another native call is pending, this
-   * method aborts that call, and returns without waiting for `last` to finish.
+   * Closes this half of the stream by calling `last` on the native stream, and normally waits for `last` to finish. If
+   * another native call is pending, this method first aborts that call, and does not wait for `last`.
    */
   async close(why: string, last: (native: Native) => Promise<unknown>): Promise<void> {
     if (this.ended !== undefined) return;

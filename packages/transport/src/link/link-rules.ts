@@ -41,7 +41,10 @@ export function checkClose(code: number, reason: string): void {
     throw new LinkError("invalid-argument", "the close reason must be ASCII with at most 64 characters");
 }
 
-/** Returns the rejection with which a stream's method reports an invalid call. */
+/**
+ * Returns a promise that is rejected with `invalid-argument`. A stream's methods return it when they are called
+ * wrongly.
+ */
 export const refuse = (message: string): Promise<never> => Promise.reject(new LinkError("invalid-argument", message));
 
 /**

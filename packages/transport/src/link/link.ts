@@ -30,8 +30,9 @@ export interface LinkSendStream {
   /** True if `write` has copied the bytes when it returns, so that the caller can use its buffer again. */
   readonly copiesBytes?: boolean;
   /**
-   * After a write, the caller should normally wait for the end of the event loop's turn before it writes again. If this
-   * field is true, the caller may write again at once. That is worthwhile only for a large write.
+   * After a write, the caller should normally collect data until the end of the event loop's turn before it writes
+   * again. If this field is true, the caller may write again at once. Writing at once is worthwhile only if much data
+   * is waiting to be sent.
    */
   readonly isReady?: boolean;
   /**
@@ -43,8 +44,8 @@ export interface LinkSendStream {
   /** Ends the stream cleanly. The reader gets `null` after the last byte. */
   finish(): Promise<void>;
   /**
-   * Aborts the stream. The reader's pending read rejects with a `LinkError` of code `reset`, which carries `code` as
-   * its `streamCode`.
+   * Aborts the stream. The reader's pending read rejects with a `LinkError` of code `reset`. The error's field
+   * `streamCode` holds the number that was passed to this method.
    */
   reset(code: number): Promise<void>;
 }
@@ -57,9 +58,9 @@ export interface LinkRecvStream {
   read(maxBytes: number): Promise<Uint8Array | null>;
   /**
    * Lets the implementation delay small amounts of data by up to 25 ms, and deliver them together with the data of
-   * other streams. That helps because waking the JavaScript thread costs more than handling the data. `mark` is a
-   * 32-bit pattern that identifies urgent data. Data that contains its four bytes (big-endian) is delivered at once.
-   * Passing undefined turns the delay off. The method is absent if the implementation cannot delay data.
+   * other streams. That helps because waking the JavaScript thread costs more than handling the data. Data is still
+   * delivered at once if it contains the four bytes of the 32-bit number `mark`, in big-endian order. Passing undefined
+   * turns the delay off. The method is absent if the implementation cannot delay data.
    */
   wakeOnlyFor?(mark: number | undefined): void;
   /** Tells the writer that nobody reads any more. Does not wait for a pending read. */
@@ -78,7 +79,10 @@ export interface LinkConnection {
   readonly direction: "inbound" | "outbound";
   openUni(): Promise<LinkSendStream>;
   openBi(): Promise<LinkBiStream>;
-  /** The next stream that the peer opened; `null` once the connection is closed. A stream becomes visible with its first byte. */
+  /**
+   * Resolves with the next stream that the peer has opened, or with `null` once the connection is closed. This endpoint
+   * learns of a stream only when the stream's first byte arrives.
+   */
   acceptUni(): Promise<LinkRecvStream | null>;
   acceptBi(): Promise<LinkBiStream | null>;
   /**
@@ -109,7 +113,10 @@ export interface LinkConnection {
     readonly receivedBytes: number;
     readonly sentPackets: number;
     readonly receivedPackets: number;
-    /** Counts how often the peer has validated a new address of this end. Only the native library reports this. */
+    /**
+     * Counts how often the peer has checked that this endpoint is reachable at a new address (QUIC's path validation).
+     * Only the native library reports this count.
+     */
     readonly pathChallenges?: number | undefined;
   };
   /** Closes the connection. Further calls do nothing. `reason` is a fixed ASCII token of at most 64 bytes. */
@@ -118,7 +125,10 @@ export interface LinkConnection {
   readonly closed: Promise<LinkCloseReason>;
 }
 
-/** Relays and public addresses of an endpoint. Without them, it reaches only peers to which there is a direct path. */
+/**
+ * Manages the relays and public addresses of a QUIC endpoint. An endpoint that has neither reaches only peers to which
+ * there is a direct path.
+ */
 export interface LinkNetwork {
   /**
    * Uses these relays from now on. This endpoint may reach a relay on its own machine by another URL than the public
@@ -134,7 +144,10 @@ export interface LinkNetwork {
   homeRelay(): string | undefined;
   /** Returns the URL by which other nodes know a relay that this endpoint uses. */
   publishedUrl(url: string): string;
-  /** Addresses at which peers see this endpoint, for example those of its router. The endpoint offers them to peers for a direct path. */
+  /**
+   * Sets the addresses at which peers see this endpoint, for example those of its router. The endpoint sends these
+   * addresses to peers, so that the peers can try a direct path.
+   */
   setExternalAddresses(addresses: readonly string[]): Promise<void>;
 }
 
@@ -165,7 +178,10 @@ export interface LinkEndpoint {
    * `onLate` is not set.
    */
   connect(remoteId: string, addresses: readonly string[], alpn: string, options: DialOptions): Promise<LinkConnection>;
-  /** The next inbound connection after its handshake; `null` once the endpoint is closed. The owner must keep calling it. */
+  /**
+   * Resolves with the next inbound connection that has completed its handshake, or with `null` once the endpoint is
+   * closed. The endpoint's owner must keep calling this method.
+   */
   accept(): Promise<LinkConnection | null>;
   /**
    * Closes every connection with this code and reason, and then the sockets. The call is idempotent, and takes a

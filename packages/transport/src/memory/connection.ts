@@ -42,7 +42,8 @@ export class MemoryConnection implements LinkConnection {
    */
   readonly #uniTurns: Turns;
   readonly #biTurns: Turns;
-  // These queues need no limit, because the stream limit already bounds how many streams can wait.
+  // These queues hold incoming streams until they are accepted. They need no limit of their own, because the number of
+  // open streams is already limited.
   readonly #uni = new AsyncQueue<LinkRecvStream>(Number.MAX_SAFE_INTEGER);
   readonly #bi = new AsyncQueue<LinkBiStream>(Number.MAX_SAFE_INTEGER);
   readonly #datagrams = new AsyncQueue<Uint8Array>(MAX_WAITING_DATAGRAMS);

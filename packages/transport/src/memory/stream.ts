@@ -1,6 +1,7 @@
 /**
- * One direction of a stream in memory: ordered bytes, a window for back-pressure, finish, reset and stop. The two ends
- * communicate through `carry`, which delays actions or, if an endpoint was killed, drops them.
+ * Simulates one direction of a QUIC stream in memory. It delivers bytes in order, limits the bytes in flight, and
+ * supports `finish`, `reset` and `stop`. One end reaches the other by passing a callback to a `Carry` function. That
+ * function runs the callback after the network's delay, or drops it if an endpoint was killed.
  */
 import { Deferred } from "../clock.js";
 import { LinkError, type LinkRecvStream, type LinkSendStream } from "../link/link.js";
@@ -96,7 +97,8 @@ export class MemoryPipe {
   }
 
   /**
-   * Fails the pending write and all later writes. It is also called when the connection has ended at the writer's end.
+   * Fails the pending write and all later writes. Called when the stream no longer takes writes, for example after a
+   * reset, or when the writer's side of the connection has closed.
    */
   failWriter(error: LinkError): void {
     this.#writeEnd ??= error;

@@ -1,9 +1,10 @@
 /**
- * Dispatches the events of the native library to their receivers. Each time that the library wakes this thread, it
- * writes any number of events into one buffer.
+ * Dispatches the native library's events to their receivers. These events report network activity, and are unrelated to
+ * the events of topics. Each time that the library wakes this thread, the library writes any number of events into one
+ * buffer.
  *
- * `endpoint.ts` owns one instance per JavaScript thread. A receiver is removed when its endpoint, connection or stream
- * ends. Until then, the map of receivers keeps these objects from being garbage-collected.
+ * `endpoint.ts` owns one instance per JavaScript thread. Each receiver belongs to an endpoint, connection or stream,
+ * and is removed when that object ends. Until then, the map of receivers keeps the object from being garbage-collected.
  */
 
 import { performance } from "node:perf_hooks";
@@ -15,8 +16,8 @@ import { Kind, type Native, type NativeModule } from "./interface.js";
 
 const BUFFER_BYTES = 256 * 1024;
 /**
- * The native library's `drain` copies its queued events into a buffer. If at least this many bytes of the buffer stay
- * unused, the queue is empty.
+ * The native library's `drain` moves events from the library's queue into a buffer. If at least this many bytes of the
+ * buffer stay unused, `drain` has emptied the queue.
  */
 const SPARE_BYTES = 64 * 1024;
 /** After handling this many full buffers of the native library's events in a row, the code yields to the event loop. */
@@ -27,14 +28,14 @@ const ROUNDS = 8;
  */
 const TURN_MS = 10;
 /**
- * Keeps the real `setImmediate`. If a program's test installed fake timers that dropped a callback, no node of this
- * thread would ever get events again.
+ * Keeps the real `setImmediate`, in case a program's test installs fake timers. If a fake timer dropped this file's
+ * callback, no node of this thread would ever get events from the native library again.
  */
 const { setImmediate } = timers;
 
 /**
- * Handles the library's events for one endpoint, connection or stream. The payload of an event is valid only during the
- * call.
+ * Handles the native library's events for one endpoint, connection or stream. The payload of an event is valid only
+ * until `onEvent` returns.
  */
 export interface Receiver {
   onEvent(kind: number, aux: number, payload: Uint8Array): void;
@@ -49,8 +50,9 @@ export class NativeEvents {
   readonly #numbers = new Uint32Array(this.#buffer.buffer);
 
   /**
-   * The event loop's total idle time when the native library last woke this thread. `#turnAtMs` is when the loop was
-   * last found to have been idle, or when this class last let it run other work.
+   * These fields detect when the native library keeps the event loop busy for too long. `#idleMs` is the loop's total
+   * idle time, measured when the library last woke this thread. `#turnAtMs` is the last time at which this class saw
+   * the idle time grow, or let the loop run other work.
    */
   #idleMs = -1;
   #turnAtMs = 0;
@@ -66,7 +68,10 @@ export class NativeEvents {
     process.once("exit", () => this.native.sayFarewell());
   }
 
-  /** Resolves with the next event for `handle`. Connections that come in meanwhile are closed. */
+  /**
+   * Resolves with the native library's next event for `handle`, which identifies an object or operation in the library.
+   * An event that reports an incoming connection does not count, and that connection is closed.
+   */
   next(handle: number): Promise<{ kind: number; payload: Uint8Array }> {
     return new Promise((resolve) => {
       this.receivers.set(handle, {
@@ -100,7 +105,8 @@ export class NativeEvents {
 
   #drain(): void {
     for (let round = 0; round < ROUNDS; round++) {
-      // Drain before anything that may throw, because the library wakes this thread again only after this call.
+      // Call `native.drain` before anything that may throw. If an error skipped this call, the native library would
+      // never wake this thread again.
       const end = this.native.drain();
       if (round === 0) this.#collectGarbage();
       this.garbage.add(end);
@@ -135,8 +141,8 @@ export class NativeEvents {
         throwLater(error);
       }
     }
-    // Close a new connection that has no receiver. Its dial was cancelled, or its endpoint was closed, just before this
-    // event.
+    // Close a new connection if no receiver is registered for the event that announces it. That happens if the dial was
+    // cancelled, or the endpoint was closed, just before this event.
     else if (kind === Kind.connected || kind === Kind.incoming) this.native.closeConnection(aux, 0, "shutdown");
     else if (kind === Kind.connectionClosed) this.native.releaseConnection(handle);
   }
@@ -152,9 +158,9 @@ export function numberOf(payload: Uint8Array): number {
 }
 
 /**
- * The minimum number of transferred bytes between two forced minor garbage collections. A minor collection must run
- * before V8 starts a full collection, which happens after 8 MB of new buffers. Each received byte is copied up to
- * twice, so the value is far below 8 MB.
+ * The minimum number of transferred bytes between two forced minor garbage collections. The minor collections are meant
+ * to prevent the full collection that V8 starts after 8 MB of new buffers. This value is far below 8 MB, because each
+ * received byte is copied into up to two new buffers.
  */
 const LEAST_STEP_BYTES = 2 * 2 ** 20;
 const HEAP_PER_STEP = 32;
@@ -165,10 +171,12 @@ const HEAP_PER_STEP = 32;
 const FAST_MS = 1_000;
 
 /**
- * Triggers minor garbage collections to free the buffers of data that has passed through the node. V8 counts the memory
- * of buffers as if it belonged to old objects. It therefore runs a full collection after every 8 MB of buffers, or
- * after about a tenth of the heap's size if that is more. During a fast transfer, that takes a third of the processor
- * time. Nearly all of these buffers are young, and a minor collection takes only a twentieth as long.
+ * Triggers minor garbage collections to free the buffers of data that has passed through the node.
+ *
+ * V8 counts the memory of buffers as if it belonged to long-lived objects. It therefore runs a full collection after
+ * every 8 MB of buffers, or after about a tenth of the heap's size if that is more. During a fast transfer, these full
+ * collections take a third of the processor time. Nearly all of the buffers are short-lived, so a minor collection can
+ * free them. It takes only a twentieth as long as a full collection.
  *
  * `NativeEvents` owns this object, so there is one per JavaScript thread.
  */

@@ -11,7 +11,7 @@ export interface NativeModule extends Partial<NativeKeys> {
   readonly trimMemory?: () => void;
 }
 
-/** The library's Ed25519 keys. Earlier builds lack these classes. */
+/** The native library's classes for Ed25519 keys. Older builds of the library lack these classes. */
 export interface NativeKeys {
   /** `sign` writes its result into `signature`, which must have 64 bytes. */
   readonly SigningKey: new (
@@ -33,7 +33,10 @@ export interface BindOptions {
   readonly idleTimeoutMs: number;
   readonly pathIdleTimeoutMs: number;
   readonly maxStreams: number;
-  /** Overrides these settings for the connections whose protocol is `alpn`. Earlier builds ignore the overrides. */
+  /**
+   * Connections whose protocol is `alpn` use the keep-alive interval, idle timeout and stream limit given here. Older
+   * builds of the native library ignore this option.
+   */
   readonly quiet?: { readonly alpn: string } & Pick<BindOptions, "keepAliveMs" | "idleTimeoutMs" | "maxStreams">;
 }
 
@@ -51,8 +54,9 @@ export interface Native {
    */
   shareEventLoop?(wake: () => void): void;
   /**
-   * Returns two counters for `shareEventLoop`. `turns` counts how often this JavaScript thread has done the network I/O
-   * itself. `polls` counts how often its event loop has polled for a peer's answer instead of sleeping.
+   * After a call of `shareEventLoop`, this JavaScript thread can take over the library's network I/O. In the result,
+   * `turns` counts how often the thread has done so. `polls` counts how often the thread's event loop has polled for a
+   * peer's answer instead of sleeping.
    */
   borrowing?(): { readonly turns: number; readonly polls: number };
   /** Closes all connections before the process exits. */
@@ -70,7 +74,10 @@ export interface Native {
   releaseConnection(connection: number): void;
   sendDatagram(connection: number, data: Uint8Array): boolean;
   requestAck(connection: number): void;
-  /** Sets the receive window of all connections, between 2 and 8 MiB. Earlier builds lack it. */
+  /**
+   * Sets the receive window of all connections to a size between 2 and 8 MiB. Older builds of the native library lack
+   * this method.
+   */
   setWindow?(bytes: number): void;
   stats(connection: number): NativeStats | null;
   write(stream: number, data: Uint8Array): number;
@@ -84,14 +91,17 @@ export interface Native {
    * blocking other streams. A call of `consumed` marks the stream as being read again.
    */
   unread(stream: number): void;
-  /** Implements `LinkRecvStream.wakeOnlyFor`. Earlier builds lack this method. */
+  /**
+   * Lets the library delay small amounts of received data, unless the data contains the 32-bit pattern `mark` (see
+   * `LinkRecvStream.wakeOnlyFor`). Older builds of the library lack this method.
+   */
   wakeOnlyFor?(stream: number, mark: number | undefined): void;
   release(stream: number): void;
 }
 
 /**
- * The results of `write`. Any other result is the code with which the peer stopped the stream, or -1 if the stream is
- * lost.
+ * The two normal return values of `Native.write`. It returns -1 if the stream is lost. Any other value is the code with
+ * which the peer stopped the stream.
  */
 export const WriteAnswer = { written: -2, blocked: -3 } as const;
 

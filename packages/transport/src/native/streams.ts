@@ -1,9 +1,10 @@
 /**
- * Streams of the native library. The library accepts bytes without converting them to arrays, and usually without
- * waiting.
+ * Streams of the native library. Unlike iroh's npm package, the library accepts a Uint8Array without conversion to a
+ * plain array, and a write usually completes at once.
  *
- * A stream is released when both halves have ended. The sending half ends when it is finished, reset or stopped. The
- * receiving half ends when it is read to its end or stopped. The end of the connection releases all its streams.
+ * A stream is released when both halves have ended. The sending half ends when this node finishes or resets it, or when
+ * the peer stops it. The receiving half ends when this node has read it to its end, or stops it. When a connection
+ * ends, all its streams are released.
  */
 import type { Hold } from "@meshwork/protocol";
 import { Deferred } from "../clock.js";
@@ -22,8 +23,9 @@ import type { UnreadBytes, UnreadStream } from "./unread-bytes.js";
 const CONSUMED_STEP_BYTES = 64 * 1024;
 const READ_AHEAD_BYTES = 256 * 1024;
 /**
- * After a write below this size, the caller combines all further writes that it makes in the same turn of the event
- * loop. Each write wakes the native library's thread, which costs the main thread up to 0.1 ms on a busy machine.
+ * After a write below this size, the stream's caller combines its further writes in the same turn of the event loop
+ * into one write. This saves CPU time: each write wakes the native library's thread, which costs the main thread up to
+ * 0.1 ms on a busy machine.
  */
 const JOINED_BELOW_BYTES = 16 * 1024;
 const DONE = Promise.resolve();
@@ -201,8 +203,8 @@ class NativeRecvStream implements LinkRecvStream, UnreadStream {
   readonly #handle: number;
   readonly #arrived: ArrivedBytes;
   /**
-   * `#ahead` counts the bytes that the native library has delivered and still considers unconsumed. `#taken` is how
-   * many of these bytes were consumed but not yet reported to the library.
+   * `#ahead` counts the bytes that the native library has delivered, until this stream reports them to the library as
+   * consumed. `#taken` is the part of `#ahead` that the stream's reader has already consumed.
    */
   #ahead = 0;
   #taken = 0;

@@ -5,9 +5,9 @@
  * Each connection owns one instance, which charges the unread bytes to the pool `unread`. If that pool is exhausted,
  * the peer's newest streams are aborted.
  *
- * A stream that nobody reads would block the connection's other streams, so the connection widens its receive window
- * for each such stream. The added memory is charged to the pool `unreadWindows`. If that pool is exhausted, the window
- * is not widened.
+ * All streams of a connection share one receive window. A stream that nobody reads would fill that window and block the
+ * other streams, so the connection widens the window for each such stream. The added memory is charged to the pool
+ * `unreadWindows`. If that pool is exhausted, the window is not widened.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 
@@ -17,7 +17,7 @@ const STEP_BYTES = 256 * 1024;
 const STRANGER_BYTES = 8 * 2 ** 20;
 /**
  * The memory to reserve for a stream that nobody reads. The connection's receive window is widened so that such a
- * stream does not block the others, and QUIC then buffers up to this much of its data.
+ * stream does not block other streams. QUIC then buffers up to this many bytes of the unread stream.
  */
 const WINDOW_BYTES = 2 ** 20;
 

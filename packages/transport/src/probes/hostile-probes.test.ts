@@ -1,6 +1,6 @@
 /**
- * Tests peers that abuse probe streams. Their use of memory must stay bounded, violations must be counted, and other
- * peers must be served.
+ * Tests peers that abuse probe streams, which nodes use to check whether a member is alive. The attacked node must keep
+ * its memory bounded, count the protocol violations, and still serve other peers.
  */
 
 import { encodeFrame, MAX_PROBE_FRAME_BYTES } from "@meshwork/protocol";
@@ -142,7 +142,7 @@ test("of a thousand streams with half a frame, 128 are held, for at most five se
   for (let i = 0; i < 1_000; i++) streams.push(await sendRaw(tagged(half), false));
   await settle();
   expect([victim.sizes().openProbeStreams, victim.counters.refusedStreams]).toEqual([128, 872]);
-  // Each stream holds one unfinished frame. Its buffer grows by doubling.
+  // Each stream buffers one unfinished frame. A buffer grows by doubling, so it can take up to twice the frame's size.
   expect(victim.sizes().bufferedBytes).toBeGreaterThan(0);
   expect(victim.sizes().bufferedBytes).toBeLessThanOrEqual(128 * 2 * MAX_PROBE_FRAME_BYTES);
   await friendIsServed();

@@ -7,7 +7,10 @@ import { eventually, HANG_LIMIT_MS, nextEvent, record } from "../testing/kit.js"
 import { ManualClock } from "../testing/manual-clock.js";
 import { type BiChannel, CloseCode, type InboundStream, StreamTag, type Transport } from "../types.js";
 
-/** A ping from a node that watches the receiver as its neighbour. The first bit of the nonce (0x81) says so. */
+/**
+ * In this ping, the nonce begins with 0x81. Its highest bit says that the sender is a neighbour of the receiver, and
+ * watches whether the receiver is alive.
+ */
 const PING = Uint8Array.of(StreamTag.probe, 0, 0x81, 2, 3, 4, 5, 6, 7, 8);
 const PONG = Uint8Array.of(StreamTag.probe, 1, 0x81, 2, 3, 4, 5, 6, 7, 8);
 const QUESTION = Uint8Array.of(StreamTag.probe, 2, 7);
@@ -302,8 +305,9 @@ describe.each(implementations(clock))("probe streams and time on $name", (implem
       expect(a.heartbeat(b.id, true)).toBe(true);
       const asked = second < 4 ? 1 : 2;
       await eventually(() => pings().every((count) => count === asked));
-      // Each call of `lastHeardMs` sees the QUIC acknowledgement that the previous call requested. Only one end of the
-      // connection sends these requests. The other end notices each request one call later.
+      // A call of `lastHeardMs` requests a QUIC acknowledgement from the peer, and only the next call sees that
+      // acknowledgement, so poll. Only one end of the connection sends such requests. For the other end, the arriving
+      // request is the sign of life, which it sees in its own next call of `lastHeardMs`.
       await eventually(() => (b.lastHeardMs(a.id) ?? 0) >= clock.now() - 1_000);
       await eventually(() => a.lastHeardMs(b.id) === clock.now());
       expect(a.peer(b.id)?.lastHeardMs).toBe(startedMs + (second < 4 ? 0 : 4_000));

@@ -41,7 +41,7 @@ export class ProbeStreams {
   readonly #options: ProbeStreamsOptions;
   readonly #inbound: StreamOptions;
   readonly #outbound: StreamOptions;
-  /** The deadline of each stream. */
+  /** For each open probe stream, holds its connection and the timer that limits how long the stream stays open. */
   readonly #open = new Map<OpenStream, { readonly connection: PeerConnection; readonly deadline: TimerHandle }>();
 
   constructor(options: ProbeStreamsOptions) {

@@ -57,9 +57,9 @@ export class Prober {
   /** The pending probes, by nonce. */
   readonly #probes = new Map<number, Probe>();
   /**
-   * The last unanswered `ping()` to each peer. These pings need neither a promise nor a timer, because the failure
-   * detector reads only the time of a peer's last sign of life. Timers for pings would double the wake-ups of an idle
-   * node.
+   * The last unanswered `ping()` to each peer. These pings need neither a promise nor a timeout, because nobody waits
+   * for their answers. The failure detector only checks when each peer was last heard. A timer for each ping would wake
+   * an idle node twice as often.
    */
   readonly #pings = new Map<string, { readonly nonce: number; readonly sentAtMs: number }>();
   #lastNonce = 0;

@@ -77,8 +77,9 @@ export class FrameRoom {
       let next: Frame | undefined;
       for (const frame of this.#waiting) {
         const isGuest = frame.owner.linkedMesh !== undefined;
-        // Linked meshes together get only a part of the buffer space. If they have no frame in progress, their next
-        // frame may exceed that part.
+        // The frames of all linked meshes together get only a part of the buffer space. But while no linked mesh has a
+        // frame in progress, one frame is admitted even if it is larger than that part. Otherwise such a frame could
+        // never be read.
         if (isGuest && guestBytes > 0 && guestBytes + frame.bytes > this.#totalBytes * LINKED_MESH_SHARES.all) continue;
         if (next === undefined || heldFor(frame) < heldFor(next)) next = frame;
       }

@@ -20,8 +20,8 @@ const SMALL_READ_BYTES = 16 * 1024;
 /** Buffered frames are charged to the share only from this size on, so that a short request needs no accounting. */
 const COUNTED_FROM_BYTES = 4 * 1024;
 /**
- * A frame above this size has to wait for buffer space before it is read. Only requests below this size share a stream
- * with other requests, so they never have to wait while a large upload occupies the buffer space.
+ * A frame above this size has to wait for buffer space before it is read. Requests that share one stream are all below
+ * this size. They therefore never have to wait while a large upload occupies the buffer space.
  */
 const LONG_FRAME_BYTES = 20 * 1024;
 
@@ -41,8 +41,8 @@ export interface StreamReaderOptions {
    */
   readonly turns?: Turns | undefined;
   /**
-   * A stream begins with a tag that selects its handler. These are the bytes after the tag that the caller has already
-   * read.
+   * A stream begins with a tag that selects its handler. While reading the tag, the caller may have read further bytes.
+   * It passes those bytes here.
    */
   readonly initial?: Uint8Array | undefined;
   /** Called when bytes arrive, whether or not they complete a frame. */
@@ -228,8 +228,8 @@ export class StreamReader implements FramedReader {
     const held = this.#decoder.bufferedBytes;
     const within = this.#options.budget?.add(held - this.#bufferedBytes) ?? true;
     this.#bufferedBytes = held;
-    // Of the decoded frames, charge only the first to the peer's share. Only that frame can have begun in an earlier
-    // chunk, and so be larger than this chunk.
+    // Of the decoded frames, charge only the first to the peer's share. The other frames lie within this chunk, which
+    // is charged itself. Only the first frame can have begun in an earlier chunk, and so be larger than this chunk.
     this.#countUnread(Math.max(this.#frames[0]?.length ?? 0, chunk.length > SMALL_READ_BYTES ? 0 : chunk.length));
     if (held === 0) this.#leaveTurn();
     if (!within) throw new DecodeError("the peer's unfinished frames exceed the buffer limit");
@@ -265,14 +265,15 @@ export class StreamReader implements FramedReader {
  * Limits the bytes of unfinished frames that we buffer for one peer, over all its streams. Without this limit, a peer
  * could announce many large frames and never complete them.
  *
- * `shared` is the common budget of all peers. When it is used up, only peers that hold more than an equal part of it
- * are refused. So all peers together hold at most twice the budget, and a few peers cannot starve the rest.
+ * `shared` is the common budget of all peers. When it is used up, a peer may still buffer its fair part: the common
+ * budget divided by the number of peers that have bytes buffered. A few peers therefore cannot starve the rest. All
+ * peers together hold at most twice the common budget.
  *
- * A linked mesh may have many nodes. All nodes of linked meshes therefore use one sub-budget, which counts as a single
- * peer in the shared budget.
+ * All nodes of linked meshes use one sub-budget, which counts as a single peer in the common budget. Otherwise a linked
+ * mesh with many nodes would get many fair parts.
  *
- * Each `PeerConnection` owns its peer's budget, and `Transport` owns the shared budget. Readers return their bytes when
- * their stream ends.
+ * Each `PeerConnection` owns its peer's budget, and `Transport` owns the common budget. When a stream ends, its reader
+ * returns the buffered bytes to the budget.
  */
 export class BufferBudget {
   readonly limitBytes: number;

@@ -21,7 +21,10 @@ const LENGTH_BYTES = 4;
  * can start to work.
  */
 const EAGER_BYTES = 8_192;
-/** After a write of five frames or more, the stream counts as busy until a write carries fewer. */
+/**
+ * A stream counts as busy if its last write carried at least this many frames. A busy stream combines all frames from
+ * one turn of the event loop into one write.
+ */
 const BUSY_FRAMES = 5;
 /** How long the queue may exceed its limit. A permanently long queue would delay every frame. */
 const BURST_MS = 1_000;
@@ -34,8 +37,8 @@ const SHARED_BATCH = new Uint8Array(MAX_WRITE_BYTES);
 /** A frame in the queue takes about this much memory besides its bytes. */
 const FRAME_OBJECT_BYTES = 250;
 /**
- * The queue's memory is rounded down to a multiple of this size before it is charged to the peer. A short reply
- * therefore needs no accounting.
+ * The queue's memory is rounded down to a multiple of this size before it is charged to the peer's share. A queue that
+ * holds only a short reply is rounded down to 0, so the share needs no update.
  */
 const COUNTED_STEP_BYTES = 4 * 1024;
 
@@ -45,7 +48,10 @@ export interface StreamWriterOptions {
   readonly memory?: Hold | undefined;
   /** The queue may exceed its normal limit for one second. During that second, it may hold this many bytes. */
   readonly maxBurstBytes?: number;
-  /** Bytes per write; at most, and by default, 64 KiB. With a smaller value, progress on a slow path becomes visible sooner. */
+  /**
+   * The maximum number of bytes in one write. The default is 64 KiB, which is also the highest allowed value. Smaller
+   * writes finish sooner on a slow connection, so the stream's owner sees sooner that the stream makes progress.
+   */
   readonly maxWriteBytes?: number;
   /**
    * The bytes to send before the first frame, if possible in the same write. They hold a tag that identifies the kind
@@ -179,7 +185,11 @@ export class StreamWriter implements FramedWriter {
     });
   }
 
-  /** Sends the prefix alone if no frame follows in this turn of the event loop. The peer sees a stream only after its first byte. */
+  /**
+   * The stream's opening bytes (`prefix`) are normally sent with the first frame. This method sends them alone if no
+   * frame is written in this turn of the event loop, because the peer learns of a stream only when its first byte
+   * arrives.
+   */
   announce(): void {
     setImmediate(() => {
       if (this.#prefix !== undefined && !this.#writing && this.#failure === undefined) this.#pump();

@@ -1,7 +1,7 @@
 /**
  * A semaphore whose permits are called turns. Each connection uses such a semaphore to limit how many long frames it
- * reads at once. QUIC's flow control holds the remaining frames back, so that an honest peer stays below its buffer
- * limit, `peerBufferBytes`. The constructor's `room` is the buffer space that all peers share.
+ * reads at once. QUIC's flow control holds the remaining frames back. This node therefore never has to buffer more than
+ * `peerBufferBytes` for an honest peer. The constructor's `room` is the buffer space that all peers share.
  *
  * An instance belongs to a peer's connection, or to other code that needs to limit its concurrent work. A permit is
  * released when the frame, stream or work that holds it ends.

@@ -20,8 +20,8 @@ import type { TopicFolders } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";
 
 /**
- * A linked mesh's refusal is treated as final only after it has lasted this long. A mesh that has just started refuses
- * everybody for up to 10 s, and its keeper may be restarting.
+ * If a linked mesh refuses a request, this node retries for this long before it gives up. The refusal may be temporary:
+ * the linked mesh's keeper may be restarting, and a mesh that has just started refuses everybody for up to 10 s.
  */
 export const REFUSED_MS = 20_000;
 /** All members of a mesh learn of a new offer within this time. */
@@ -42,19 +42,25 @@ export interface LinkedTopicsOptions {
 
 interface Refusal {
   readonly error: MeshError;
-  /** The refusal is treated as final once the linked mesh has kept refusing for this long. */
+  /**
+   * This node retries for this long after its first request to the linked mesh. If the linked mesh still refuses,
+   * `error` is thrown.
+   */
   readonly limitMs: number;
 }
 
 /**
- * What a linked mesh says about the keepers of a topic. With `none`, no node keeps the topic now. With `silent`, no
- * node has answered, or the linked mesh has an earlier version.
+ * What a linked mesh says about the keepers of a topic. `none` means that no node keeps the topic now. `silent` means
+ * that no node has answered, or that the linked mesh runs a version of meshwork that is too old to answer.
  */
 type Answer = readonly KeeperRef[] | "none" | "silent" | MeshError;
 
 export class LinkedTopics {
   readonly #options: LinkedTopicsOptions;
-  /** Caches the keys of this mesh's own topics that are stored in a linked mesh. */
+  /**
+   * Caches which topics belong to this mesh although they are stored in a linked mesh. Each entry has the form `<linked
+   * mesh>/<topic>`.
+   */
   readonly #own = new Set<string>();
 
   constructor(options: LinkedTopicsOptions) {
@@ -66,8 +72,9 @@ export class LinkedTopics {
   }
 
   /**
-   * Returns the internal key of the topic that a name in a linked mesh refers to. The name can mean this mesh's own
-   * topic that is stored there, or a topic that the linked mesh offers. Rejects if this mesh may read neither topic.
+   * Decides which topic a program means when it reads from a linked mesh, and resolves with that topic's internal key.
+   * The same topic name can mean a topic that this mesh stores in the linked mesh, or a topic that the linked mesh
+   * offers. Rejects if this mesh may read neither topic.
    */
   async keyToRead(key: string, signal: AbortSignal, timeoutMs: number): Promise<string> {
     const { host, realms } = this.#options;
@@ -132,8 +139,9 @@ export class LinkedTopics {
     if (Array.isArray(theirs) || theirs === "none") return offered;
     if (isKept) return key;
     if (theirs instanceof MeshError) {
-      // A refusal can be temporary, because a starting node refuses everybody for a while. Such a refusal never says
-      // that an offer is missing. A refusal that does say so is therefore treated as final sooner.
+      // A refusal can be temporary, because a starting node refuses everybody for a while. But a starting node never
+      // gives the reason that the topic is not in the link's offer. So if the refusal gives that reason, stop retrying
+      // sooner.
       const isSure = own instanceof MeshError && theirs.detail.includes(OFFER);
       return { error: theirs, limitMs: isSure ? OFFER_KNOWN_MS : REFUSED_MS };
     }

@@ -1,5 +1,6 @@
 /**
- * Syncs the file `.passes` to disk if it has changed. Callers that arrive during a sync share the next sync.
+ * A keeper stores the writers' passes in the file `.passes`. This class syncs the file to disk if it has changed.
+ * Callers that arrive during a sync share the next sync.
  *
  * `WriterPasses` has one instance for each realm.
  */

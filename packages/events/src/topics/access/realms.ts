@@ -1,6 +1,6 @@
 /**
  * Decides which nodes may write to a topic, and which topic name their signatures cover. Both depend on the topic's
- * realm, which is the topic's key without the last part:
+ * realm. Internally, each topic has a key of the form `<realm>/<topic>`:
  *
  * | key | topic | written by |
  * |---|---|---|
@@ -9,9 +9,10 @@
  * | `peru/orders` | of this mesh, at the keepers of the linked mesh peru | members of this mesh |
  * | `peru/@peru/toys` | of the linked mesh peru, which offers it to this mesh | members of peru |
  *
- * Each side of a link may choose its own name for the other side. In the second and third row, signatures therefore
- * identify the keepers' mesh by its authority's public key. In the last row, `@peru` is the linked mesh's own name for
- * itself, which its members use in their signatures.
+ * Each side of a link may choose its own name for the other side. In the second and third row, writers and keepers may
+ * therefore have different names for the keepers' mesh. So signatures identify that mesh by its authority's public key.
+ * In the last row, `@peru` is the name that the linked mesh calls itself. Its members use that name in their
+ * signatures.
  */
 import {
   type Admission,
@@ -100,7 +101,7 @@ export class TopicRealms {
     return this.isRemote(key) && tenantOf(key) !== undefined;
   }
 
-  /** Returns the name that the topic has in signatures. */
+  /** Returns the topic's name in the form that writers use when they sign their batches. */
   signedNameOf(key: string): string {
     if (this.#isOffered(key)) return nameOf(key).slice(1);
     if (!this.isRemote(key) && tenantOf(key) === undefined) return key;
@@ -111,8 +112,9 @@ export class TopicRealms {
   }
 
   /**
-   * Returns the public key of a linked mesh's authority. That mesh is the tenant that owns the topic, or the mesh that
-   * keeps the topic for this mesh. Returns undefined for all other topics, and if the link has ended.
+   * For a tenant's topic, returns the public key of the tenant's authority. For a topic that a linked mesh keeps for
+   * this mesh, returns the public key of that linked mesh's authority. Returns undefined for all other topics, and if
+   * the link has ended.
    */
   ownerOf(key: string): string | undefined {
     const tenant = tenantOf(key);

@@ -49,16 +49,16 @@ export class Receivers {
   }
 
   /**
-   * Returns the receiver for events that a peer pushes. A peer pushes its own events, and other writers' events if it
-   * has stopped keeping the topic.
+   * Returns the function that checks and stores the events that a peer pushes. A peer normally pushes only its own
+   * events. A former keeper of the topic also pushes the events of other writers.
    */
   forWriter(key: string, { from, signal, share }: SharedCall): Receiver {
     const { host, realms, rights, passes, tenants, kept, replicas } = this.#options;
     const sender = { id: from.id, name: from.name ?? from.id };
     const topic = realms.signedNameOf(key);
-    // Verify the signatures and the peer's pass only for the first batches of each incarnation of the peer. The
-    // authenticated connection then proves that further events come from the peer. Verifying every signature would be a
-    // third of a keeper's work.
+    // Verify the signatures and the peer's pass only for the first batches of each incarnation of the peer. For later
+    // batches, the authenticated connection is proof enough that they come from the peer. Verifying every signature
+    // would be a third of a keeper's work.
     let provenIncarnation: string | undefined;
     const isProven = ({ id, incarnation }: Batch) => id === from.id && incarnation === provenIncarnation;
     const prove = async (batches: readonly Batch[]): Promise<readonly Batch[]> => {
@@ -103,8 +103,8 @@ export class Receivers {
   }
 
   /**
-   * Returns a function that checks the free space on the topic's disk. That function rejects if there is too little,
-   * and returns undefined if there is known to be enough.
+   * Returns a function that checks the free space on the topic's disk. If this node already knows that there is enough
+   * space, that function returns undefined. Otherwise it returns a promise, which rejects if there is too little.
    */
   #spaceCheckOf(key: string): () => Promise<void> | undefined {
     const { reserve, share, kept } = this.#options;

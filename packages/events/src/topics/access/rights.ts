@@ -34,9 +34,10 @@ export interface TopicRightsOptions {
 }
 
 /**
- * Says why the node checks the writers of events: to `read` the events, or to `store` them. `relay` is used instead if
- * the events were forwarded by a node that is not allowed to keep the topic. Events of former writers are then refused,
- * because they could have been written after the right to write was withdrawn.
+ * Says what the node is about to do with the events whose writers it checks: `read` them or `store` them. Both uses
+ * accept events from writers that have since lost the right to write. The third value, `relay`, is for events forwarded
+ * by a node that is not allowed to keep the topic. With `relay`, events from such former writers are refused, because
+ * the events could have been written after the right was lost.
  */
 export type EventUse = "read" | "store" | "relay";
 
@@ -106,13 +107,13 @@ export class TopicRights {
   /** Returns an error if the topic's rule denies this node the right. The check is local, and needs no keeper. */
   ownRefusal(key: string, right: Right): MeshError | undefined {
     const refusal = this.#ownRefusalAmong(this.#byRule(key, right), key, right);
-    // A topic's keeper may always use its topics of failed events. A group would stall if its leader could not
-    // dead-letter events.
+    // The keeper of a topic may always use that topic's dead-letter topics. The keeper may be leading a group, which
+    // would stall if the keeper could not store failed events.
     const leads = refusal !== undefined && groupOfFailed(key) !== undefined && this.isKeeper(ownerOfTopic(key)!);
     return leads ? undefined : refusal;
   }
 
-  /** Like `ownRefusal`, but it throws the error. */
+  /** Throws if the topic's rule denies this node the right. */
   checkOwn(key: string, right: Right): void {
     const refusal = this.ownRefusal(key, right);
     if (refusal !== undefined) throw refusal;
@@ -147,8 +148,8 @@ export class TopicRights {
   }
 
   /**
-   * Returns the node types that keep or have kept the topic. Only dead-lettered events written by these types are
-   * accepted. Undefined means that all types are accepted.
+   * Returns the node types that keep or have kept the topic. Events in the topic's dead-letter topics are accepted only
+   * if their writer has one of these types. Undefined means that all types are accepted.
    */
   pastKeepersOf(key: string): Types {
     const rule = this.ruleOf(key);
@@ -191,7 +192,8 @@ export class TopicRights {
       const rule = this.ruleOf(topic);
       if (rule === undefined && (writers ?? readers) !== undefined)
         host.report({ kind: "unsigned-lists", topic, writers, readers, keeper: host.self.type });
-      // Do not warn about a wildcard in `keep`, because it applies only to topics whose rules allow this keeper.
+      // Do not warn about a wildcard in the option `keep`. A wildcard matches only the topics that the rules allow this
+      // node to keep.
       if (rule?.keepers !== undefined && !topic.endsWith("*") && !this.isKeeper(topic))
         host.report({ kind: "unlisted-keeper", topic, keepers: rule.keepers });
     }

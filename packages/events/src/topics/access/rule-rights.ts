@@ -13,12 +13,17 @@ export type Right = (typeof RIGHTS)[number];
  */
 export type TopicKind = "ordinary" | "records" | "companion";
 
-/** In the list of former writers, this name stands for the nodes whose pass names no type. */
+/**
+ * A rule lists the node types that were formerly allowed to write its topic. In that list, this name stands for the
+ * nodes whose pass names no type.
+ */
 export const WITHOUT_TYPE = "without-type";
 
 /**
- * Returns the node types that have the right. Pass this node's type as `keeperType` if it keeps the topic. If the rule
- * lists no keepers, that type is added, because a keeper must read the topic and write its companion topics.
+ * Returns the node types to which the rule gives `right`. The result includes the types that the rule lists as keepers.
+ *
+ * If this node keeps the topic, pass its type as `keeperType`. If the rule lists no keepers, `keeperType` gets the
+ * rights that a keeper needs: to read the topic, and to write its companion topics.
  */
 export function typesWith(rule: Rule, right: Right, kind: TopicKind, keeperType?: string): string[] | undefined {
   // A topic's readers may write to `mesh.groups.<topic>`, because named readers store their own cursors there.
@@ -29,9 +34,9 @@ export function typesWith(rule: Rule, right: Right, kind: TopicKind, keeperType?
 }
 
 /**
- * Returns the node types whose stored events are accepted, including former writers and keepers. For
- * `mesh.groups.<topic>` (the kind "records"), all types are accepted, because a keeper has already checked those events
- * when they were pushed.
+ * Returns the node types that may be the author of an event that is already stored in the topic: the current and former
+ * writers and keepers. For `mesh.groups.<topic>` (the kind "records"), any type may be the author, because a keeper has
+ * already checked the author's right when the event was pushed.
  */
 export function typesThatWrote(rule: Rule, kind: TopicKind): string[] | undefined {
   const { writers, keepers = [], formerWriters = [], formerKeepers = [] } = rule;
@@ -40,8 +45,9 @@ export function typesThatWrote(rule: Rule, kind: TopicKind): string[] | undefine
 }
 
 /**
- * Returns the node types whose dead letters are accepted, which are the types that keep or have kept the topic.
- * `formerWriters` is included, because keepers from before the topic's first rule are listed there.
+ * Returns the node types that may be the author of an event in the topic's dead-letter topics. These are the types that
+ * keep or have kept the topic. `formerWriters` is included, because that list also holds the types that kept the topic
+ * before it had a rule.
  */
 export function typesThatKept({ keepers, formerKeepers = [], formerWriters = [] }: Rule): string[] | undefined {
   return keepers && [...keepers, ...formerKeepers, ...formerWriters];

@@ -78,8 +78,8 @@ export class Tenants {
     const { rate, running } = await this.#of(realmOf(key));
     const refund = eventsPerSecond && (await rate.enter(events, eventsPerSecond, signal));
     const turn = running.acquire();
-    // Stop waiting when the writer's stream ends. Otherwise the stream's events would stay in memory without being
-    // charged to any pool.
+    // This write may have to wait for the tenant's other writes. Stop waiting if the stream that delivered its events
+    // ends. Their memory is charged to a pool only while that stream is open, so no limit would cover them afterwards.
     if (turn !== undefined)
       await unlessAborted(turn, signal).catch((error) => {
         void turn.then(() => running.release());

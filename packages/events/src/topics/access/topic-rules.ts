@@ -49,7 +49,8 @@ export class TopicRules {
   }
 
   /**
-   * Applies `ownerOf` repeatedly until it reaches an ordinary topic. For an ordinary topic, it returns `key` itself.
+   * Returns the key of the ordinary topic to which a companion topic belongs, directly or through other companion
+   * topics. For an ordinary topic, it returns `key` itself.
    */
   rootOf(key: string): string {
     const owner = this.ownerOf(key);

@@ -1,7 +1,8 @@
 /**
- * Verifies who has written the events that another node forwards. It checks their signatures, and in closed meshes also
- * the writers' passes. Without passes, a keeper could forge events and sign them with keys that it has made up. Only
- * the unverified events are dropped, because one faulty writer must not hide the events of other writers.
+ * Verifies who has written the events that another node forwards. It checks the events' signatures, and in closed
+ * meshes also the writers' passes. Without passes, a keeper could forge events and sign them with keys that it has made
+ * up. If some events fail the check, they are dropped and the rest are accepted, because one faulty writer must not
+ * hide the events of other writers.
  *
  * A keeper stores the pass of each writer in the file `.passes`, beside the logs of the realm. Readers and other
  * keepers ask the keeper for the pass of a writer that has left. If a writer once had a pass, its events stay readable,
@@ -77,7 +78,11 @@ export class WriterPasses {
     if (this.#options.realms.isClosed(realm)) this.#passOf(realm, writer);
   }
 
-  /** Returns the batches that a program may read. One signature can prove several consecutive batches. */
+  /**
+   * Returns the batches that a program may read: those that are signed by a writer with the right to write. Of a
+   * writer's consecutive batches, normally only the last signature is checked, because each batch contains the hash of
+   * the previous batch.
+   */
   readable(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
     const { realms, host } = this.#options;
     const areAllSigned = areSigned(realms.signedNameOf(key), batches, host.self.verify);
@@ -85,8 +90,8 @@ export class WriterPasses {
   }
 
   /**
-   * Returns the batches that a keeper may store. Each batch's own signature is checked, because the keeper may later
-   * forward that batch without the others.
+   * Returns the batches that a keeper may store. Every batch's signature is checked, and not only the last of a chain,
+   * because the keeper may later forward any batch on its own.
    */
   storable(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
     return this.permitted(key, keeper, this.signed(key, keeper, batches));
@@ -117,8 +122,8 @@ export class WriterPasses {
     for (const id of new Set(admitted.map((batch) => batch.id))) {
       const isListed = () => lists.every((types) => this.isAmong(key, id, types));
       if (isListed() || this.#hasOnlySetAside(key, id, admitted)) continue;
-      // The stored pass names no allowed type, but the writer may have received a newer pass. Look for one before
-      // refusing the events.
+      // The writer's stored pass names no type that may write to the topic. But the writer may have received a newer
+      // pass, so look for one before refusing the events.
       if (this.#learnShown(realmOf(key), id) && isListed()) continue;
       if ((await this.#ask(key, keeper, id)) && isListed()) continue;
       refused.add(id);
@@ -140,8 +145,8 @@ export class WriterPasses {
   }
 
   /**
-   * Whether these batches hold only failed events that a keeper of the original topic wrote to a group's dead-letter
-   * topic. Such batches need no right to write.
+   * Whether `key` is a dead-letter topic, the writer `id` may keep the original topic, and its batches hold only failed
+   * events. Such batches are accepted even if no rule gives that keeper the right to write.
    */
   #hasOnlySetAside(key: string, id: string, batches: readonly Batch[]): boolean {
     if (groupOfFailed(key) === undefined || tenantOf(key) !== undefined) return false;
@@ -252,7 +257,9 @@ export class WriterPasses {
     return this.#options.realms.isClosed(realm) && this.#passOf(realm, id) === undefined;
   }
 
-  /** Rejects if the keeper does not answer. */
+  /**
+   * Asks the keeper for those passes of the writers `ids` that this node lacks. Rejects if the keeper does not answer.
+   */
   async askForMissing(key: string, keeper: KeeperRef, ids: Iterable<string>): Promise<void> {
     for (const id of ids) if (this.lacks(key, id)) await this.#ask(key, keeper, id);
   }
@@ -271,8 +278,8 @@ export class WriterPasses {
   }
 
   /**
-   * Stores a pass from an archive, if the pass is valid and its node types differ from those of the writer's known
-   * passes.
+   * Stores a writer's pass from an archive, if the pass is valid. The pass is skipped if this node already has a pass
+   * of that writer with the same node types.
    */
   learnLine(key: string, line: string): void {
     const realm = realmOf(key);
@@ -331,16 +338,16 @@ export class WriterPasses {
     try {
       this.#write(realm, id, copy);
     } catch {
-      // Keep the pass in memory if the disk is full, or if this node only reads the topic and has no folder. `#persist`
-      // writes the pass before any of the writer's events are stored.
+      // The write fails if the disk is full, or if this node only reads the topic and has no folder for it. Keep the
+      // pass in memory for now. `#persist` writes the pass before any of the writer's events are stored.
       this.#unwritten.add(copy);
     }
     return true;
   }
 
   /**
-   * Syncs the writers' passes to disk. Call this before storing the batches, which are unreadable if a power failure
-   * loses their passes.
+   * Syncs the passes of the batches' writers to disk. Call this before storing the batches. Otherwise a power failure
+   * could lose a pass but keep the writer's batches, which readers could then not verify.
    */
   async #persist(realm: string, batches: readonly Batch[]): Promise<void> {
     try {

@@ -22,8 +22,9 @@ import type { ProgramEvents, ProgramEventsOptions } from "./program-events.js";
 import { WriterBytes } from "./writer-bytes.js";
 
 /**
- * In a compacted companion topic, each writer's quota is a quarter of the main topic's limit `bytes`, clamped to this
- * minimum and maximum. The minimum is large enough to store a reader's position even if that string is 1 MiB long.
+ * In a compacted companion topic, each writer's quota is a quarter of the main topic's retention limit `bytes`, clamped
+ * to this minimum and maximum. Companion topics store cursors, so the minimum leaves room for a cursor that is 1 MiB
+ * long.
  */
 const MIN_SHARE_BYTES = 2 * 2 ** 20;
 const MAX_SHARE_BYTES = 32 * 2 ** 20;
@@ -36,10 +37,13 @@ interface Growth {
 
 interface Counted {
   readonly bytes: WriterBytes;
-  /** The events whose sizes are already included in `bytes`. */
+  /** This position lists the events that the field `bytes` has already counted. */
   readonly position: Position;
   readonly offset: ReadOffset;
-  /** The latest push. Pushes are checked and stored one at a time. */
+  /**
+   * Resolves when the latest push has been handled. The next push waits for this promise, so that pushes are checked
+   * and stored one at a time.
+   */
   turn: Promise<unknown>;
 }
 
@@ -114,7 +118,10 @@ export class CompanionIntake {
     return allowed;
   }
 
-  /** Calls `store` if the new events keep each writer within its quota in a compacted companion topic. */
+  /**
+   * In a compacted companion topic, each writer has a storage quota. Calls `store` if the new events fit into their
+   * writers' quotas, and rejects with MESH_E_TOPIC_FULL otherwise.
+   */
   #withinShare<T>(key: string, log: Log, growthsIn: (bytes: WriterBytes) => Growth[], store: () => Promise<T>) {
     const counted = this.#countedIn(log);
     const { bytes, position, offset } = counted;

@@ -31,14 +31,16 @@ export class FamilyBytes {
   sharedOwnerOf(key: string): string | undefined {
     const owner = this.#rules.rootOf(key);
     if (owner === key || this.#kept.limitsOf(owner)?.bytes === undefined) return undefined;
-    // A companion that is listed in the option `keep` normally has its own limits. A compacted companion shares the
-    // main topic's limit even then, because MQTT hubs add their companions to `keep` automatically.
+    // A companion topic that is listed in the option `keep` normally has its own limits. A compacted companion shares
+    // the main topic's limit even if it is listed. MQTT hubs list their compacted companions automatically, so such an
+    // entry does not show that the operator wants separate limits.
     return this.hasShares(key) || !this.#kept.names.includes(key) ? owner : undefined;
   }
 
   /**
-   * Whether a companion topic is compacted, and therefore has a quota for each writer. Returns false for a compacted
-   * topic that is named like a dead-letter topic, such as `jobs.import.failed`, because that is an ordinary topic.
+   * Whether a companion topic has a quota for each writer. That is the case if it is compacted. The exception is a
+   * compacted topic with a name like `jobs.import.failed`. It only looks like a dead-letter topic, and is really an
+   * ordinary topic.
    */
   hasShares(key: string): boolean {
     return groupOfFailed(key) === undefined && this.#kept.limitsOf(key)?.compact === true;
@@ -62,23 +64,23 @@ export class FamilyBytes {
   }
 
   /**
-   * Returns the part of `bytes` that a topic may fill now. For a companion topic, `bytes` is the limit of its main
-   * topic.
+   * A main topic and its companion topics share one size limit, `bytes`. Returns how much of that limit the topic `key`
+   * may use now.
    */
   limitOf(key: string, bytes: number): number {
     if (this.#logs.size === 0) return bytes;
     const owner = this.sharedOwnerOf(key);
     if (owner === undefined) return bytes - Math.min(this.#bytesBeside(key), COMPANIONS_PART * bytes);
-    // Each companion may use at least an equal part of the space for all companions, so that one large companion cannot
-    // push out the history of the others.
+    // Divide the companions' space equally among them, and guarantee each companion at least its part. Otherwise one
+    // large companion could force the others to delete their history.
     const fair = (COMPANIONS_PART * bytes) / (this.#logs.get(owner)?.size ?? 1);
     return Math.max(fair, COMPANIONS_PART * bytes - this.#bytesBeside(owner, key));
   }
 
   /**
-   * Whether a companion topic may grow by `arrivingBytes`. This check is needed because deleting old events does not
-   * always keep the companions within their size limit: each companion's log keeps its newest file, and there can be
-   * many companions. Compacted companions are not counted, because they have a quota for each writer.
+   * Whether a companion topic may grow by `arrivingBytes`. Retention alone cannot keep a topic's companions within
+   * their shared size limit, because it never deletes a companion's newest file, and there can be many companions. This
+   * check does not count compacted companions, because a quota for each writer limits their size.
    */
   hasRoom(key: string, arrivingBytes: number): boolean {
     const owner = this.sharedOwnerOf(key);

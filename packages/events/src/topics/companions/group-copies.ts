@@ -38,7 +38,10 @@ import { TopicDeleted } from "../storage/removals.js";
 import type { Replicas } from "../storage/replicas.js";
 
 const COPY_EVERY_MS = 3_600_000;
-/** If a keeper already has group records locally, reads of them wait at most this long for the backup in the bucket. */
+/**
+ * Before a keeper serves the stored progress of groups, it downloads the backup of that progress from the archive. If
+ * the keeper already has progress on its own disk, it waits at most this long for the download.
+ */
 const WAIT_MS = 2_000;
 /** A closing keeper waits at most this long for its last backups to be uploaded. */
 const CLOSING_MS = 2_000;
@@ -54,12 +57,12 @@ export interface GroupCopiesOptions {
   readonly passes: WriterPasses;
   readonly replicas: Replicas;
   readonly searches: ArchiveSearches;
-  /** The interval between two backups of a topic's group records. Default: an hour. */
+  /** The interval at which the progress of a topic's groups is backed up. Default: an hour. */
   readonly everyMs: number | undefined;
 }
 
 interface State {
-  /** Whether this process has restored the topic's group records from the backups in the bucket. */
+  /** Whether this process has restored the progress of the topic's groups from the backups in the bucket. */
   isRestored: boolean;
   /** Whether a read has already waited for the backup in the bucket without receiving it. */
   hasWaited: boolean;
@@ -79,8 +82,8 @@ interface State {
 type Found = ReadonlyMap<string, "stored" | "refused" | "unreadable">;
 
 /**
- * In each method, `key` identifies a topic of group records, such as `shop/mesh.groups.sales`. It is also the folder in
- * the bucket.
+ * In each method, `key` identifies a topic that stores the progress of groups, such as `shop/mesh.groups.sales`. `key`
+ * is also the name of the bucket's folder for that topic's backups.
  */
 export class GroupCopies {
   readonly #options: GroupCopiesOptions;
@@ -115,8 +118,8 @@ export class GroupCopies {
   }
 
   /**
-   * Restores a topic's group records from the bucket if necessary. Call this before every read. Returns undefined if
-   * there is nothing to wait for.
+   * Restores the progress of a topic's groups from the backup in the bucket, unless this process has already done so.
+   * Call this before every read. Returns undefined if there is nothing to wait for.
    */
   beforeRead(key: string, signal: AbortSignal, share?: Share): Promise<void> | undefined {
     if (!this.#isCopied(key) || this.#stateOf(key).isRestored) return undefined;
@@ -134,7 +137,10 @@ export class GroupCopies {
     state.hasWaited = true;
   }
 
-  /** Backs up the group records that have changed, one topic at a time. Never rejects. */
+  /**
+   * Backs up the stored progress of groups, one topic at a time. Skips a topic if nothing has changed since its last
+   * backup. Never rejects.
+   */
   async #copyChanged(): Promise<void> {
     for (const { key, log } of this.#options.replicas.opened) {
       if (!this.#isCopied(key) || log.seen.count === 0) continue;

@@ -50,8 +50,8 @@ export class ProgramEvents {
 
   /**
    * Like `Topic.append`, but guards companion topics against appends by programs. Such an append is either refused, or
-   * its event is flagged so that it cannot be mistaken for an internal record. `PackedEvents` need no flag: unlike
-   * internal records, they have no key or headers.
+   * its event is flagged so that it cannot be mistaken for an event that meshwork itself has written. `PackedEvents`
+   * need no flag, because they lack the key or headers that meshwork's own events have.
    */
   append(topic: Topic, events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     const { key } = topic;
@@ -80,7 +80,7 @@ export class ProgramEvents {
     if (refusal !== undefined) throw refusal;
   }
 
-  /** Rejects if the topic is reserved for the mesh itself, so that no program of any node may append to it. */
+  /** Rejects if only meshwork itself may append to the topic. Such a topic is closed to the programs of all nodes. */
   async checkOpen(key: string): Promise<void> {
     const { rules, rights } = this.#options;
     if (isSitesTopic(key))
@@ -104,9 +104,9 @@ export class ProgramEvents {
 }
 
 /**
- * Marks an event as written by a program, so that it cannot be mistaken for an internal record. An event with only a
- * body is not marked, because the oldest versions could not read the flag. That is safe, because every internal record
- * has a key or headers.
+ * Flags an event as written by a program, so that it cannot be mistaken for an event that meshwork itself has written.
+ * An event with only a body gets no flag, because the oldest versions of meshwork could not read the flag. Such an
+ * event cannot be mistaken anyway, because each of meshwork's own events has a key or headers.
  */
 function markedAsProgram(bytes: Uint8Array): Uint8Array {
   if (!isLabelled(bytes)) return bytes;

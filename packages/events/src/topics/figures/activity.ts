@@ -44,8 +44,8 @@ interface Reader {
   /** The Unix time at which the reader left. Undefined while it is connected. */
   leftAtMs: number | undefined;
   /**
-   * Whether the reader has read live for `CONSTANT_MS`, and is thus expected to keep up. Other readers, such as a
-   * nightly script, are expected to lag.
+   * Whether the reader has kept a live read open for at least `CONSTANT_MS`. Such a reader is expected to keep up with
+   * new events. Other readers, such as a nightly script, are expected to lag.
    */
   isConstant: boolean;
 }

@@ -53,7 +53,10 @@ function isStatus(status: Partial<TopicStatus> | null): boolean {
   );
 }
 
-/** Returns the answers and the silent members, both sorted by name. */
+/**
+ * Asks each member for its status of the topic. Returns the answers, and the names of the members that gave no valid
+ * answer. Both lists are sorted by member name.
+ */
 export async function askForStatus(node: Requester, members: readonly DirectoryEntry[], topic: string) {
   const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
   const answers: { readonly name: string; readonly status: TopicStatus; readonly position: Position }[] = [];
@@ -65,8 +68,8 @@ export async function askForStatus(node: Requester, members: readonly DirectoryE
       if (!isStatus(status)) throw new TypeError("the answer has an unexpected format");
       answers.push({ name, status, position: positionFromText(status.position) });
     } catch {
-      // Count the member as silent. It has not answered, has sent an invalid answer, or runs a version without stored
-      // topics.
+      // Count the member as silent. It has not answered, has sent an invalid answer, or runs an old version of meshwork
+      // that cannot store events.
       silent.push(name);
     }
   });

@@ -16,13 +16,13 @@ import type { HostClock } from "../../host.js";
 
 const FILE = "confirmed";
 /**
- * While keepers are reachable, the file `confirmed` is written at most this often. A crash therefore loses the latest
- * confirmations.
+ * This node stores the keepers' confirmations in the file `confirmed`. While keepers are reachable, it writes the file
+ * at most this often. A crash therefore loses the latest confirmations.
  */
 const STORE_MS = 60_000;
 /**
- * Like `STORE_MS`, but for a leaf, which writes rarely to spare its SD card. Other nodes also write the file when they
- * lose contact with all keepers. A leaf does not, because it loses contact with every gap in network coverage.
+ * A leaf writes the file `confirmed` only this often, to spare its SD card. A full member also writes the file whenever
+ * it loses contact with all keepers. A leaf does not, because it loses contact each time its network coverage drops.
  */
 const LEAF_STORE_MS = 3_600_000;
 
@@ -51,8 +51,8 @@ export class Confirmations {
   update(): readonly Position[] {
     const replicator = this.#replicator;
     const answers = replicator.keepers.flatMap(({ id }) => replicator.toldBy(id) ?? []);
-    // Each new answer of a keeper is a new object, so comparing references detects a change. Checking here means that
-    // appends need not track changes.
+    // Each new answer of a keeper is a new object, so comparing references detects a change. Because changes are
+    // detected here, the code that appends events need not report them.
     if (answers.every((answer) => this.#positions.includes(answer))) return this.#positions;
     this.#positions = answers;
     this.#hasChanged = true;
@@ -60,8 +60,9 @@ export class Confirmations {
   }
 
   /**
-   * Writes the file `confirmed` when its write interval has passed. Call this every few seconds. The file is written
-   * sooner if it lists events that no keeper confirms any more. A full member also writes it sooner if no keeper runs.
+   * Writes the keepers' confirmations to the file `confirmed`, if enough time has passed since the last write. Call
+   * this every few seconds. The file is written sooner if it lists events as confirmed that the keepers no longer
+   * report having. A full member also writes it sooner if no keeper is running.
    */
   storeIfDue(): void {
     const positions = this.update();
@@ -78,8 +79,8 @@ export class Confirmations {
     const { id, log, keeps } = this.#replicator.options;
     const writer = writerOf(id);
     const positions = this.update();
-    // A keeper writes no file, because it does not track unconfirmed events. Neither does a node that has never
-    // appended to the topic, because an unused topic must leave no files behind.
+    // A keeper does not write the file `confirmed`, because it does not track unconfirmed events. A node that has never
+    // appended to the topic does not write it either, because an unused topic must leave no files behind.
     if (keeps || !this.#hasChanged || log.seen.endsOf(writer).length === 0) return;
     const own = positions.map((position) => position.onlyWriter(writer));
     const text = textOf(own);

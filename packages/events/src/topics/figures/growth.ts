@@ -2,12 +2,16 @@ import type { CountAt } from "@meshwork/protocol";
 
 const MAX_POINTS = 300;
 export const KEPT_MS = 8 * 86_400_000;
-/** When points are thinned out, all points younger than this count as about equally recent. */
+/**
+ * When a `Growth` holds too many data points, it drops some, preferring old points. Points that are younger than this
+ * count as about equally recent.
+ */
 const PRECISE_MS = 3_600_000;
 
 /**
- * The history of a count over the last week. The count grows, but may fall when a disk has lost events. Recent points
- * are dense, and older points are thinned out. At most `MAX_POINTS` points are kept.
+ * Records how a count, such as a topic's number of events, has changed over the last week. The count normally grows,
+ * but may fall when a disk has lost events. Each data point holds a time and the count at that time. Recent points are
+ * dense, and older points are thinned out. At most `MAX_POINTS` points are kept.
  */
 export class Growth {
   readonly #points: CountAt[];
@@ -42,8 +46,8 @@ export class Growth {
   }
 
   /**
-   * Returns the index of the point to drop. It is the point whose removal leaves the smallest time gap, relative to the
-   * point's age.
+   * Returns the index of the data point to drop. Each point's score is the time between its two neighbours, divided by
+   * the point's age. The point with the lowest score is dropped.
    */
   #leastUseful(nowMs: number): number {
     let [least, found] = [Number.POSITIVE_INFINITY, 1];

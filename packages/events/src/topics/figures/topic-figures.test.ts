@@ -43,8 +43,8 @@ test("a writer says how many events wait for a keeper, and since when", () =>
     await figuresBecome(till, { waiting: 0 });
     expect(await figuresOf(till)).not.toHaveProperty("waitingMs");
     expect(await figuresOf(office)).toMatchObject({ keeps: true, events: 2, writers: 1, forks: [] });
-    // A keeper does not send a confirmation for every event by itself. The writer has to query the keeper before its
-    // count of unconfirmed events (`waiting`) can drop to 0.
+    // A keeper does not confirm every event unasked. The writer has to query the keeper before the writer's count of
+    // unconfirmed events (`waiting`) can drop to 0.
     for (let count = 0; count < 5; count++) {
       await till.append("sales", "more");
       await figuresBecome(till, { waiting: 0 });
@@ -65,7 +65,8 @@ test("if a new keeper cannot take the events that the last keeper had, they coun
     await figuresBecome(till, { waiting: 1 });
     const { waitingMs } = (await figuresOf(till))!;
     expect(waitingMs).toBeLessThanOrEqual(mesh.clock.nowMs() - closedAtMs);
-    // Unlike the event that is already waiting for a keeper, this event has never been at any keeper.
+    // "tea" counts as waiting because its keeper has left. "milk" counts as waiting because it has never reached any
+    // keeper.
     await till.append("sales", "milk");
     expect(await figuresOf(till)).toMatchObject({ waiting: 2 });
   }));

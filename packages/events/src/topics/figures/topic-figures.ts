@@ -110,7 +110,7 @@ export function isLate(
   { bytes, days, compact, archive }: KeepLimits,
   clock: HostClock,
 ): boolean {
-  // A late reader of a compacted topic still gets the newest value of each key.
+  // A reader of a compacted topic never counts as late. However far behind it is, it gets the newest value of each key.
   if (compact) return false;
   // The size limit matters only without an archive. With an archive, events stay readable after they are deleted from
   // the disk.

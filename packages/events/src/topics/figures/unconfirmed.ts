@@ -14,8 +14,8 @@ export class Unconfirmed {
   readonly #replicator: Replicator;
   readonly #clock: HostClock;
   /**
-   * The events that a departed keeper had confirmed, and when it left. If the running keepers lack those events, they
-   * have been unconfirmed since that time.
+   * The events that a departed keeper had confirmed, and when that keeper left. If no running keeper has those events,
+   * they count as unconfirmed again, from the time at which the keeper left.
    */
   #departed: { readonly kept: Position; readonly atMs: number } | undefined;
 

@@ -85,7 +85,8 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
    */
   #take<R>(take: () => R | undefined): Promise<IteratorResult<R>> {
     this.#taken = this.#next;
-    // A program may call `next` again before the previous call has resolved, so wait for a running load.
+    // If a batch is still being loaded, wait for it. This happens if a program calls `next` again before the previous
+    // call has resolved.
     const again = () => this.#take(take);
     if (this.#loading !== undefined) return this.#loading.then(again, again);
     this.#hooks.onDone?.();
@@ -118,7 +119,7 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
   }
 
   async return(): Promise<IteratorReturnResult<undefined>> {
-    // Skip the rest of the batch. `untaken` still reports those elements as unprocessed.
+    // Skip the rest of the batch. The skipped elements still count as unprocessed (see `untaken`).
     this.#next = this.#batch.length;
     this.#hooks.onDone?.();
     this.#hooks.onReturn?.();

@@ -12,9 +12,10 @@ export interface ReadQuery extends Pacing {
   readonly key?: string | undefined;
   readonly includeExpired?: boolean | undefined;
   /**
-   * If true, each returned batch holds only its last event. Call that event's `withEarlier` to decode all events of the
-   * batch on demand. Decoded events then stay in memory only briefly, which keeps the heap small during a long read.
-   * This option cannot be combined with `key`, `last` or `sinceMs`. A lazy read also returns expired events.
+   * If true, the read decodes and returns only the last event of each batch. Call that event's method `withEarlier` to
+   * decode all events of the batch when you need them. Decoded events then stay in memory only briefly, which keeps the
+   * heap small during a long read. This option cannot be combined with `key`, `last` or `sinceMs`. With this option,
+   * the read also returns expired events.
    */
   readonly isLazy?: boolean | undefined;
   /** A live read waits for further events. It ends without an error when its signal aborts or the node closes. */

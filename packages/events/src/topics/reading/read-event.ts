@@ -1,9 +1,10 @@
 /**
  * Turns batches into the events that a program reads, without duplicates.
  *
- * A program may ask an event for its position much later. That position must not contain later events, because the
- * program may not have handled them yet. So the position is computed on demand. It starts from the reader's position
- * before these batches, and adds the events up to the event in question.
+ * A program may read an event's `position` long after the event was delivered. By then, the reader's own position
+ * contains later events, which the program may not have handled yet. So an event's position is computed separately, on
+ * demand. The computation takes the reader's position from before the batches arrived, and adds the events up to and
+ * including that event.
  */
 import { type Batch, eventsOf, type Position, positionToText } from "@meshwork/log";
 import {
@@ -82,8 +83,9 @@ export function newEvents(
   const lastRun = isLazy ? runs.at(-1) : undefined;
   if (lastRun !== undefined) events.push(...eventsBetween(lastRun, lastRun.last, lastRun.last));
   // `more` tells a program that the next event has already arrived. Some programs store their results only when `more`
-  // is false, so clear it on the last event. But an event with an expiry may expire before delivery, and is then
-  // skipped. So also clear `more` on the preceding events, back to the last event that has no expiry.
+  // is false, so it must be false on the last event that they get. An event that expires before delivery is skipped, so
+  // an earlier event may turn out to be the last. Therefore clear `more` from the end backwards, up to and including an
+  // event that cannot be skipped.
   for (let at = events.length - 1; at >= 0; at--) {
     events[at]!.more = false;
     if (includeExpired || events[at]!.labels?.expiresAtMs === undefined) break;
@@ -187,8 +189,9 @@ export class ReadEvent implements TopicEvent {
   }
 
   /**
-   * A read with the option `isLazy` returns only the last of the events that arrive together. This method decodes and
-   * yields all of them, including this event. Their `missed` is 0.
+   * When several events arrive together, a read with the option `isLazy` returns only the last one. This method decodes
+   * and yields all the events that arrived together with this event, and then this event. The field `missed` is 0 in
+   * each yielded event.
    */
   *withEarlier(): Generator<ReadEvent> {
     for (const run of this.#run.positions.runs) {

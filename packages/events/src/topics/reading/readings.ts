@@ -34,13 +34,13 @@ export interface ReadingsOptions {
   readonly linked: LinkedTopics;
   readonly replicas: Replicas;
   /**
-   * Called before each read. It returns a promise if the read has to wait, for example until group records are restored
-   * from the bucket.
+   * Called before each read. It returns a promise if the read has to wait, for example until the stored progress of
+   * groups has been restored from the archive.
    */
   readonly beforeRead: (key: string, signal: AbortSignal, share?: Share) => Promise<void> | undefined;
 }
 
-/** Batches of events, some of which may be empty. */
+/** Yields batches of events. A batch may be empty. */
 type Batches = AsyncGenerator<readonly ReadEvent[]>;
 
 /** The state that is captured when a program calls `read`. The program may start iterating much later. */
@@ -64,8 +64,8 @@ interface Running {
   readonly isChecked: boolean;
   /**
    * How far the read has got. A later read with the option `last` treats the events in this position as history. The
-   * field is undefined for reads of clients and peers, for two reasons. Their positions can claim events that do not
-   * exist yet, and there can be thousands of those reads.
+   * field is undefined if this node reads on behalf of a client or peer. Their positions can claim events that do not
+   * exist yet. Also, there can be thousands of such reads, whose positions would all have to be merged.
    */
   readonly position: Position | undefined;
 }
@@ -109,8 +109,8 @@ export class Readings {
   }
 
   /**
-   * Wraps batches in an iterator that skips expired events and starts a span for each traced event. `stop` is called to
-   * cancel the underlying read.
+   * Wraps batches in an iterator that skips expired events and starts an OpenTelemetry span for each traced event. The
+   * iterator calls `stop` to cancel the underlying read.
    */
   deliver(
     batches: Batches,
@@ -147,7 +147,7 @@ export class Readings {
     return { end: new AbortController(), askedAtMs: this.#options.host.clock.nowMs(), seenBefore, untaken };
   }
 
-  /** Resolves with the events of a topic that this node stores, or that its reads have returned. */
+  /** Resolves with a position that lists the topic's events that this node has stored or read. */
   async #seenNow(key: string): Promise<Position> {
     const seen = new Position();
     for (const { key: read, position } of this.#running.values()) if (read === key && position) seen.merge(position);
@@ -169,8 +169,8 @@ export class Readings {
     given?.addEventListener("abort", stop);
     if (given?.aborted) stop();
     if (this.#isClosed) end.abort(closing());
-    // A local read on a node that is not a keeper needs no right, because every node may read what it has written
-    // itself.
+    // A node that is not a keeper needs no permission to read its own disk, because every node may read what it has
+    // written itself.
     const isChecked = from !== "disk" || this.#options.kept.has(named);
     if (isChecked) this.#endIfForbidden(named, end);
     const { signal } = end;
@@ -266,7 +266,7 @@ export class Readings {
     if (refusal !== undefined) end.abort(refusal);
   }
 
-  /** Ends the live reads. The other reads may belong to running handlers, which still need their events. */
+  /** Ends the live reads. The other reads go on, because running handlers may still need their events. */
   endLive(): void {
     for (const [end, { live }] of [...this.#running, ...this.#waiting]) if (live) end.abort(closing());
   }

@@ -17,7 +17,7 @@ export class Appends {
   readonly #reserve: DiskReserve;
   /** Counts, for each topic, the appends that wait for the topic's log to open or for disk space. */
   readonly #waiting = new Map<string, number>();
-  /** The latest `DiskReserve.makeRoom` run that an append has waited for. */
+  /** The latest attempt to free disk space (`DiskReserve.makeRoom`) that an append has had to wait for. */
   #room: Promise<void> | undefined;
 
   constructor(replicas: Replicas, linked: LinkedTopics, reserve: DiskReserve) {

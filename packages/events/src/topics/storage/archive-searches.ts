@@ -1,6 +1,7 @@
 /**
- * Limits how often a peer or client can make this keeper search its bucket for a topic that does not exist. Providers
- * bill each request. A keeper with a pattern such as `*` has to search for every topic name that a reader uses.
+ * Limits how often a peer or client can make this keeper search its bucket for a topic that does not exist. Storage
+ * providers bill each request. If a keeper keeps all topics that match a pattern such as `*`, it has to search the
+ * bucket for every topic name that a reader asks for.
  *
  * `Topics` owns this class and ends it with `close`. The pool `archiveSearches` sets the limit.
  */
@@ -43,8 +44,8 @@ export class ArchiveSearches {
   }
 
   /**
-   * Called when a topic turns out to exist. The searches for that topic then no longer count against the rate limit.
-   * The topic is charged to the pool `topics` instead.
+   * Called when a topic turns out to exist. The searches of the archive for that topic then no longer count against the
+   * rate limit for such searches. Instead, the topic counts against the limit on topics (the pool `topics`).
    */
   onFound(key: string): void {
     for (const search of this.#recent) if (search.key === key) search.end();

@@ -1,17 +1,20 @@
 /**
  * A claim is the exclusive right to write a derived topic's results at this keeper. Each new claim replaces the
- * previous claim. This fences off a node that ran the derivation earlier, whose last results may still be in transit
+ * previous claim. The keeper thus refuses late results from a node that computed the topic earlier
  * (`derived/result-writer.ts`).
  *
- * `Topics` owns the claims. There is at most one for each open stream of results, and one for each derivation that runs
- * on this node.
+ * `Topics` owns the claims. There is at most one claim for each stream on which another node sends results, and one for
+ * each derivation that runs on this node.
  */
 import { MeshError } from "@meshwork/protocol";
 
 export class Claim {
   readonly #onReplaced: (error: MeshError) => void;
   readonly #onReleased: () => void;
-  /** Resolves when all writes of this claim, and of the claims before it, have ended. */
+  /**
+   * A claim is the exclusive right to write a derived topic's results. This promise resolves when all writes under this
+   * claim and under earlier claims have ended.
+   */
   #idle: Promise<unknown>;
   #ended: MeshError | undefined;
 
@@ -36,7 +39,10 @@ export class Claim {
     return written;
   }
 
-  /** Resolves when all writes of earlier claims have ended, so that no former owner can add results any more. */
+  /**
+   * Resolves when all writes under earlier claims have ended. From then on, only the holder of this claim can add
+   * results to the derived topic.
+   */
   ready(): Promise<void> {
     return this.write(async () => {});
   }

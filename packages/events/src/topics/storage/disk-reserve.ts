@@ -13,7 +13,10 @@ import type { Replica } from "./replica.js";
 import type { Replicas } from "./replicas.js";
 import type { TopicSpace } from "./topic-space.js";
 
-/** Each call of `watch` measures this many topics in rotation, plus all topics that have readers or lack space. */
+/**
+ * Each call of `watch` measures the free disk space for this many topics, which take turns. In addition, it measures
+ * the space for all topics that have readers or lack space.
+ */
 const WATCHED_TOPICS = 32;
 
 export class DiskReserve {
@@ -24,8 +27,9 @@ export class DiskReserve {
   /** If an attempt to free disk space has freed nothing, the next attempt waits until this time. */
   #nextRoundAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * The earliest time for the next attempt to free space on a nearly full disk. It is separate from `#nextRoundAtMs`,
-   * because topics may delete more on a nearly full disk than on a disk that is merely low on space.
+   * The earliest time for the next attempt to free space on a nearly full disk. `#nextRoundAtMs` is the corresponding
+   * time for a disk that is merely low on space. The two times are separate because topics may delete more once the
+   * disk is nearly full, so an attempt can succeed where the last attempt freed nothing.
    */
   #nextTightRoundAtMs = Number.NEGATIVE_INFINITY;
   #watched = 0;
@@ -41,7 +45,10 @@ export class DiskReserve {
     return this.#isShort;
   }
 
-  /** Rejects with MESH_E_OVERLOADED if the topic's disk has too little space. Returns undefined if it is known to have enough. */
+  /**
+   * Checks the free space on the topic's disk. Returns undefined at once if a recent measurement has shown enough
+   * space. Otherwise returns a promise, which rejects with MESH_E_OVERLOADED if there is too little space.
+   */
   check(key: string): Promise<void> | undefined {
     const space = this.#replicas.ready(key)?.space;
     if (space?.isFresh && !space.isShort) return undefined;
@@ -84,8 +91,9 @@ export class DiskReserve {
   }
 
   /**
-   * Measures the free disk space. A keeper calls this regularly. A keeper that lacks space accepts no new events and
-   * cannot hand them out as jobs, so it lets other keepers lead the groups.
+   * Measures the free disk space. A keeper calls this regularly. A keeper that lacks space accepts no new events, and
+   * so could not hand them out to a group's workers. This method then announces that other keepers should lead the
+   * groups.
    */
   async watch(): Promise<void> {
     const kept = this.#replicas.opened.filter(({ limits }) => limits !== undefined);

@@ -1,7 +1,7 @@
 /**
- * Defines two thresholds of free disk space. Below the "reserve", which is left for other programs, the node refuses
- * events and files from other nodes. Below the smaller "floor", which the node itself needs, it also refuses its own
- * events.
+ * Defines two thresholds of free disk space. The "reserve" is the space that the node leaves for other programs. If
+ * less than the reserve is free, the node refuses events and files from other nodes. The smaller "floor" is the space
+ * that the node itself needs to run. If less than the floor is free, the node also refuses its own events.
  */
 import type { DiskSpace, Folder } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
@@ -27,8 +27,8 @@ export const floorOf = ({ sizeBytes }: DiskSpace): number => Math.min(FLOOR_BYTE
 export const lacksInodes = ({ freeFiles = MIN_FREE_FILES }: DiskSpace): boolean => freeFiles < MIN_FREE_FILES;
 
 /**
- * Returns the folder of a topic or realm. While that folder does not exist, the free space is measured at its nearest
- * parent.
+ * Returns an object that measures the free disk space in the folder of a topic or realm. If the folder does not exist
+ * yet, the object measures the nearest parent folder that exists.
  */
 export function diskOf(host: Pick<EventsHost, "diskAt">, key: string): MeasuredFolder {
   const spaceAt = async (path: string): Promise<DiskSpace | undefined> => {

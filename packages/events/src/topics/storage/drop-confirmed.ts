@@ -4,12 +4,15 @@
  */
 import { askKeeper, type Replicator } from "@meshwork/replicator";
 
-/** No events are deleted from a log below this size, because so little space is not worth a request to the keepers. */
+/**
+ * If a log is smaller than this, none of its events are deleted. Freeing so little space is not worth a request to the
+ * keepers.
+ */
 const MIN_BYTES = 256 * 1024;
 
 /**
- * Deletes local events that a keeper has stored. It asks all keepers at once and acts on the first answer, so that an
- * unresponsive keeper delays no append.
+ * Deletes local events that a keeper has stored. It asks all keepers at once, and resolves as soon as one answer has
+ * let it delete all or nearly all events. An unresponsive keeper then does not delay the appends that wait for space.
  */
 export async function dropConfirmed(replicator: Replicator): Promise<void> {
   const { log } = replicator.options;

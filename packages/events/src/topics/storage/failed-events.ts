@@ -1,6 +1,7 @@
 /**
  * Distinguishes a group's dead-letter topic from an ordinary topic with a similar name. A program may name an ordinary
- * topic `orders.payment.failed`. The retention in the rule of `orders` must not delete events of such a topic.
+ * topic `orders.payment.failed`, which looks like a dead-letter topic of `orders`. The retention that a rule sets for
+ * `orders` applies to its real dead-letter topics, but must not delete events of this ordinary topic.
  */
 import { eventsOf, type Log, Position } from "@meshwork/log";
 import { decodeEvent, FAILED_HEADER } from "@meshwork/protocol";

@@ -8,7 +8,10 @@ import type { KeepLimits } from "../../api/types.js";
 const MAX_OWN_BYTES = 1024 ** 3;
 const MAX_OWN_SHARE = 0.25;
 const MAX_FILE_BYTES = 64 * 1024 ** 2;
-/** The minimum size limit of a log file. Each file begins with a position, which alone can take 400 kB. */
+/**
+ * The size limit of a log file is normally at least this large. Each file's header holds a position that lists all
+ * earlier events, and that position alone can take 400 kB.
+ */
 const MIN_FILE_BYTES = 1024 ** 2;
 /**
  * The size limit of a log file in a compacted topic. Compaction skips the newest file, so a small limit keeps down the
@@ -34,8 +37,8 @@ export function ownBytesOn(space: DiskSpace | undefined): number {
 /** Returns the size limit of one log file. `limits` is undefined if this node does not keep the topic. */
 export function fileBytesFor(ownBytes: number, limits: KeepLimits | undefined, lacksInodes = false): number {
   if (limits?.compact) return COMPACT_FILE_BYTES;
-  // A disk that is short of inodes cannot create more files, so use large files that let the topic still reach its
-  // limit.
+  // A disk that is short of inodes can hold only few more files. Use large files, so that the topic can still grow to
+  // its size limit.
   if (lacksInodes && limits?.bytes !== undefined) return Math.min(MAX_FILE_BYTES, limits.bytes / 2);
   const bytes = limits === undefined ? ownBytes : (limits.bytes ?? 4 * ownBytes);
   const most =

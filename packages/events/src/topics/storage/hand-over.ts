@@ -1,6 +1,6 @@
 /**
- * Before a node closes, it passes the events of each topic on to a keeper that stays. If the closing node is itself a
- * keeper, it confirms to its writers which events it has stored.
+ * Before a node closes, it passes the events of each topic on to a keeper that goes on running. If the closing node is
+ * itself a keeper, it also sends its writers a last confirmation of the events that it has stored.
  */
 import { Position } from "@meshwork/log";
 import type { EventsHost } from "../../host.js";
@@ -60,7 +60,7 @@ async function passOn(host: EventsHost, replica: Replica, timeoutMs: number): Pr
     return;
   }
   // Wait before warning that events were not handed over. The receiving keeper might be refusing them just because it
-  // is closing too. In that case it leaves the mesh soon.
+  // is closing too. Such a keeper soon leaves the mesh, and then no warning about it is needed.
   const untilMs = host.clock.nowMs() + LEAVING_MS;
   if ((await replicator.wait({ kind: "handed-over", untilMs })).isMet) return;
   if (replicator.keepers.some(({ id }) => replicator.toldBy(id)?.contains(log.held) === true)) return;

@@ -12,7 +12,10 @@ const HOUR_MS = 3_600_000;
 const hours = (count: number): KeepLimits => ({ days: count / 24 });
 const onDisk = (node: VirtualNode) => textsOf(node, "sales", { from: "disk" });
 
-/** A till appends the numbers 0 to 9, one each hour. The office keeps two hours, so it deletes at least 0 to 4. */
+/**
+ * A till appends the numbers 0 to 9, one each hour. The office keeps events for two hours, so it deletes at least the
+ * numbers 0 to 4.
+ */
 async function afterTenHours(mesh: VirtualMesh) {
   const office = mesh.start("office", { keep: { sales: hours(2) }, fileBytes: 1 });
   const till = mesh.start("till");

@@ -23,9 +23,10 @@ export function openArchive({ passes, fileBytes, everyMs = EVERY_MS, ...options 
   const archive = new Archive({
     ...options,
     everyMs,
-    // A keeper deletes events from its disk only when no competing upload can replace their archive object. That is
-    // certain only after further objects have been uploaded, so the disk must hold the events of several objects. To
-    // keep a topic with a small size limit within that limit, make objects no larger than its log files.
+    // Another keeper may upload an archive object with the same number, which can replace this keeper's object. An
+    // object is final only after further objects have followed it, and until then its events stay on this keeper's
+    // disk. The disk therefore holds the events of several objects. Make each object no larger than one log file, so
+    // that these events fit into the topic's size limit even if that limit is small.
     objectBytes: Math.min(OBJECT_BYTES, fileBytes),
     passes: {
       askForMissing: (ids) =>

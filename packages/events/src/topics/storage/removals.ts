@@ -27,7 +27,10 @@ const FILE = "removals";
 const LATE_UPLOAD_MS = 120_000;
 const TABLE_FILE = /^(.+)\.table(?:\.new)?$/;
 
-/** Every use of a deleted topic fails with this error. No retry helps until the rule is cleared. */
+/**
+ * Every use of a deleted topic fails with this error. A topic is deleted by a rule, and no retry helps until the
+ * operator clears that rule.
+ */
 export class TopicDeleted extends MeshError {
   /** `deleted` is the topic that the rule deletes. `key` is that topic or one of its companion topics. */
   constructor(key: string, deleted: string) {
@@ -54,14 +57,15 @@ export class Removals {
   /** The keys of the topics whose removal is in progress. */
   readonly #pending = new Set<string>();
   /**
-   * Maps each deleted topic to the newest version of the mesh's rules that deleted it. The version is a string from
-   * `rulesMarkerOf`.
+   * For each deleted topic, the version of the mesh's rules in which the topic was last listed as deleted. The version
+   * is a string from `rulesMarkerOf`.
    */
   readonly #markers = new Map<string, string | undefined>();
   /** The dead-letter topics whose main topic is deleted. */
   readonly #failed = new Set<string>();
   /**
-   * When each deleted topic's archive is due to be erased a second time. The time is infinite once that erasure has
+   * A deleted topic's archive is erased twice, because an aborted upload can still complete after the first erasure.
+   * This map holds the time at which each topic's second erasure is due. The time is infinite once that erasure has
    * begun.
    */
   readonly #eraseAgainAtMs = new Map<string, number>();
@@ -109,7 +113,10 @@ export class Removals {
     return () => this.#users.delete(end);
   }
 
-  /** Returns the key of the deleted topic, if this topic or the topic that owns it is deleted. */
+  /**
+   * Returns `key` if that topic is deleted. If `key` is a companion of a deleted topic, returns the key of the deleted
+   * topic. Otherwise returns undefined.
+   */
   #deletedWith(key: string, isFailed = this.#failed.has(key)): string | undefined {
     if (this.#deleted.has(key) || this.#pending.has(key)) return key;
     const owner = this.#options.rules.ownerOf(key);
@@ -139,15 +146,18 @@ export class Removals {
     for (const key of this.#failed) if (this.#deletedWith(key) === undefined) this.#failed.delete(key);
   }
 
-  /** Begins the removals that the rules demand. Call this at the start, and when the rules have changed. */
+  /**
+   * Begins to remove the topics that the mesh's rules list as deleted. Call this when the node starts, and whenever the
+   * rules have changed.
+   */
   apply(): void {
     this.#readRules();
     if (this.#pending.size > 0) this.#begin();
   }
 
   /**
-   * Retries removals that have failed. Also removes dead-letter topics that another keeper has copied back before it
-   * learned of the deletion.
+   * Retries removals that have failed. Also removes the dead-letter topics of a deleted topic if they have reappeared.
+   * They can be copied back from a keeper that has not yet learned of the deletion.
    */
   async tick(): Promise<void> {
     if (this.#running !== undefined || this.#deleted.size + this.#pending.size === 0) return;
@@ -226,7 +236,8 @@ export class Removals {
 
   /**
    * Whether the topic's files may be removed now. Returns false if a new rule has arrived during this round of
-   * removals. The newly deleted topic may still be in use, so all removals wait for the next round.
+   * removals. That rule may delete a further topic, which this node has not yet stopped using. All removals therefore
+   * wait for the next round.
    */
   #isReady(key: string): boolean {
     return !this.#mustRepeat && this.#deletedWith(key) !== undefined;
@@ -253,7 +264,7 @@ export class Removals {
     return true;
   }
 
-  /** Waits for the running removal. */
+  /** Stops removing deleted topics. If a removal is in progress, this method waits for it to end. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#stop.abort();
@@ -262,8 +273,9 @@ export class Removals {
 }
 
 /**
- * Reads the unfinished removals. An entry in the file is either a topic key or a pair. A pair holds a topic key and the
- * version of the rules that deleted the topic. Earlier versions of meshwork ignore the pairs.
+ * Reads the file that lists the topics whose removal is unfinished. An entry in the file is either the key of such a
+ * topic, or a pair. A pair holds a topic key and the version of the rules that deleted the topic. Earlier versions of
+ * meshwork ignore the pairs.
  */
 function unfinishedIn(host: EventsHost): unknown[] {
   try {

@@ -274,7 +274,8 @@ export class Replica {
   #createReader(): TopicReader<ReadEvent> {
     const { key, isRemote } = this;
     const { host, passes } = this.#context;
-    // For a topic in a linked mesh, events carry the plain name that the program used, without the `@mesh/` prefix.
+    // For a topic in a linked mesh, the returned events carry the topic name that the program used, without the
+    // `@mesh/` prefix.
     const topic = isRemote ? parseTopicKey(key).topic : nameOf(key);
     return new TopicReader({
       replicator: this.replicator,

@@ -1,9 +1,9 @@
 /**
- * Manages a node's open replicas, which are its local copies of topics. A topic without events has no files. Readers
- * and peers borrow its replica, which closes when the last of them releases it.
+ * Manages a node's open replicas, which are its local copies of topics. A topic without events has no files. The
+ * replica of such an empty topic stays open only while readers or peers have borrowed it with `borrow`.
  *
  * `Topics` owns this class and ends it with `close`. The pools `topics` and `companionTopics` limit the number of
- * replicas. In addition, each open stream may borrow one replica of an empty topic.
+ * replicas. Beyond that limit, each open stream may borrow one replica of an empty topic.
  */
 import { allSettled, type Hold, MeshError, type Share, type Shares } from "@meshwork/protocol";
 import type { TopicRealms } from "../access/realms.js";
@@ -30,7 +30,10 @@ export class Replicas {
   readonly #opened = new Map<string, Replica>();
   /** Each of these topics has a folder, or will have one when its promise resolves. */
   readonly #stored = new Map<string, Promise<void>>();
-  /** For each topic, the reservation that charges it to the peer or client that created it. */
+  /**
+   * Holds a reservation for each topic. The reservation counts the topic against the share of the peer or client that
+   * created the topic.
+   */
   readonly #claimed = new Map<string, Hold>();
   readonly #withFolder = new Set<string>();
   readonly #borrowers = new Map<string, number>();
@@ -65,12 +68,13 @@ export class Replicas {
   async open(key: string, share: Share = this.#options.shares.own): Promise<Replica> {
     if (this.#isClosed) throw new MeshError("MESH_E_CLOSED", `the topic ${key}`);
     this.#checkNotDeleted(key);
-    // Every caller goes through the same number of awaits, so that the first events of a topic stay in order.
+    // Every call passes the same number of `await`s, whether or not it creates the topic's folder. Otherwise a later
+    // append could overtake the topic's first append.
     await (this.#stored.get(key) ?? this.#prepare(key, share));
     const replica = await this.#get(key);
     if (replica.log.topic === this.#options.realms.signedNameOf(key)) return replica;
-    // This topic belongs to a linked mesh. Since its replica was opened, a different mesh has been linked under the
-    // same name. That mesh's events need a separate folder.
+    // This topic belongs to a linked mesh. Since this node opened the topic's log, a different mesh has been linked
+    // under the same name. The new mesh's events need a separate folder.
     await this.#options.folders.prepare(key);
     await this.#close(key);
     return this.#get(key);
@@ -89,7 +93,10 @@ export class Replicas {
     });
   }
 
-  /** Counts the topics that already exist on disk against the node's limit, without charging any peer or client. */
+  /**
+   * Counts the topics that already exist on disk against the node's limit on the number of topics, without charging any
+   * peer or client.
+   */
   inherit(keys: readonly string[]): void {
     const { shares, refusalOf } = this.#options;
     for (const key of keys)
@@ -137,7 +144,10 @@ export class Replicas {
     return prepared;
   }
 
-  /** Resolves with undefined if this node has no events of the topic, and nobody uses it. */
+  /**
+   * Resolves with this node's replica of the topic. Resolves with undefined if this node has no events of the topic and
+   * nobody has the topic open.
+   */
   async existing(key: string): Promise<Replica | undefined> {
     return (await this.#options.folders.has(key)) ? this.open(key) : this.#replicas.get(key);
   }

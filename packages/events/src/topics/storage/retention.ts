@@ -37,13 +37,16 @@ export const expireEveryMs = (ruleDays = Number.POSITIVE_INFINITY): number =>
  * it but not extend it.
  */
 function daysOf({ days, compact }: KeepLimits, ruleDays: number | undefined): number | undefined {
-  // If a compacting keeper's own settings have no `days`, it keeps no outdated values of a key, whatever the topic's
-  // rule says.
+  // With compaction, `days` says how long the outdated values of a key are kept. If the keeper's own settings have no
+  // `days`, it keeps no outdated values, whatever the topic's rule says.
   if (compact && days === undefined) return 0;
   return ruleDays === undefined ? days : Math.min(ruleDays, days ?? ruleDays);
 }
 
-/** Returns the limits in the form in which keepers compare them, or undefined if the keeper deletes nothing. */
+/**
+ * Converts this keeper's retention limits into the form in which they are compared with the limits of other keepers.
+ * Returns undefined if this keeper deletes nothing.
+ */
 export function topicLimitsOf(limits: KeepLimits, ruleDays: number | undefined): TopicLimits | undefined {
   const whole = (value: number | undefined) => value && Math.min(Math.ceil(value), Number.MAX_SAFE_INTEGER);
   const days = daysOf(limits, ruleDays);
@@ -93,7 +96,11 @@ export class Retention {
   /** The retention in days that the last expiry check has used. */
   #expiredDays: number | undefined;
   #compactedBytes: number;
-  /** The events that were safely archived when a trim last failed to bring the log within its limit. */
+  /**
+   * A trim of an archived topic may delete only the events that are safely in the archive. If the last trim left the
+   * log above its size limit, this field holds the position of those events at that time. Another trim is pointless
+   * until that position changes.
+   */
   #blockedAt: Position | undefined;
   /**
    * The log's size and the free disk space, measured after the log was last compacted because the disk was low on
@@ -161,8 +168,8 @@ export class Retention {
   }
 
   /**
-   * Frees disk space. Call this when the disk is low on space. Normally the retention limits are applied after each new
-   * event, but a keeper that is low on space receives no new events.
+   * Frees disk space. Call this when the disk is low on space. Normally each new event triggers the deletion of old
+   * events. But a keeper that is low on space receives no new events, so without this call it would never free space.
    */
   async makeRoom(): Promise<void> {
     await this.#running;
@@ -179,8 +186,9 @@ export class Retention {
     await space.measure();
     if (space.last === undefined || !space.isShort) return;
     const before = log.bytes;
-    // Do not trim the topic below the amount of disk space that the node leaves free for other programs. Add the size
-    // of one file, because a trim deletes whole files.
+    // The node leaves a reserve of disk space free for other programs. In this first trim, the topic keeps at least as
+    // many bytes as that reserve has. Add the size of one file, because a trim deletes whole files and can therefore
+    // end below its target.
     const keptBytes = Math.max(MIN_KEPT_BYTES, reserveOf(space.last)) + fileBytes;
     await this.#trim(Math.max(log.bytes - space.lackingBytes, keptBytes));
     await space.measure();
@@ -189,15 +197,17 @@ export class Retention {
   }
 
   /**
-   * Trims the log to `bytes`. The newest file may be too large by itself, because it was written under a higher limit.
-   * That file is then closed and deleted too.
+   * Trims the log to `bytes` by deleting its oldest files. The newest file normally stays. But that file alone may
+   * exceed `bytes` if it was written while the size limit was higher. The log then begins a new file, so that the
+   * oversized file can be deleted too.
    */
   async #trimTo(bytes: number): Promise<void> {
     const { log, fileBytes } = this.#options;
     await this.#trim(bytes);
     if (log.bytes <= Math.max(bytes, fileBytes)) return;
-    // In an archived topic, do not begin a new file unless the newest file is oversized. While uploads to the archive
-    // fail, no file can be deleted, so each call of this method would only add another file.
+    // In an archived topic, do not begin a new file unless the newest file is oversized. The log may be too large
+    // merely because uploads to the archive are failing. No file can be deleted then, so each call of this method would
+    // only add another file.
     if (this.#options.limits.archive && log.newestFileBytes <= fileBytes) return;
     await log.beginFile();
     await this.#trim(bytes);
@@ -233,8 +243,9 @@ export class Retention {
     const roomBytes = COMPACTION_SHARE * space.writableBytes;
     const before = log.bytes;
     const left = await log.compact(days * DAY_MS, roomBytes);
-    // The next compaction is due when the log is twice as large as `#compactedBytes`. If this compaction lacked disk
-    // space and freed nothing, use the log's full size, so that the next compaction is not due at once.
+    // The next compaction is due when the log is twice as large as `#compactedBytes`. That field is normally set to
+    // `left`, the remaining size of the files that were compacted. If this compaction lacked disk space and freed
+    // nothing, use the log's full size instead, so that the next compaction is not due at once.
     this.#compactedBytes = roomBytes < before && log.bytes >= before ? before : left;
   }
 
@@ -256,15 +267,15 @@ export class Retention {
     const isDue = () => log.bytes >= 2 * Math.max(fileBytes, this.#compactedBytes);
     if (!isDue()) return;
     this.#run(async () => {
-      // Repeat, because the log may have doubled again during the compaction. If the topic then went idle, no event
-      // would trigger the next compaction.
+      // Repeat, because the log may have doubled again during the compaction. Only a new event triggers a compaction,
+      // so without this loop the log would stay that large if no further event came.
       while (isDue()) await this.#compactOnce(days);
     });
   }
 
   /**
-   * Counts the bytes that were deleted because of the size limit. Calls `onShortHistory` if one day's deletions add up
-   * to `limitBytes`, because the log then has no event that is older than a day.
+   * Counts the bytes that were deleted because of the size limit. If one day's deletions add up to `limitBytes`, the
+   * log's whole content was replaced within that day. The method then calls `onShortHistory`.
    */
   #countTrimmed(deletedBytes: number, limitBytes: number): void {
     const nowMs = this.#options.clock.nowMs();

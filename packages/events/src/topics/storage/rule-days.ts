@@ -2,13 +2,13 @@
  * Applies the retention (`days`) of a signed rule to this node's copy of one topic (docs/topic-logs.md). Without such a
  * rule, it does nothing.
  *
- * 1. On a keeper, the class `Retention` expires the events, and reads `days` from this class.
+ * 1. On a keeper, this class supplies `days`, and the class `Retention` deletes the expired events.
  * 2. A writer asks the keepers which events they have, and expires a log file only if a keeper has confirmed the file's
  * events.
- * 3. The state of groups, retained MQTT messages and MQTT sessions never expire.
+ * 3. Retained MQTT messages, MQTT sessions and the progress of groups never expire.
  *
- * A `Replica` owns this class and ends it with `close`. Only one check for expired events runs at a time, with one
- * round of queries to the keepers.
+ * A `Replica` owns this class and ends it with `close`. Only one check for expired events runs at a time. A check needs
+ * one round of queries to the keepers.
  */
 
 import { type Position, writerOf } from "@meshwork/log";
@@ -59,8 +59,9 @@ export class RuleDays {
   }
 
   /**
-   * The topic's retention in days. It differs from `this.days` only for a topic that is still empty and has a name like
-   * `sales.fraud.failed`. This getter assumes that such a topic is a dead-letter topic.
+   * The topic's retention in days, which normally equals `this.days`. The exception is an empty topic with a name like
+   * `sales.fraud.failed`, because only its first event shows whether it is a dead-letter topic. Until then, this getter
+   * assumes that it is a dead-letter topic, and `this.days` assumes that it is not.
    */
   get expectedDays(): number | undefined {
     const { host, rules, key } = this.#options;
@@ -103,9 +104,10 @@ export class RuleDays {
   }
 
   /**
-   * Asks a keeper which events it has. There are two queries: one for this node's own events, and one for all events.
-   * If the keeper refuses one query, the other is tried. This node needs the query for all events in two cases: if it
-   * used to be a keeper and still holds other writers' events, or if it has lost the right to write.
+   * Asks a keeper which events it has. A writer normally asks only about its own events. If this node has had events of
+   * other writers, because it used to be a keeper, it asks about all events instead. If the keeper refuses one kind of
+   * query, this node tries the other kind. For example, a node that has lost the right to write has to ask about all
+   * events.
    */
   async #confirmedBy(keeper: string): Promise<KeeperHas[]> {
     const { replicator } = this.#options;
@@ -122,7 +124,10 @@ export class RuleDays {
     return [...writers].some((writer) => writer !== own);
   }
 
-  /** Call this after stopping the replicator, which cancels the pending queries to keepers. */
+  /**
+   * Stop the replicator before calling this method. Stopping it cancels the pending queries to keepers, for which this
+   * method would otherwise wait.
+   */
   async close(): Promise<void> {
     this.#stop.abort();
     await this.#checking;

@@ -20,8 +20,8 @@ const LAST_BYTES = 256 * 1024;
  */
 const TIGHT_FLOORS = 4;
 /**
- * After the topic has written this fraction of the free space, the space is measured again. It cannot just be
- * calculated, because other topics write to the same disk.
+ * The disk's free space is measured again after the topic has filled this fraction of it. Subtracting the topic's own
+ * writes is not enough, because other topics write to the same disk.
  */
 const UNMEASURED_SHARE = 1 / 8;
 
@@ -49,7 +49,7 @@ export class TopicSpace {
     this.#options = options;
   }
 
-  /** The result of the last measurement. */
+  /** The last measurement of the disk's free space. */
   get last(): DiskSpace | undefined {
     return this.#space;
   }
@@ -117,9 +117,9 @@ export class TopicSpace {
   }
 
   /**
-   * Wraps a disk so that writes of events fail below the minimum free space (`floorOf`), as on a full disk. All events
-   * pass through this wrapper, whatever their origin. Creating an index file fails below that minimum too. Other files
-   * can still be created, because deletions and compactions need them.
+   * Wraps a disk so that it acts as if it were full once the free space is below the minimum (`floorOf`). Writing
+   * events then fails, whether they come from this node or from other nodes. Creating an index file fails too. Other
+   * files can still be created, because deletions and compactions need to create files.
    */
   guard(disk: Disk): Disk {
     const guarded = (name: string, file: DiskFile) => (name.endsWith(".log") ? this.#guardFile(file) : file);
