@@ -332,7 +332,7 @@ export class WriterPasses {
     const isSame = (each: WriterPass) => !this.#unverified.has(each) && Buffer.compare(each.pass, pass) === 0;
     if (this.#withEarlier(passes.get(id)).some(isSame)) return true;
     // The bytes are copied, because they may be views of a much larger buffer.
-    const copy = { pass: pass.slice(), charter: charter?.slice() };
+    const copy = { pass: new Uint8Array(pass), charter: charter && new Uint8Array(charter) };
     this.#replace(passes, id, copy);
     dropOldest(passes, MAX_WRITERS);
     try {
