@@ -26,7 +26,7 @@ export interface Fault {
 }
 
 /** The console may take this long to notice each kind of fault. docs/soak.md gives the reasons. */
-const NOTICE_MS = { member: 30_000, keeperDisk: 75_000, leaf: 210_000, sink: 375_000 };
+const NOTICE_MS = { member: 30_000, disk: 75_000, archive: 135_000, leaf: 210_000, sink: 375_000 };
 /**
  * One fault simulates a stolen till, which is revoked and then started again. That fault lasts this much longer, so
  * that the till has time to start and try to connect even in a short run.
@@ -68,7 +68,7 @@ export class Faults {
   }
 
   fillDisk(site: Site): Fault {
-    const noticeMs = [...this.#chain.keepers, ...this.#chain.hubs].includes(site) ? NOTICE_MS.keeperDisk : undefined;
+    const noticeMs = this.#chain.trucks.includes(site) ? undefined : NOTICE_MS.disk;
     return {
       kind: "full disk",
       target: site.name,
@@ -89,9 +89,21 @@ export class Faults {
     };
   }
 
+  /** The depot restarts without its bucket. It notices the outage at once, and not only at its next upload. */
   crashBucket(): Fault {
+    const { depot } = this.#chain;
     const { bucket } = this.#chain.ground.stores;
-    return { kind: "kill", target: "S3 server", strike: () => bucket.kill(), repair: () => bucket.start() };
+    return {
+      kind: "kill",
+      target: "S3 server",
+      noticeMs: NOTICE_MS.archive,
+      strike: async () => {
+        await bucket.kill();
+        await depot.node.stop("SIGTERM");
+        await depot.start();
+      },
+      repair: () => bucket.start(),
+    };
   }
 
   /** Copies the data directory of a running node, for `restore`. */
