@@ -11,7 +11,6 @@ import { commandsPage } from "./lib/commands-page.mjs";
 import { configurationPage } from "./lib/configuration-page.mjs";
 import { errorsPage } from "./lib/errors-page.mjs";
 import { withHeadlines } from "./lib/headlines.mjs";
-import { withLeafCosts } from "./lib/leaf-costs.mjs";
 import { measurementsPage } from "./lib/measurements.mjs";
 import { metricsPage } from "./lib/metrics-page.mjs";
 import { networksSection } from "./lib/networks-section.mjs";
@@ -36,7 +35,6 @@ for (const [path, lines] of [
   ["docs/monitoring/metrics.md", metricsPage()],
   ["docs/measurements.md", measurementsPage(report, networksSection(report.measured.networks))],
   ["README.md", readme],
-  ["docs/how-to/leaves.md", withLeafCosts(readFileSync("docs/how-to/leaves.md", "utf8"), report.measured.wire.figures)],
 ]) {
   const text = `${lines.join("\n").trimEnd()}\n`;
   if (process.argv.includes("--check")) {
