@@ -43,5 +43,7 @@ describe.skipIf(process.platform === "win32")("with programs in a directory of t
     expect(readFileSync(join(root, "calls"), "utf8")).toBe("daemon-reload\nenable --now a.service b.service\n");
     fake("echo no bus >&2; exit 1");
     expect(() => startUnits(["a.service"], { PATH: root })).toThrow("systemctl daemon-reload has failed: no bus");
+    fake("echo Job failed. >&2; echo >&2; echo See the journal. >&2; exit 1");
+    expect(() => startUnits(["a.service"], { PATH: root })).toThrow("has failed: Job failed. See the journal.");
   });
 });

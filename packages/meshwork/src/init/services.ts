@@ -57,9 +57,11 @@ export function startUnits(units: readonly string[], env: Place["env"]): void {
   for (const args of [["daemon-reload"], ["enable", "--now", ...units]]) {
     const { status, stderr, error } = spawnSync("systemctl", args, { env, encoding: "utf8" });
     if (status === 0) continue;
+    // Join the lines, because the command prints a line break in an error message as an escape sequence.
+    const reason = error?.message ?? stderr.trim().replaceAll(/\s*\n\s*/g, " ");
     throw new ReportedError(
       "MESH_E_USAGE",
-      `systemctl ${args.join(" ")} has failed: ${error?.message ?? stderr.trim()}`,
+      `systemctl ${args.join(" ")} has failed: ${reason}`,
       `\`journalctl -u ${units[0]}\` shows the node's log; remove the cause, then run the same command again`,
     );
   }
