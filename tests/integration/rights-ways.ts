@@ -85,7 +85,7 @@ const refusedIf = (text: string) => (error: Error) => {
  * its timeout expires. The timeout is therefore short if the test expects a refusal.
  */
 const confirmed = (shouldWork: boolean) => ({ copies: 1, timeoutMs: shouldWork ? 60_000 : 1_500 });
-const onlyForMembers = refusedIf("are for topics of the node's own mesh");
+const onlyForMembers = refusedIf("do not work across a link between meshes");
 const unconfirmed = refusedIf("at 0 of 1 keepers");
 
 /**

@@ -222,7 +222,7 @@ export class Groups {
 /** Throws if the topic cannot have a group or named reader of this name. */
 export function checkGroupOf(topics: Topics, { key, name }: Topic, group: string): void {
   if (tenantOf(key) !== undefined || topics.realms.isRemote(key)) {
-    const why = "groups and named readers are for topics of the node's own mesh";
+    const why = "groups and named readers do not work across a link between meshes";
     throw new MeshError("MESH_E_BAD_OPERATION", `${name}: ${why}`);
   }
   if (!hasRoomForGroup(name, group))
