@@ -337,6 +337,15 @@ test("messages can be text, bytes or one-way, to a name or a selector, and the n
     expect((await harness.post("/api/send", bad)).status).toBe(400);
 });
 
+test("a message to the sending node's own type goes to that node only if no other node has the type", async () => {
+  const to = { mesh: "mesh1", type: "console" };
+  for (const others of [[], [entryOf("mesh1", "console", 4)]]) {
+    harness.node.entries = others;
+    await harness.post("/api/send", { to, operation: "note", oneWay: true });
+  }
+  expect(harness.node.sent.map(({ target }) => target)).toEqual([{ ...to, includeSelf: true }, to]);
+});
+
 test("demo traffic is switched by the given functions; without them the answer is a coded error", async () => {
   const none = await harness.post("/api/demo");
   expect([none.status, (await none.json()).code]).toEqual([409, "MESH_E_NO_DEMO"]);

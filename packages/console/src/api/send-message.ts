@@ -15,7 +15,14 @@ export async function sendMessage(
   const bytes: Uint8Array | string =
     order.dataBase64 === undefined ? (order.data ?? "") : Buffer.from(order.dataBase64, "base64");
   const target =
-    typeof to === "string" ? to : { mesh: to.mesh, type: to.type, ...(to.pick !== undefined && { pick: to.pick }) };
+    typeof to === "string"
+      ? to
+      : {
+          mesh: to.mesh,
+          type: to.type,
+          ...(to.pick !== undefined && { pick: to.pick }),
+          ...(isOnlyMatch(node, to) && { includeSelf: true }),
+        };
   const blank = { replyBytes: null, replyBase64: null, replyText: null, roundTripMs: null, path: null, traceId: null };
   if (oneWay) {
     await node.send(target, operation, bytes, { timeoutMs, signal });
@@ -34,6 +41,16 @@ export async function sendMessage(
     path: reply.path ?? null,
     traceId: reply.traceId,
   };
+}
+
+/**
+ * Whether this node is the only member of the selected type. A selector normally excludes the calling node, but
+ * `mesh send` runs inside any node of the machine, which may be the node that the user wants to reach.
+ */
+function isOnlyMatch(node: MeshNode, { mesh, type }: { readonly mesh: string; readonly type: string }): boolean {
+  // A leaf does not know the other members, because its directory lists only the leaf itself.
+  if (mesh !== node.mesh || type !== node.type || node.stats().leaf !== undefined) return false;
+  return node.directory.entries({ mesh, type }).every(({ id }) => id === node.id);
 }
 
 /**
