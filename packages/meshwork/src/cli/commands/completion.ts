@@ -110,6 +110,8 @@ ${list.join("\n")}
 ${cases.join("\n")}
   esac
 }
+# compdef exists only after zsh's completion system has been loaded.
+(( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i; }
 compdef _mesh mesh
 `;
 }
