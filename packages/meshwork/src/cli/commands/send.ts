@@ -29,7 +29,7 @@ export function addSend(program: Command, context: CommandContext): void {
       "after",
       examples([
         "mesh send mesh1.broker.239dc9 produce --data hello",
-        "mesh send mesh2.broker fetch --data 41",
+        "mesh send mesh2.broker fetch",
         "mesh send 239dc9 produce --file record.bin --timeout 2000 --json",
       ]),
     )
