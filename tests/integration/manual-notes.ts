@@ -2,16 +2,22 @@
  * Extra information that the test needs for each page of the manual: what must already be running, and which commands
  * cannot run in a test.
  */
+import { dirname } from "node:path";
+import { NEWER_NODE, nodeBinary } from "../../scripts/lib/suites.mjs";
 import { commandsOf, PROGRAM } from "../kit/manual.js";
+import { startNats, startPriceServer } from "./manual-servers.js";
+import { interrupt, type Placeholder, until } from "./reader.js";
 
 interface Notes {
   /** Commands that run before those on the manual's page. */
   readonly before?: readonly string[];
-  /**
-   * Some commands on a page wait for something to happen. Before each command that matches `waiting`, the test runs the
-   * command `typed`, which makes it happen.
-   */
-  readonly meanwhile?: readonly [waiting: RegExp, typed: string];
+  /** Patterns for commands that need a preparation, each with the steps that run just before such a command. */
+  readonly meanwhile?: readonly (readonly [command: RegExp, ...steps: string[]])[];
+  /** Commands that run at the end, and check that the page's commands had their effect. */
+  readonly after?: readonly string[];
+  readonly placeholders?: readonly Placeholder[];
+  /** Starts the servers that the page expects, and returns their addresses. */
+  readonly startServers?: () => Promise<Placeholder[]>;
   /**
    * Code that is put before each example program on the manual's page. It defines the variables that the examples leave
    * undefined.
@@ -23,6 +29,14 @@ interface Notes {
 const CLUSTER = ["mesh up"];
 const CHECKOUT = ["cd $CHECKOUT"];
 
+/** These steps give the group `fraud` a failed event. They need a keeper of `sales` that has an event. */
+const FAILED_JOB = [
+  `echo 'import { startNode, stopOnSignals } from "meshwork"; const node = await startNode({ mesh: "shop", type: "worker" }); stopOnSignals(node); await node.work("sales", { group: "fraud", retries: 0 }, () => { throw new Error("declined"); });' > failing.mjs`,
+  "MESH_SEED_NODES=<seed> node failing.mjs &",
+  until("mesh topics sales --failed fraud | grep declined"),
+  interrupt("failing.mjs"),
+];
+
 export const NOTES: Readonly<Record<string, Notes>> = {
   "README.md": {
     before: ["git clone -q $CHECKOUT meshwork && cd meshwork"],
@@ -32,7 +46,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   "docs/tour.md": {
     skipped: [["runs in tests/integration/tour.test.ts", ...commandsOf("docs/tour.md").map(({ text }) => text)]],
   },
-  "docs/chaos.md": { skipped: [["runs in tests/lab/faults.full.test.ts", PROGRAM]] },
+  "docs/chaos.md": { skipped: [["needs the lab; tests/lab/faults.full.test.ts makes the same calls", PROGRAM]] },
   "docs/how-to/across-networks.md": {
     skipped: [
       [
@@ -54,40 +68,38 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     ],
   },
   "docs/how-to/leaves.md": {
-    skipped: [
-      [
-        "needs an office and a box, which tests/integration/leaf-commands.test.ts has",
-        "mesh invite --type truck",
-        "mesh node --ticket - --leaf --send-every 60s",
-        PROGRAM,
-      ],
+    before: [
+      "mesh authority create fleet --closed",
+      "mesh node --mesh fleet --type office --data-dir office --keep '*,state=compact'",
+      "TICKET=$(mesh invite --type truck)",
+    ],
+    meanwhile: [[/--leaf/, "mkdir box && cd box"]],
+    after: [
+      "mesh read readings --node ../office | grep -c speed | grep -x 2",
+      "mesh table state --node ../office | grep speed",
     ],
   },
   "docs/how-to/bridge.md": {
+    startServers: startNats,
+    before: [
+      "cp $CHECKOUT/examples/bridge*.mjs .",
+      "mesh node --mesh shop --type office --keep sales,orders,copy",
+      "mesh append sales --data tea",
+    ],
+    meanwhile: [[/^mesh read/, until("mesh read orders | grep sequence")]],
+    after: ["node bridge.mjs to-topic copy SALES", until("mesh read copy | grep tea")],
     skipped: [
-      [
-        "needs three NATS servers, which tests/integration/bridge.test.ts has",
-        "npm install ./meshwork-0.5.0.tgz @nats-io/transport-node @nats-io/jetstream",
-        "export MESH_ID=shop MESH_SEED_NODES=<seed> NATS_SERVERS=10.0.0.1:4222,10.0.0.2:4222,10.0.0.3:4222",
-        "read -rs NATS_TOKEN && export NATS_TOKEN",
-        "node bridge.mjs to-stream sales SALES",
-        "node bridge.mjs to-topic orders ORDERS",
-      ],
+      ["needs the npm registry", "npm install ./meshwork-0.5.0.tgz @nats-io/transport-node @nats-io/jetstream"],
     ],
   },
   "docs/how-to/clients.md": {
-    skipped: [
-      [
-        "needs a program, as in packages/clients/src/calls/local-programs.test.ts",
-        'mesh node --mesh shop --type clerk --seed "$(mesh seed)" --serve price=http://127.0.0.1:5000/price',
-        "mesh send shop.clerk price --data tea",
-      ],
-    ],
+    startServers: startPriceServer,
+    meanwhile: [[/^mesh send/, until("mesh members | grep -c alive | grep -x 2")]],
   },
   "docs/how-to/close-a-mesh.md": {
     skipped: [
       [
-        "runs on two machines in tests/integration/init-service.test.ts",
+        "needs systemd; tests/integration/init-service.test.ts runs them with --root",
         "mesh init shop --service",
         "mesh invite --type till > ticket.txt",
         "mesh init --ticket-file ticket.txt --service",
@@ -106,13 +118,13 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   },
   "docs/how-to/console.md": { before: ["mesh node --mesh mesh1 --type broker"] },
   "docs/how-to/mqtt.md": {
-    skipped: [
+    meanwhile: [
       [
-        "runs in tests/integration/mqtt-clients.test.ts",
-        "mosquitto_sub -t 'home/#' -v &",
-        "mosquitto_pub -t home/kitchen/lamp -m on -r",
+        /^mesh authority create/,
+        "mosquitto_sub -t 'home/#' -v -C 1 | grep 'lamp on'",
+        interrupt("mosquitto_sub"),
+        interrupt("mesh node"),
       ],
-      ["the next hub has the same port", "mesh node --mesh home --type hub --mqtt 1883"],
     ],
   },
   "docs/how-to/postgres.md": {
@@ -158,12 +170,18 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     ],
   },
   "docs/how-to/sites.md": {
-    skipped: [
-      [
-        "needs several sites, as in tests/integration/roster.test.ts",
-        ...commandsOf("docs/how-to/sites.md").map(({ text }) => text),
-      ],
+    before: [
+      "mesh authority create shop --closed",
+      "mesh node --mesh shop --type office --keep sales",
+      "mesh append sales --data tea",
+      "mesh invite --type laptop --label Laptop",
+      "laptop$ mesh node --ticket - --type laptop",
+      "mesh invite --type till",
+      "paris$ mesh node --ticket - --type till",
+      "echo 'echo done' > make-report && chmod +x make-report",
     ],
+    placeholders: [[/053f94/, /shop\.till\.([0-9a-f]{6})/]],
+    meanwhile: [[/sites retire/, interrupt("--type till"), until("mesh sites --missing | grep Paris")]],
   },
   "docs/how-to/install.md": {
     skipped: [
@@ -191,22 +209,16 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     given: `setTimeout(() => process.exit(readFileSync("total.json", "utf8").startsWith('{"total":3,') ? 0 : 1), 5_000);`,
   },
   "docs/how-to/profile.md": { before: CLUSTER },
+  "docs/how-to/rules.md": {
+    before: ["mesh authority create shop --closed", "mesh node --mesh shop --type office --keep sales"],
+  },
   "docs/how-to/run-topics.md": {
     before: ["mesh node --mesh shop --type archive --keep sales", "mesh append sales --data tea"],
   },
   "docs/how-to/share-work.md": {
     before: ["mesh node --mesh shop --type archive --keep sales", "mesh append sales --data tea"],
     given: "setTimeout(() => process.exit(), 10_000);",
-    skipped: [
-      [
-        "need a group, as in tests/integration/job-queue.test.ts",
-        "mesh topics sales --failed fraud",
-        "mesh topics sales --discard fraud",
-        "mesh topics sales --rewind fraud --since 2026-12-22",
-        "mesh topics sales --retry fraud",
-        "mesh topics sales --forget fraud",
-      ],
-    ],
+    meanwhile: [[/^mesh topics sales$|--discard/, ...FAILED_JOB]],
   },
   "docs/how-to/tables.md": {
     before: ["mesh node --mesh shop --type archive --keep prices"],
@@ -228,7 +240,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     ],
   },
   "docs/monitoring/README.md": { before: CLUSTER },
-  "docs/operations.md": { meanwhile: [/node\.dead/, "kill -9 $(mesh describe NAME --json | jq .process.pid)"] },
+  "docs/operations.md": { meanwhile: [[/node\.dead/, "kill -9 $(mesh describe NAME --json | jq .process.pid)"]] },
   "docs/production.md": {
     skipped: [
       [
@@ -272,25 +284,13 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   },
   "docs/troubleshooting.md": { before: CLUSTER },
   "examples/shops/README.md": {
-    skipped: [
-      [
-        "needs a newer Node.js; tests/lab/shops.test.ts does the same",
-        "mesh authority create chain --closed",
-        "node hq.mjs",
-        "export MESH_TICKET=$(mesh invite --mesh chain --uses 20)",
-        `mesh table prices tea --set '{"group":"food","cents":350}'`,
-        `mesh table prices car --set '{"group":"toys","cents":1350}'`,
-        "mesh node --mesh chain --type office --keep sales,prices,orders",
-        "node till.mjs berlin a",
-        "node fraud.mjs 1",
-        "mesh authority create partner --closed",
-        'mesh link "$(mesh link --mesh partner)" --mesh chain --offer topic:toys',
-        'mesh link "$(mesh link --mesh chain)" --mesh partner',
-        "node partner.mjs",
-        "mesh node --mesh chain --type delivery --keep orders,delivered --http 127.0.0.1:7400",
-        "export TOKEN=$(mesh client add delivery --append delivered --read orders)",
-        "python3 delivery.py",
-      ],
+    before: ["cp $CHECKOUT/examples/shops/*.* .", `PATH=${dirname(nodeBinary(NEWER_NODE))}:$PATH`],
+    meanwhile: [
+      [/create partner/, "CHAIN_TICKET=$MESH_TICKET; unset MESH_TICKET"],
+      [/--type delivery/, "MESH_TICKET=$CHAIN_TICKET"],
     ],
+    // The page says that this command exits with 3.
+    placeholders: [[/--mesh partner$/, "--mesh partner; test $? = 3"]],
+    after: [until("grep car toys.jsonl")],
   },
 };

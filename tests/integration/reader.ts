@@ -11,13 +11,15 @@ import { type Command, ROOT } from "../kit/manual.js";
 import { MESH_BIN } from "../kit/mesh-command.mjs";
 import { eventually } from "../kit/wait.mjs";
 
-const NODE_SEED = /[0-9a-f]{64}@[\d.]+:\d+/;
+export const NODE_SEED = /[0-9a-f]{64}@[\d.]+:\d+/;
 
 /**
- * The placeholders in the manual's commands, and their replacements. A string is inserted as it is. A pattern is
+ * A placeholder in the manual's commands, and its replacement. A string is inserted as it is. A pattern is
  * searched in the output of the page's earlier commands, and its last match is inserted.
  */
-const REPLACED: [example: RegExp, value: RegExp | string][] = [
+export type Placeholder = readonly [example: RegExp, value: RegExp | string];
+
+const REPLACED: Placeholder[] = [
   [/<url of this repository>/, ROOT],
   // Without this flag, jq buffers its output when it writes to a pipe.
   [/(?<=\| jq) /, " --unbuffered "],
@@ -26,24 +28,37 @@ const REPLACED: [example: RegExp, value: RegExp | string][] = [
   [/\b(239dc9|NAME)\b/, /mesh1\.broker\.([0-9a-f]{6})/],
   [/<hex>/, /mesh2\.broker\.([0-9a-f]{6})/],
   [/<seed>|<a seed of mesh1>|\bSEED\b/, NODE_SEED],
-  [/<ticket>/, /^mesh1:\S+$/m],
+  [/<ticket>/, /^\w+:\w{100,}$/m],
   [/(?<=')berlin:…/, /^berlin:\S+$/m],
   [/(?<=')lima:…/, /^lima:\S+$/m],
   [/(?<=')backbone:…|<backbone's ticket>/, /^backbone:\S+$/m],
-  [/http:\/\/127\.0\.0\.1:19090|\bURL\b/, /http:\/\/127\.0\.0\.1:\d+/],
-  [/(?<!\$)\bTOKEN\b(?!=)/, /"token":"(\w+)"/],
+  [/http:\/\/127\.0\.0\.1:19090/, /http:\/\/127\.0\.0\.1:\d+/],
+  [/\bURL\b/, /http:\/\/127\.0\.0\.1:\d+(?=\/#token=)/],
+  [/(?<!\$)\bTOKEN\b(?!=)/, /(?:"token":"|#token=)(\w+)/],
   [/--seed S --case I/, "--seed 1 --case 1"],
   [/\[ID\]/, /\blab (\S+) is up/],
 ];
 
-/** Commands that run until Ctrl+C, and what they print when they are ready. Clusters and nodes keep running until the last command of the manual's page has run. */
+/** Commands that run until Ctrl+C, and what they print when they are ready. */
 const ENDLESS: [command: RegExp, ready: RegExp][] = [
-  [/^npm start|mesh up/, /Ctrl\+C stops everything/],
-  [/mesh node/, NODE_SEED],
+  [/^npm start|mesh up(?!.*--exit-when)/, /Ctrl\+C stops everything/],
+  [/mesh node(?!.*--check)/, NODE_SEED],
   [/mesh console/, /console\.json|#token=/],
-  [/--follow|mesh subscribe/, /./],
+  [/--follow|mesh subscribe(?!.*--count)/, /./],
+  [/^node hq\.mjs/, /http:/],
+  [/^node till\.mjs/, /^sold/m],
+  [/^python3 delivery\.py/, /^delivered/m],
+  // These commands print nothing when they are ready.
+  [/ &$|^tail -f|^node (bridge|fraud|partner)\.mjs/, /^/],
 ];
-const STAYS = /^npm start|mesh (up|node)/;
+/** The endless commands that the reader interrupts as soon as they are ready. All other commands keep running. */
+const GLANCED_AT = /mesh console|--follow|mesh subscribe/;
+
+const CTRL_C = "^C ";
+/** Returns a step that interrupts all running commands that contain `text`. */
+export const interrupt = (text: string): string => CTRL_C + text;
+/** Returns a step that repeats a shell command until it succeeds. */
+export const until = (command: string): string => `until ${command}; do sleep 1; done`;
 
 /**
  * Matches the commands that check time limits which can be met only on an idle machine. These commands may report
@@ -63,10 +78,12 @@ export class Reader {
   readonly #env: NodeJS.ProcessEnv;
   readonly #running: Running[] = [];
   readonly #transcript: string;
+  readonly #placeholders: readonly Placeholder[];
   #printed = "";
 
   /** Writes the output of the commands to a file in `out/manual`, which is named after the manual's page. */
-  constructor(page: string) {
+  constructor(page: string, placeholders: readonly Placeholder[] = []) {
+    this.#placeholders = [...placeholders, ...REPLACED];
     this.#transcript = join(ROOT, "out", "manual", `${page.replaceAll("/", "-")}.txt`);
     mkdirSync(dirname(this.#transcript), { recursive: true });
     writeFileSync(this.#transcript, "");
@@ -84,6 +101,7 @@ export class Reader {
 
   /** Runs a command and waits until it ends. If the command runs until Ctrl+C, waits only until it is ready. */
   async type(command: Command): Promise<void> {
+    if (command.text.startsWith(CTRL_C)) return this.leave(command.text.slice(CTRL_C.length));
     const text = this.#fillIn(command.text);
     const running = this.#start(text, command.machine, this.#fillIn(command.input));
     const { child, ended, output } = running;
@@ -96,25 +114,29 @@ export class Reader {
     if (tokenFile !== undefined) this.#printed += readFileSync(tokenFile, "utf8");
     appendFileSync(this.#transcript, `$ ${text}\n${output()}\n`);
     const hasJudged = JUDGING.test(text) && /^\d+ passed, \d+ failed/m.test(output());
-    expect(hasJudged ? 0 : child.exitCode, `${text}\n${output()}`).toBe(ready === undefined ? 0 : null);
-    for (const line of command.output) expect(shapeOf(output())).toContain(shapeOf(line));
-    if (ready !== undefined && !STAYS.test(text)) await this.#interrupt(running);
+    expect.soft(hasJudged ? 0 : child.exitCode, `${text}\n${output()}`).toBe(ready === undefined ? 0 : null);
+    // The manual shortens long output with an ellipsis.
+    for (const part of command.output.flatMap((line) => line.split("…")))
+      expect.soft(shapeOf(output())).toContain(shapeOf(part));
+    if (ready !== undefined && GLANCED_AT.test(text)) await this.#interrupt(running);
   }
 
-  /** Stops the commands that still run, the newest first. */
-  async leave(): Promise<void> {
-    for (const running of this.#running.reverse()) await this.#interrupt(running);
+  /** Stops the commands that still run and contain `text`, the newest first. */
+  async leave(text = ""): Promise<void> {
+    for (const running of this.#running.toReversed()) if (running.text.includes(text)) await this.#interrupt(running);
   }
 
   /** Interrupts a command as Ctrl+C does. */
   async #interrupt({ text, child, ended, output }: Running): Promise<void> {
     if (child.exitCode !== null || child.signalCode !== null) return;
     process.kill(-child.pid!, "SIGINT");
-    expect.soft([0, 130, null], `${text}\n${output()}`).toContain(await ended);
+    // `mesh append` exits with 1 after Ctrl+C, because it has not stored all of its input.
+    const codes = text.includes("mesh append") ? [0, 1, 130, null] : [0, 130, null];
+    expect.soft(codes, `${text}\n${output()}`).toContain(await ended);
   }
 
   #fillIn(text: string): string {
-    return REPLACED.reduce((filled, [example, value]) => {
+    return this.#placeholders.reduce((filled, [example, value]) => {
       if (filled.search(example) < 0) return filled;
       if (typeof value === "string") return filled.replace(example, value);
       const found = [...this.#printed.matchAll(new RegExp(value, `${value.flags}g`))].at(-1);
@@ -128,7 +150,9 @@ export class Reader {
     const cwd = join(this.#home, machine);
     mkdirSync(cwd, { recursive: true });
     const state = join(cwd, ".shell");
-    const script = `set -a; [ -e ${state} ] && . ${state} && cd "$PWD"\n${text}\ncode=$?; export -p > ${state}; exit $code`;
+    // Each command has its own shell, so a background job can run in the foreground, where Ctrl+C reaches it.
+    const foreground = text.replace(/ &$/, "");
+    const script = `set -a; [ -e ${state} ] && . ${state} && cd "$PWD"\n${foreground}\ncode=$?; export -p > ${state}; exit $code`;
     const child = spawn("bash", ["-c", script], { cwd, env: this.#env, detached: true });
     killOnExit(child);
     let output = "";

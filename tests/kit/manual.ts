@@ -62,9 +62,16 @@ export function commandsOf(page: string): Command[] {
   });
 }
 
+/** The commands that wait for input, and a placeholder for what the reader pastes. */
+const PASTED: [command: RegExp, input: string][] = [
+  [/^[^|]*--ticket -(?! <)/, "<ticket>"],
+  [/--backbone -/, "<backbone's ticket>"],
+  [/^read /, "<secret>\n"],
+];
+
 /** Reads `command`, or `machine$ command    # comment`. */
 export function commandIn(line: string): Command {
   const [, machine = "", text = ""] = /^(?:(\w*)\$ +)?(.*?)( +#.*)?$/.exec(line) ?? [];
-  const input = text.includes("--ticket -") ? "<ticket>" : text.includes("--backbone -") ? "<backbone's ticket>" : "";
+  const input = PASTED.find(([pattern]) => pattern.test(text))?.[1] ?? "";
   return { machine, text, input, output: [] };
 }
