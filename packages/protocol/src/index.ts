@@ -16,6 +16,7 @@ export * from "./leaves/leaf-messages.js";
 export * from "./leaves/uplink-watch.js";
 export { LifeSigns } from "./life-signs.js";
 export * from "./lists.js";
+export { DISK_CLEARED, leastFreeBytes } from "./low-disk.js";
 export type { ApplyOutcome, RecordSource } from "./membership/apply-outcome.js";
 export type { DepartedEntry, Departure } from "./membership/departures.js";
 export * from "./membership/directory.js";

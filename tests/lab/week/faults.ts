@@ -26,7 +26,7 @@ export interface Fault {
 }
 
 /** The console may take this long to notice each kind of fault. docs/soak.md gives the reasons. */
-const NOTICE_MS = { member: 30_000, disk: 75_000, archive: 135_000, leaf: 210_000, sink: 375_000 };
+const NOTICE_MS = { member: 30_000, disk: 75_000, leafDisk: 90_000, archive: 135_000, leaf: 210_000, sink: 375_000 };
 /**
  * One fault simulates a stolen till, which is revoked and then started again. That fault lasts this much longer, so
  * that the till has time to start and try to connect even in a short run.
@@ -68,7 +68,7 @@ export class Faults {
   }
 
   fillDisk(site: Site): Fault {
-    const noticeMs = this.#chain.trucks.includes(site) ? undefined : NOTICE_MS.disk;
+    const noticeMs = this.#chain.trucks.includes(site) ? NOTICE_MS.leafDisk : NOTICE_MS.disk;
     return {
       kind: "full disk",
       target: site.name,

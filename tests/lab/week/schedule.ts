@@ -19,7 +19,7 @@ const SHORTEST_FAULT_MS = 4_000;
  */
 const JUDGED_MS = 15_000;
 const PAUSE_MS = 15_000;
-const GREEN_WAIT_MS = 60_000;
+const GREEN_WAIT_MS = 90_000;
 const RESTART_EVERY_MS = 25_000;
 
 export interface Running {

@@ -36,7 +36,7 @@ const INVENTED: ReadonlySet<string> = new Set(
  * If a user dismisses an alert with one of these codes, the alert is raised again as soon as its measured value is
  * higher than at the dismissal.
  */
-const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027"]);
+const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027", "M033"]);
 const MAX_RESOLVED = 128;
 const RESOLVED_SHOWN_MS = 3_600_000;
 const MAX_PAST = 500;

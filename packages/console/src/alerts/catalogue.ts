@@ -359,6 +359,16 @@ export const ALERT_RULES = {
     raiseAfterMs: 0,
     clearAfterMs: 0,
   },
+  M033: {
+    title: "Disk of a leaf nearly full",
+    severity: "warn",
+    meaning:
+      "The disk of a leaf has less than 2 GiB free. For a small disk, the limit is a fifth of its size. When the disk is full, the leaf's programs cannot append events.",
+    advice: "Free some space on the leaves that `mesh sites` marks. `mesh status` on a leaf shows its free space.",
+    unit: "sites",
+    raiseAfterMs: 0,
+    clearAfterMs: 0,
+  },
 } as const satisfies Record<string, AlertRule>;
 
 export type AlertCode = keyof typeof ALERT_RULES;

@@ -2,6 +2,7 @@
  * Finds the fullest disk of each host. The nodes of a host often share a disk, which should raise only one alert. A
  * node reports the size of its disk but not its name, so disks of the same size on one host count as the same disk.
  */
+import { leastFreeBytes } from "@meshwork/protocol";
 import type { Figure, NodeFacts } from "./facts.js";
 
 export interface Disk {
@@ -12,9 +13,6 @@ export interface Disk {
   readonly free: Figure | undefined;
   readonly sizeBytes: number;
 }
-
-/** Returns the free space below which a disk of this size counts as nearly full. */
-export const leastFreeBytes = (sizeBytes: number): number => Math.min(2 * 2 ** 30, 0.2 * sizeBytes);
 
 export function fullestDisks(nodes: readonly NodeFacts[]): Disk[] {
   return [...byHost(nodes)].map(([host, all]) => {

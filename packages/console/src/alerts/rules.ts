@@ -4,21 +4,14 @@
  * decides how long a condition must last.
  */
 
+import { DISK_CLEARED, leastFreeBytes } from "@meshwork/protocol";
 import type { DeathFacts } from "../live/deaths.js";
 import { judgeArchive } from "./archive-rules.js";
 import { judgeCalls } from "./call-rules.js";
 import type { AlertCode } from "./catalogue.js";
 import type { ConsoleFacts, Facts, Figure, MeshFacts, NodeFacts, ReaderFacts, TopicFacts } from "./facts.js";
 import { judgeGroup } from "./group-rules.js";
-import {
-  type Disk,
-  fullestDisks,
-  lateTexts,
-  leastFreeBytes,
-  type Machine,
-  machinesOf,
-  waitsForMachine,
-} from "./hosts.js";
+import { type Disk, fullestDisks, lateTexts, type Machine, machinesOf, waitsForMachine } from "./hosts.js";
 import { judgeKeptTopic } from "./keeper-rules.js";
 import { above, type Judgement, listOf, type Place, type Verdict, verdict } from "./verdict.js";
 
@@ -42,11 +35,6 @@ const LIMITS = {
   refreshGood: 1.25,
   loopDelayBadMs: 200,
   loopDelayGoodMs: 50,
-  /**
-   * An alert about low disk space clears when the free space reaches this multiple of the threshold that raised the
-   * alert.
-   */
-  diskCleared: 1.25,
   /**
    * An alert is raised if a writer's events wait longer than `waitingMs` for a keeper. It is also raised if these
    * events fill more than the fraction `ownShare` of their allowed disk space.
@@ -191,7 +179,7 @@ function judgeMachine({ host, node: name, names, delay }: Machine): Verdict {
 function judgeDisk({ host, names, free, sizeBytes }: Disk): Verdict {
   const limit = leastFreeBytes(sizeBytes);
   const freeBytes = free?.value ?? 0;
-  const judgement = freeBytes < limit ? "bad" : freeBytes >= LIMITS.diskCleared * limit ? "good" : "between";
+  const judgement = freeBytes < limit ? "bad" : freeBytes >= DISK_CLEARED * limit ? "good" : "between";
   const gib = (bytes: number) => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
   const cause = `${gib(freeBytes)} of ${gib(sizeBytes)} are free on the disk of ${listOf(names)}`;
   const judged = verdict("M017", host, { name: names[0]!, mesh: null }, free, limit, judgement, cause);

@@ -1,5 +1,5 @@
 /**
- * The alert rules for a roster: silent sites, and a roster that is full.
+ * The alert rules for a roster: silent sites, leaves with nearly full disks, and a roster that is full.
  *
  * 1. A silent site gets an alert of its own, and keeps that alert until the site is back.
  * 2. If a mesh would have more than `MAX_OWN` such alerts, the further sites share one alert. While the shared alert
@@ -8,7 +8,7 @@
  */
 import { SITE_LIMITS } from "@meshwork/protocol";
 import type { OverdueSite, RosterFacts } from "../sites/roster-facts.js";
-import { listOf, type Verdict, verdict } from "./verdict.js";
+import { above, listOf, type Verdict, verdict } from "./verdict.js";
 
 const MAX_OWN = 10;
 
@@ -41,7 +41,14 @@ export function judgeRoster(roster: RosterFacts, alerted: ReadonlySet<string>): 
     ...[...own].map((subject) => judgeSites(subject, (site) => subjectOf(site) === subject)),
     judgeSites(mesh, (site) => !own.has(subjectOf(site))),
     verdict("M029", mesh, { name: null, mesh }, size, SITE_LIMITS.sites, isFull ? "bad" : "good", full),
+    judgeLeafDisks(roster),
   ];
+}
+
+function judgeLeafDisks({ mesh, ageMs, lowDisks, unknownForMs }: RosterFacts): Verdict {
+  const figure = unknownForMs === undefined ? { value: lowDisks.length, ageMs } : undefined;
+  const cause = `the disk is nearly full on ${listOf(lowDisks)}`;
+  return verdict("M033", mesh, { name: null, mesh }, figure, 0, above(figure, 0, 0), cause);
 }
 
 /** Describes the silent sites. Times are in UTC, because the text also goes to chats and logs in any time zone. */

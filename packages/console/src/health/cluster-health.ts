@@ -75,6 +75,7 @@ const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>([
   "M027",
   "M030",
   "M031",
+  "M033",
 ]);
 /** The alerts that the faults of a chaos run can cause, besides deaths and suspicions. */
 const OF_CHAOS: ReadonlySet<string> = new Set<AlertCode>([

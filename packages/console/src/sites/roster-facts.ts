@@ -26,6 +26,8 @@ export interface RosterFacts {
   readonly silent: readonly OverdueSite[];
   /** The overdue sites that do not count as silent yet, because the roster's keeper has only just started. */
   readonly unchecked: readonly OverdueSite[];
+  /** The labels or names of the leaves whose disks are nearly full. */
+  readonly lowDisks: readonly string[];
 }
 
 /** Returns a summary of each mesh's roster. Meshes without a roster are left out. */
@@ -51,5 +53,6 @@ function factsOf(copy: RosterCopy, nowMs: number): RosterFacts {
     isFull: answer?.list.isFull ?? false,
     silent: those(true),
     unchecked: those(false),
+    lowDisks: sites.filter(({ isDiskLow }) => isDiskLow).map(({ label, name }) => label ?? name),
   };
 }

@@ -7,6 +7,7 @@
  * `NodeRuntime` owns this object and ends it with `stop`. `HomeChoice` limits the number of known keepers.
  */
 import { textOf } from "@meshwork/events/values";
+import { NodeFolder } from "@meshwork/log";
 import {
   HomeChoice,
   isKeepName,
@@ -28,6 +29,7 @@ import { CROSS_CHECK_MS, CROSS_CHECK_RETRY_MS, crossCheckDelayMs } from "./cross
 import { welcomeOfEarlier } from "./earlier-home.js";
 import { HomesFile } from "./homes-file.js";
 import { LeafDialer } from "./leaf-dialer.js";
+import { LeafDisk } from "./leaf-disk.js";
 import { LeafMembers } from "./leaf-members.js";
 import { ask, type LeafParts } from "./leaf-parts.js";
 import { presenceAt } from "./proofs.js";
@@ -48,6 +50,7 @@ export class Leaf {
   readonly #choice: HomeChoice;
   readonly #file: HomesFile;
   readonly #uplink: Uplink;
+  readonly #disk: LeafDisk;
   #list = { digest: 0, isPartial: true, topics: [] as readonly string[] };
   #isOutdated = false;
   #replacements = 0;
@@ -63,6 +66,7 @@ export class Leaf {
     this.#choice = new HomeChoice({ homeTags: Object.entries(parts.options.homeTags), random: Math.random });
     this.#file = new HomesFile(parts.options.dataDir);
     this.#uplink = new Uplink(parts, (id, verdict) => this.#onVerdict(id, verdict));
+    this.#disk = new LeafDisk(new NodeFolder(parts.options.dataDir), () => this.visitAgain());
     this.members = new LeafMembers(parts);
     this.dialer = new LeafDialer(parts, (id, leastPauseMs) => {
       this.#choice.failed(id, performance.now(), leastPauseMs);
@@ -82,6 +86,7 @@ export class Leaf {
     if (hasRunBefore)
       this.#crossCheckAtMs = performance.now() + crossCheckDelayMs(this.#file.crossCheckedAtMs, Date.now());
     this.join(seeds);
+    void this.#disk.watch();
     void this.#run();
   }
 
@@ -168,7 +173,7 @@ export class Leaf {
     }
     const visit = LEAF_VISIT.encode({
       ...choice.wishes,
-      presence: wantsHome ? presenceAt(parts, id) : undefined,
+      presence: wantsHome ? presenceAt(parts, id, this.#disk.isLow) : undefined,
       keepersDigest: this.#list.digest,
       charterSerial: admissions.of(options.mesh)?.serial,
     });
@@ -295,6 +300,7 @@ export class Leaf {
     this.#isStopped = true;
     this.#wake();
     this.#uplink.stop();
+    this.#disk.stop();
     this.dialer.stop();
     this.members.stop();
   }

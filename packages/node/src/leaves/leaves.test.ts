@@ -2,6 +2,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { NodeFolder } from "@meshwork/log";
 import { encodeRecord, LEAF_OPERATIONS, LEAF_VISIT, LEAF_WELCOME, MeshError } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { RulesFile } from "../admission/rules-file.js";
@@ -61,6 +62,16 @@ test("a leaf appends, reads and follows a table at a keeper of its topics, and i
   expect(await textsOf(issuer, "readings")).toEqual(["first"]);
   for (const node of [issuer, depot]) expect(node.directory.byId(truck.id)).toBeUndefined();
   expect(truck.neighbors()).toEqual([]);
+});
+
+test("the roster marks a leaf whose disk fills up, even if another keeper is its home", async () => {
+  let freeBytes = 5e9;
+  vi.spyOn(NodeFolder.prototype, "space").mockImplementation(async () => ({ freeBytes, sizeBytes: 8e9 }));
+  const truck = await truckAt(await member("depot", { keep: ["readings"] }));
+  await expect.poll(() => siteOf(truck), SLOW).toMatchObject({ state: "present" });
+  expect(await siteOf(truck)).not.toHaveProperty("isDiskLow");
+  freeBytes = 1e9;
+  await expect.poll(() => siteOf(truck), SLOW).toMatchObject({ isDiskLow: true });
 });
 
 test("a leaf calls members, and members call it by name or id", async () => {

@@ -25,9 +25,18 @@ const presenceMessage = (home: string, record: Uint8Array): Buffer =>
 export const statusMessage = (question: Uint8Array, answer: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from(`meshwork leaf status ${question.length}\0`), question, answer]);
 
-export function presenceAt({ identity, directories, labels }: LeafParts, home: string): LeafPresence {
+export function presenceAt(
+  { identity, directories, labels }: LeafParts,
+  home: string,
+  isDiskLow: boolean,
+): LeafPresence {
   const record = encodeRecord(
-    stableRecord({ ...directories.resolve(identity.id).record, ...labels.current, addresses: [] }),
+    stableRecord({
+      ...directories.resolve(identity.id).record,
+      ...labels.current,
+      ...(isDiskLow && { isDiskLow }),
+      addresses: [],
+    }),
   );
   return { record, signature: identity.sign(presenceMessage(home, record)) };
 }

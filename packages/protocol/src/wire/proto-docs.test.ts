@@ -54,6 +54,7 @@ test("records and envelopes", () => {
     servesGroups: true,
     readsIncrements: true,
     takesLeaves: true,
+    isDiskLow: true,
     admitsGuests: true,
     servesRelay: true,
   });

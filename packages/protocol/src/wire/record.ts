@@ -81,6 +81,8 @@ export interface NodeRecord {
    * True if the node can be the home of leaves. Every keeper of a closed mesh can, unless it runs an earlier version.
    */
   readonly takesLeaves?: true;
+  /** True if the node is a leaf whose disk is nearly full. */
+  readonly isDiskLow?: true;
   /** True if the node admits guests from linked meshes. In a closed mesh, earlier versions admit no guests. */
   readonly admitsGuests?: true;
   /** True if the node itself runs the relay in `relayUrl`. */
@@ -164,6 +166,7 @@ const RECORD = new Message({
   servesGroups: optional(flag(28)),
   readsIncrements: optional(flag(29)),
   takesLeaves: optional(flag(30)),
+  isDiskLow: optional(flag(31)),
 });
 
 /**
@@ -224,6 +227,7 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     ...(fields.servesGroups ? { servesGroups: true } : {}),
     ...(fields.readsIncrements ? { readsIncrements: true } : {}),
     ...(fields.takesLeaves ? { takesLeaves: true } : {}),
+    ...(fields.isDiskLow ? { isDiskLow: true } : {}),
     ...(admitsGuests ? { admitsGuests } : {}),
     ...(servesRelay ? { servesRelay } : {}),
   };

@@ -26,6 +26,8 @@ const HOME: Column<Site> = {
 const rankOf = ({ isOverdue, state }: Site): number =>
   isOverdue ? 0 : state === "retired" ? 3 : state === "present" ? 2 : 1;
 
+const DISK: Column<Site> = { title: "disk", cell: ({ isDiskLow }) => text(isDiskLow ? "nearly full" : undefined) };
+
 export function showSites(context: CommandContext, list: SiteList, flags: ListFlags): void {
   const { io, colours } = context;
   const { compare } = new Intl.Collator("en", { numeric: true });
@@ -44,6 +46,7 @@ export function showSites(context: CommandContext, list: SiteList, flags: ListFl
     { title: "node", cell: ({ name }) => name },
     { title: "state", cell: ({ state, isOverdue }) => (isOverdue ? colours.red("silent") : state) },
     ...(sites.some(({ isLeaf }) => isLeaf) ? [HOME] : []),
+    ...(sites.some(({ isDiskLow }) => isDiskLow) ? [DISK] : []),
     { title: "last contact", cell: lastContact },
     { title: "may be silent", cell: ({ expectMs }) => (expectMs === undefined ? text(undefined) : exactly(expectMs)) },
     { title: "type", cell: ({ type }) => type },
