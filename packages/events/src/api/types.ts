@@ -119,8 +119,8 @@ export interface ReadTopicOptions {
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * By default, the read also asks keepers for events. With `"disk"`, it returns only the events that this node stores
-   * or has archived, and asks no other node.
+   * With `"disk"`, the read returns only the events that this node stores or has archived, and asks no other node.
+   * Default: the read also asks keepers.
    */
   readonly from?: "disk" | undefined;
   /**
@@ -206,8 +206,8 @@ export interface TableOptions {
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * By default, the table asks the keepers for values when it opens. With `"disk"`, it starts with the values that this
-   * node stores, even if there are none.
+   * With `"disk"`, the table starts with the values that this node stores, even if there are none.
+   * Default: the table asks the keepers when it opens.
    */
   readonly from?: "disk" | undefined;
   /** If the table has more keys than this, every use of the table fails. Default 100,000. */

@@ -414,7 +414,7 @@ export interface InviteOptions {
   readonly mesh?: string;
   /**
    * The only node type that the ticket admits. Handlers can rely on a caller's type only if the caller's ticket named
-   * the type. By default, the new node chooses its own type.
+   * the type. Default: the new node chooses its own type.
    */
   readonly type?: string;
   /** How many nodes may use the ticket. Default 1. */
