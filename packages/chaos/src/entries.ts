@@ -1,6 +1,7 @@
 /**
- * Finds the programs that this package starts. They are either next to the bundle (`scripts/build.mjs`) or in this
- * package's `dist` directory.
+ * Finds the programs that this package starts. If this code runs as part of the bundled `meshwork` package, the
+ * programs are among the bundled files, which `scripts/build.mjs` writes. Otherwise they are in this package's `dist`
+ * directory.
  */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";

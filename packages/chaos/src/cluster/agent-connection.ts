@@ -12,7 +12,10 @@ import type { AgentCall, AgentInput, AgentMessage, AgentOutput, AgentRequest, To
 
 const CONNECT_TIMEOUT_MS = 5_000;
 const RETRY_MS = 50;
-/** This timeout is longer than any timeout inside the agent, so only a frozen agent exceeds it. */
+/**
+ * The timeout for calls to a chaos agent, the test code that runs in a node's process. It is longer than any timeout
+ * inside the agent, so only a frozen agent exceeds it.
+ */
 const CALL_TIMEOUT_MS = 15_000;
 
 interface Waiting {
@@ -28,8 +31,8 @@ export class AgentConnection {
   #ended = false;
 
   /**
-   * Connects to an agent. It retries for a while, because a node is reported as ready shortly before its agent listens.
-   * Throws MESH_E_AGENT.
+   * Connects to a chaos agent, the test code that runs in a node's process. It retries for up to 5 s, because a node is
+   * reported as ready shortly before its agent listens. After that, it throws MESH_E_AGENT.
    */
   static async open(path: string, onTold: (told: Told) => void): Promise<AgentConnection> {
     const deadlineMs = performance.now() + CONNECT_TIMEOUT_MS;
@@ -94,8 +97,8 @@ export class AgentConnection {
 }
 
 /**
- * Calls `handle` with each line of JSON from an agent's socket. A line that does not parse is skipped, because a sender
- * that is killed while writing leaves an incomplete line.
+ * Calls `handle` with each line of JSON that arrives on the socket. A line that does not parse is skipped, because a
+ * sender that is killed while writing leaves an incomplete line.
  */
 export function onLines<T>(socket: Socket, handle: (message: T) => void): void {
   // readline re-emits the socket's errors, so it needs an error listener of its own.

@@ -49,7 +49,7 @@ export interface ReadEvents {
   readonly doubled: number;
 }
 
-/** Input and output of each call. */
+/** The calls that a chaos run can make to its agent inside a node's process, each with its input and output. */
 export interface AgentCalls {
   directory: [input: Nothing, output: readonly Listed[]];
   stats: [input: Nothing, output: NodeStats];
@@ -74,8 +74,9 @@ export interface AgentCalls {
   /** Allocates memory and keeps it. */
   hoard: [input: { readonly bytes: number }, output: Nothing];
   /**
-   * Turns blind mode on or off. A blind agent keeps reporting its earlier state and refuses requests, so its node seems
-   * not to notice any fault. This is a self-test: with blind agents, the checks of every fault must fail.
+   * Turns blind mode on or off for the agent, which reports on a node during a chaos run. A blind agent keeps reporting
+   * the node's earlier state and refuses requests, so the node seems not to notice any fault. The mode tests the chaos
+   * run itself: with blind agents, the checks of every fault must fail.
    */
   blind: [input: { readonly shut: boolean }, output: Nothing];
   failure: [input: Nothing, output: { readonly code: string } | null];
@@ -108,7 +109,7 @@ export type AgentMessage =
   | { readonly kind: "error"; readonly call: number; readonly code: string; readonly message: string }
   | ({ readonly kind: "told" } & Told);
 
-/** What an agent reports without being asked. */
+/** What an agent reports without being asked. An agent is the code that a chaos run uses inside a node's process. */
 export interface Told {
   readonly changes: readonly Change[];
   readonly notes: readonly NoteOutcome[];

@@ -1,8 +1,8 @@
 /**
- * Serves a process's agent on a Unix socket, through which a chaos run observes the process and injects faults. The
- * socket is in the cluster's chaos directory (places.ts), and only the user who runs the cluster can reach it. Serving
- * the agent over the mesh instead would add to the traffic under test, and would let peers inject faults. The agent
- * serves one connection at a time: a new connection replaces the previous one.
+ * An agent is the code inside a process through which a chaos run observes that process and injects faults. This module
+ * serves the agent on a Unix socket. The socket is in a directory that only the user who runs the cluster can access
+ * (places.ts). Serving the agent over the mesh instead would add to the traffic under test, and would let peers inject
+ * faults. The agent serves one connection at a time: a new connection replaces the previous one.
  */
 import { rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
@@ -21,8 +21,8 @@ export async function serveNodeAgent(node: MeshNode): Promise<void> {
 }
 
 /**
- * Opens the socket through which a chaos run observes the console's or the launcher's process. The agent behind this
- * socket only reports the resource usage of its process.
+ * Opens the socket through which a chaos run observes the console's or the launcher's process. Through this socket, the
+ * run can read the process's resource usage, but cannot inject faults.
  */
 export async function serveProcessAgent(launcherPid: number): Promise<void> {
   await serve(chaosDirectory(launcherPid), {

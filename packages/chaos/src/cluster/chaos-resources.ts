@@ -1,6 +1,7 @@
 /**
  * Provides two things for chaos runs: a telemetry collector to which every node exports, and temporary duplicates of
- * nodes. With a network lab, this class also provides a host for each process, and injects faults into the hosts.
+ * nodes. A duplicate is a second process with a node's identity. With a network lab, this class also provides a host
+ * for each process, and injects faults into the hosts.
  *
  * 1. A slot identifies a process across restarts. The slot keeps its host until `vacate` is called. The faults of a
  * free host are reverted before the next node runs on it.
@@ -8,8 +9,8 @@
  * the node's environment variables.
  * 3. `undo` reverts all active faults; `close` removes everything.
  *
- * The launcher of `mesh up --chaos` or a temporary cluster owns this object. The number of slots limits the number of
- * hosts, disks and clocks. At most one duplicate runs at a time.
+ * The owner of this object is either the launcher of `mesh up --chaos`, or a `Cluster` that starts its own nodes. The
+ * number of slots limits the number of hosts, disks and clocks. At most one duplicate runs at a time.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -35,9 +36,12 @@ export interface ChaosResourcesOptions {
    * started. A network lab still gets its own collector, because the lab's hosts cannot reach the user's collector.
    */
   readonly hasCollector: boolean;
-  /** The directory in which each process of the cluster has its socket for chaos runs (places.ts). */
+  /**
+   * The directory that holds the Unix sockets through which a chaos run controls the cluster's processes (see
+   * places.ts).
+   */
   readonly directory: string;
-  /** Returns the process id of the node in a slot. */
+  /** Returns the current process id of a node. `slot` identifies the node across restarts. */
   readonly pidOf: (slot: string) => number | undefined;
 }
 
@@ -54,8 +58,7 @@ interface Slot {
   latest?: string;
   /**
    * Set if a fault needs the node to start with a small disk or a fake clock. `disk` is the node's data directory on
-   * the small disk. After `ChaosResources.release` has cleared this field, the node's next start moves the data back to
-   * the usual directory.
+   * the small disk. Once this field is cleared, the node's next start moves the data back to the usual directory.
    */
   settled?: { readonly env: Readonly<Record<string, string>>; readonly disk?: string };
 }
@@ -153,7 +156,8 @@ export class ChaosResources {
   async vacate(slot: string): Promise<void> {
     const known = this.#slots.get(slot);
     if (known === undefined) return;
-    // Move the data back to the usual directory. If that directory is missing, somebody has deleted the node.
+    // A fault may have moved the node's data to a small disk, so move the data back to the node's usual data directory.
+    // Skip this if that directory is missing, because somebody has then deleted the node.
     if (known.home !== undefined && existsSync(known.home)) moveData(known, known.home);
     this.#slots.delete(slot);
     const { host } = known;
@@ -184,8 +188,8 @@ export class ChaosResources {
   }
 
   /**
-   * Undoes `settle`, so that nodes use their normal disk and clock from their next start on. If `only` is given, only
-   * that slot is affected.
+   * Makes nodes use their normal disk and clock again from their next start on, which undoes `settle`. If `only` is
+   * given, only the node with that slot id is affected.
    */
   release(only?: string): void {
     for (const [slot, known] of this.#slots) if (only === undefined || slot === only) delete known.settled;
@@ -225,8 +229,8 @@ export class ChaosResources {
   }
 
   /**
-   * Returns the slot ids of the nodes that a fault currently affects. Either a second process runs with the node's
-   * identity, or the node's host has an active fault.
+   * Returns the nodes that a fault currently affects, each as its slot id, which stays the same across restarts. A node
+   * is affected if a second process runs with its identity, or if its host has an active fault.
    */
   harmed(): readonly string[] {
     const hosts = (this.injector?.harmed() ?? []).flatMap((host) => this.slotOn(host) ?? []);
@@ -275,8 +279,9 @@ export class ChaosResources {
 }
 
 /**
- * Copies a node's most recently used data directory to `to`. The node must not be running. An older directory could
- * lack the node's latest generation and its newest events, which may exist nowhere else.
+ * Copies a node's data to the directory `to`. The node must not be running. Faults can move a node between data
+ * directories, so the copy is made from the directory that it used last. An older directory could lack the node's
+ * latest generation and its newest events, which may exist nowhere else.
  */
 function moveData(slot: Slot, to: string): void {
   const from = slot.latest ?? slot.home;
@@ -291,7 +296,7 @@ function moveData(slot: Slot, to: string): void {
 interface ServicesHandle {
   readonly collectorUrl: string;
   set(change: Partial<Services>): Promise<void>;
-  /** Stops the services, and resolves when their ports are free. */
+  /** Stops the telemetry collector and the name server, and resolves when their ports are free. */
   end(): Promise<void>;
 }
 

@@ -37,9 +37,12 @@ export class ClusterNode {
   readonly mesh: string;
   readonly type: string;
   readonly observes: readonly string[];
-  /** The node's host in the lab, or undefined if the node runs in the machine's own network. */
+  /**
+   * The simulated host on which the node runs, if the cluster uses a virtual network (the lab). Undefined if the node
+   * runs in the machine's own network.
+   */
   readonly host: LabHost | undefined;
-  /** This field and the following fields are empty until the node first starts. */
+  /** The fields from `id` to `bootMs` are empty or 0 until the node first starts. */
   id = "";
   name = "";
   /** The node's seed, in the form `<id>@<ip:port>`. */
@@ -48,17 +51,17 @@ export class ClusterNode {
   dataDir = "";
   bootMs = 0;
   /**
-   * Variables that are added to the environment at each start. These variables and a changed `dataDir` take effect only
-   * in a temporary cluster.
+   * Environment variables that are added each time the node starts. These variables, and any change of the field
+   * `dataDir`, take effect only in a cluster that was started for the chaos run.
    */
   extraEnv: Readonly<Record<string, string>> = {};
   /** The changes of the node's directory, oldest first. `forget` clears this list. */
   changes: Change[] = [];
-  /** The outcomes of the test messages that were sent. `forget` clears this list. */
+  /** The outcome of each test message that this node has sent. The method `forget` clears this list. */
   notes: NoteOutcome[] = [];
   /**
-   * True if changes were dropped because there were too many. A change may then have happened without being in
-   * `changes`.
+   * True if the node's directory changed too often for all changes to be recorded. The list `changes` is then
+   * incomplete.
    */
   overflowed = false;
   /** Called each time a keeper confirms an event that this node has appended. */
@@ -76,7 +79,10 @@ export class ClusterNode {
   #isStoppedByRun = false;
   #frozen = false;
 
-  /** `directory` is the path of the folder that contains the agent's socket (places.ts). */
+  /**
+   * `directory` is the folder that contains the socket of the chaos agent, which is the fault-injecting code in the
+   * node's process (places.ts).
+   */
   constructor(process: RunningProcess, processes: Processes, directory: string, host?: LabHost) {
     this.slot = process.slot;
     this.mesh = process.mesh;
@@ -99,8 +105,8 @@ export class ClusterNode {
   }
 
   /**
-   * Returns a handle on the process of a node in a temporary cluster. Programs written for version 0.1 use this getter.
-   * Throws MESH_E_AGENT before the node's first start.
+   * Returns a handle on the node's process. It works only if this program has started the cluster itself. Programs
+   * written for version 0.1 use this getter. Throws MESH_E_AGENT before the node's first start.
    */
   get agent() {
     const run = this.#run;
@@ -119,8 +125,8 @@ export class ClusterNode {
   }
 
   /**
-   * Whether `listed` shows the pid and the frozen state that the chaos run expects. If not, somebody else has
-   * interfered with the process.
+   * `listed` is this node's entry in the cluster's process list. Returns whether it has the pid that the chaos run
+   * expects, and is frozen exactly if the run has frozen it. If not, somebody else has interfered with the process.
    */
   isAsExpected(listed: RunningProcess | undefined): boolean {
     return this.#isStoppedByRun || (listed?.pid === this.pid && (listed.state === "frozen") === this.#frozen);
@@ -163,7 +169,10 @@ export class ClusterNode {
     await this.crash();
   }
 
-  /** Stops a node of a temporary cluster gracefully. `start` brings it back. */
+  /**
+   * Stops the node gracefully. This works only in a cluster that was started for the chaos run. `start` brings the node
+   * back.
+   */
   async stop(reason = "chaos"): Promise<void> {
     this.#isStoppedByRun = true;
     await this.#processes.stop?.(this.slot, reason);
@@ -171,8 +180,9 @@ export class ClusterNode {
   }
 
   /**
-   * Starts the node. A node that ran before keeps its identity. Resolves when the node is ready and its agent is
-   * connected. Only a temporary cluster lets the caller choose seeds and contacts.
+   * Starts the node. A node that ran before keeps its identity. Resolves when the node is ready, and the
+   * fault-injecting code in its process (the chaos agent) is connected. `seeds` and `contacts` can be chosen only in a
+   * cluster that was started for the chaos run.
    */
   async start(seeds?: readonly string[], contacts?: Contacts): Promise<ClusterNode["info"]> {
     const { dataDir, extraEnv: env } = this;
@@ -185,7 +195,10 @@ export class ClusterNode {
     await this.start();
   }
 
-  /** Restarts the node's process with the given function, and then connects to its agent. */
+  /**
+   * Restarts the node's process with the given function. Then connects to the chaos agent, which is the code in that
+   * process that observes the node and injects faults.
+   */
   async startWith(start: () => Promise<void>): Promise<void> {
     this.#isStoppedByRun = true;
     await start();
@@ -213,8 +226,8 @@ export class ClusterNode {
   }
 
   /**
-   * Disconnects from the chaos agent in the node's process. If the process later stops, restarts or freezes, the chaos
-   * run no longer reports that as outside interference.
+   * Releases the node from the chaos run, by disconnecting from the fault-injecting code in its process. A run normally
+   * reports it if somebody else stops, restarts or freezes a node. After this call, it no longer does so for this node.
    */
   leave(): void {
     this.#isStoppedByRun = true;
@@ -240,7 +253,10 @@ export class ClusterNode {
     this.#forgotAtMs = monotonicMs();
   }
 
-  /** Resolves with the first matching change between `sinceMs` and `deadlineMs`, or with undefined if there is none. */
+  /**
+   * Resolves with the first change of the node's directory that satisfies `fits` and occurs between `sinceMs` and
+   * `deadlineMs`. Resolves with undefined if there is none.
+   */
   async until(fits: (change: Change) => boolean, sinceMs: number, deadlineMs: number): Promise<Change | undefined> {
     const matches = (change: Change) => change.atMs >= sinceMs && fits(change);
     const known = this.changes.find(matches);

@@ -1,6 +1,6 @@
 /**
- * Attaches a `Cluster` to a real node in this process. Tests the reports and answers of the node's agent. Also tests
- * that the cluster notices changes from outside the chaos run.
+ * Attaches a `Cluster` to a real node in this process. Tests the reports and answers of the chaos agent, which runs
+ * inside the node. Also tests that the cluster notices changes that the chaos run did not cause.
  */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -53,10 +53,11 @@ test("a node reports changes of its directory and answers questions about its co
       sinceMs + 110_000,
     );
     expect(joined?.atMs).toBeGreaterThanOrEqual(sinceMs);
-    // A node that was started outside this cluster is not reported as a stale entry, and receives no test messages.
+    // `other` was started outside this cluster. The cluster must not report its directory entry as stale, and must send
+    // it no test messages.
     expect(await cluster.whole(0)).toBeUndefined();
     expect(cluster.noteTargets).toEqual([node.id]);
-    // Wait for the join, because the members may list the new node before it lists them.
+    // Wait until `other` has joined. `node` already lists `other`, but `other` may not list `node` yet.
     await other.joined();
     await other.request(node.id, "chaos.note", "a-1");
     expect(cluster.receivedNotes()).toEqual(["a-1"]);
@@ -115,7 +116,8 @@ test("a blind node reports its last known state and refuses requests", async () 
   await expect(attached?.call("echo", { target: node.id, timeoutMs: 1_000 })).rejects.toThrow("blind");
   expect(await attached?.call("directory", {})).toHaveLength(1);
   cluster.close();
-  // The node left blind mode when the previous `Cluster` disconnected, so it accepts requests again.
+  // Blind mode, in which the node refuses the test's requests, ended when the previous `Cluster` disconnected. So the
+  // node accepts requests again.
   cluster = await Cluster.open(processes, harmless, directory);
   await cluster.nodes[0]?.call("echo", { target: node.id, timeoutMs: 60_000 });
 });

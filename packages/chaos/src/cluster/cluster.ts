@@ -1,7 +1,7 @@
 /**
- * Represents a cluster in a chaos run. It covers all processes that run exactly one node. For a running cluster
- * (`open`), the launcher supplies the list of processes. For a temporary cluster (`up`), this process starts them
- * itself. The run neither queries nor harms the console, or nodes that were started elsewhere.
+ * Represents a cluster in a chaos run. It covers all processes that run exactly one node. `open` attaches to a running
+ * cluster, and gets the list of processes from the launcher. `up` starts the processes of a temporary cluster itself.
+ * The run neither queries nor harms the console, or nodes that were started outside the cluster.
  *
  * Other people may change the cluster during a run. The run then fails and reports what they changed (`disturbances`).
  *
@@ -33,7 +33,7 @@ export const DEFAULT_SHAPE = {
 
 /**
  * How many nodes boot in parallel. On two cores, booting four nodes at a time takes about as long in total as booting
- * them one by one. Each boot is still short.
+ * them one by one. Four is few enough that no single boot takes long.
  */
 const BOOTS_AT_ONCE = 4;
 const WHOLE_WITHIN_MS = 180_000;
@@ -45,8 +45,8 @@ export interface ClusterOptions {
   /** The lab in which the nodes run. Without a lab, they run on loopback, where only process faults are possible. */
   readonly lab: Lab | undefined;
   /**
-   * The environment of a run without a lab. It records the run's processes in a file (`Ledger`), so that other programs
-   * can find and end them.
+   * Used if the nodes run on loopback instead of in a network lab. This object records the chaos run's processes in a
+   * file, so that other programs can find and end them.
    */
   readonly loopback?: Loopback | undefined;
   /** Whether nodes export telemetry to a collector in this process. This option applies only without a lab. */
@@ -56,7 +56,10 @@ export interface ClusterOptions {
 }
 
 export class Cluster {
-  /** The lab in which the nodes run. It is set only for a temporary cluster. */
+  /**
+   * The network lab in which the nodes run. It is set only if this object has started the nodes itself, and not if it
+   * has attached to a running cluster.
+   */
   lab: Lab | undefined;
   meshes: readonly string[] = [];
   #own: OwnProcesses | undefined;
@@ -109,8 +112,8 @@ export class Cluster {
           cluster.meshes.map((mesh) => ({ mesh, slot: own.place(mesh, type) })),
         ).flat(),
       );
-      // Start with each mesh's last node in `places`, because the gateways come first in that list. A gateway must
-      // start later, because it needs a running contact in every other mesh.
+      // First start one node of each mesh that is not a gateway, because a gateway needs a running contact in every
+      // other mesh. `places` lists the gateways first, so take each mesh's last entry.
       const firsts = cluster.meshes.flatMap((mesh) => places.findLast((place) => place.mesh === mesh) ?? []);
       for (const place of firsts) await start(place);
       const rest = places.filter((place) => !firsts.includes(place));
@@ -206,9 +209,9 @@ export class Cluster {
   }
 
   /**
-   * Replaces `node` with a node of the same mesh and type. A temporary cluster stops `node` if it still runs, and
-   * starts a new node. In a cluster that the user started, the same node is restarted instead, so that the user keeps
-   * their nodes.
+   * Replaces `node` with a node of the same mesh and type. If this object has started the cluster itself, it stops
+   * `node` if necessary, and starts a new node. In a cluster that the user started, the same node is restarted instead,
+   * so that the user keeps their nodes.
    */
   async refill(node: ClusterNode): Promise<void> {
     if (this.#own === undefined) return this.restart(node);
@@ -228,7 +231,10 @@ export class Cluster {
     return node;
   }
 
-  /** Creates a node that does not count as a member of this temporary cluster. The caller starts it. */
+  /**
+   * Creates an extra node that does not count as part of the cluster. The caller starts the node. Throws if this object
+   * has only attached to a running cluster.
+   */
   place(mesh: string, type: string): ClusterNode {
     if (this.#own === undefined) throw new MeshError("MESH_E_AGENT", "only a temporary cluster has places");
     return this.#own.beside(mesh, type);
@@ -248,8 +254,8 @@ export class Cluster {
   }
 
   /**
-   * Removes the node from the cluster as `retire` does, and also deletes the node's events. Only a soak test may call
-   * this, because nobody else uses that test's cluster.
+   * Stops the node, removes it from the cluster, and deletes its events. Only a soak test may call this. Its cluster
+   * has no other users, whose events could be lost.
    */
   async destroy(node: ClusterNode): Promise<void> {
     this.#leave(node);
@@ -303,14 +309,18 @@ export class Cluster {
     return readNotes(this.#directory);
   }
 
-  /** Changes that someone else made to the cluster since the last `forget`. */
+  /**
+   * Returns the changes to the cluster that the chaos run did not cause, such as a node that a user has frozen.
+   * `forget` clears this list.
+   */
   disturbances(): readonly string[] {
     return [...this.#disturbed];
   }
 
   /**
-   * Discards the lists of ended nodes and of changes by other people, the ids of received test messages, and each
-   * node's recorded data. The next fault then starts with no data from earlier faults.
+   * Discards what was recorded about earlier faults, so that the next fault starts afresh. That includes the list of
+   * ended nodes, the changes to the cluster that the chaos run did not cause, the ids of received test messages, and
+   * what each node has reported.
    */
   forget(): void {
     this.#gone = [];

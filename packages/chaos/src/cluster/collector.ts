@@ -60,7 +60,10 @@ export class Collector {
   }
 }
 
-/** The state of the lab's telemetry collector and name server (services-process.ts). */
+/**
+ * Says whether the telemetry collector and the name server of the test network are working. services-process.ts runs
+ * both.
+ */
 export interface Services {
   collector: CollectorState;
   /** The state of the name server. In the state `gone`, it reads queries but never answers them. */

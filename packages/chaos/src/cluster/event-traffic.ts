@@ -1,14 +1,15 @@
 /**
  * Appends numbered events to a stored topic, and reads the events of all nodes. When a keeper confirms an event, this
- * class reports the event at once. The chaos run thus also learns of events that were confirmed just before a SIGKILL.
+ * class reports the event to the chaos run at once. The run thus also learns of events that were confirmed just before
+ * this process was killed.
  *
  * A "life" is a single run of a node's process. Each life numbers its events from 1, so thousands of received events
- * can be recorded as a single range.
+ * can be recorded as a single range. The ranges of the last `MAX_LIVES` lives are remembered.
  *
- * While this node appends, the reader follows the topic live. Otherwise the reader stops after the events that are
- * already stored. It always resumes from its last position.
+ * While this class is appending, it reads the topic live. At other times, a read ends after the events that are already
+ * stored. Each read resumes where the previous read ended.
  *
- * The agent in the node's process owns this object, which remembers the received ranges of the last `MAX_LIVES` lives.
+ * This object is owned by the chaos agent, the test code that runs in each node's process.
  */
 import { RangeSet } from "@meshwork/log";
 import type { MeshNode, TopicEvent } from "@meshwork/node";
@@ -74,7 +75,10 @@ export class EventTraffic {
     }
   }
 
-  /** Returns the events that were read so far, and starts the reader if it is not running. */
+  /**
+   * Returns the ranges of event numbers that were read so far, and the number of duplicates. Also starts reading the
+   * topic, unless a read is running.
+   */
   readLog(): ReadEvents {
     if (this.#reading === undefined) {
       const reading = new AbortController();

@@ -6,7 +6,10 @@ import { collectedHeap } from "./process-figures.js";
 type Work = (from: Readonly<Record<string, number>>, count: number) => number;
 
 const FUNCTIONS = 1_000;
-/** This amount is far above the memory that modules of earlier test files may allocate or release during the test. */
+/**
+ * The test runs until compiled code has made the heap grow by this many bytes. This amount is far above the memory that
+ * modules of earlier test files may allocate or release during the test.
+ */
 const COMPILED_BYTES = 2_000_000;
 const SETTLED_BYTES = 50_000;
 

@@ -33,7 +33,7 @@ import { readProcessFigures } from "./process-figures.js";
  */
 const FLUSH_MS = 10;
 const NOTE_TIMEOUT_MS = 3_000;
-/** The most test messages that may be pending. At this limit, the next message is skipped. */
+/** The most test messages that may wait for a reply at once. At this limit, the agent skips the next message. */
 const MAX_NOTES_OPEN = 32;
 const MAX_NOTE_BYTES = 128;
 /**
@@ -58,14 +58,17 @@ export class NodeAgent {
   #notesOpen = 0;
   #notesSent = 0;
   /**
-   * The directory and stats from the moment when blind mode began. In blind mode, the agent keeps reporting this
-   * snapshot, so its node seems not to notice any fault.
+   * The node's directory and stats from the moment when blind mode began. Blind mode is a self-test of the chaos
+   * checks: the agent keeps reporting this snapshot, so its node seems not to notice any fault.
    */
   #blindSnapshot: { readonly directory: readonly Listed[]; readonly stats: AgentOutput<"stats"> } | undefined;
   #burner: Worker | undefined;
   readonly #hoard: Buffer[] = [];
 
-  /** `directory` is where the agent lists the test messages that the node has received (notes.ts). */
+  /**
+   * `directory` is a folder. In it, the agent writes a file that lists the test messages that the node has received
+   * (see notes.ts).
+   */
   constructor(node: MeshNode, directory: string) {
     this.#node = node;
     const log = openSync(join(directory, notesFileOf(node.id)), "a", 0o600);
@@ -111,7 +114,8 @@ export class NodeAgent {
     const work = this.#work[kind] as ((input: unknown) => unknown) | undefined;
     if (work === undefined) throw new Error(`no such call: ${kind}`);
     const value = await work(input);
-    // Sends the pending changes first, so that an answer never precedes the changes that led to it.
+    // Report the buffered directory changes first, so that the chaos run never gets an answer before the changes that
+    // led to it.
     this.#flush();
     return value;
   }
@@ -151,7 +155,8 @@ export class NodeAgent {
         return {};
       },
       burn: async ({ on }) => {
-        // Replace the field before awaiting the old thread, so that concurrent calls cannot lose track of a thread.
+        // Replace `#burner` before waiting for the old thread to end, so that concurrent calls cannot lose track of a
+        // thread.
         const before = this.#burner;
         this.#burner = on ? new Worker("for (;;);", { eval: true }) : undefined;
         await before?.terminate();

@@ -1,9 +1,10 @@
 /**
- * Runs the processes of a temporary cluster, and extra nodes outside a cluster, such as duplicates. Each node runs on
- * its own host of a lab, or on loopback. The child processes die when this process dies.
+ * Runs the processes of a temporary cluster. It also runs extra nodes outside a cluster, such as a node that duplicates
+ * a member's identity. Each node runs on loopback, or on its own host in the test network (the lab). The child
+ * processes die when this process dies.
  *
- * This object belongs to a `Cluster`, or to any code that needs an extra node. It keeps one entry for each node until
- * that node is dismissed. `end` kills the processes; the lab's `down` removes the hosts.
+ * This object belongs to a `Cluster`, or to any code that needs an extra node. It remembers each node until its owner
+ * removes that node. `end` kills the processes, but leaves their hosts for `Lab.down` to remove.
  */
 import { cpSync, lstatSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -35,8 +36,8 @@ const SEEDS = 2;
 const START_WITHIN_MS = 120_000;
 const STOP_WITHIN_MS = 15_000;
 /**
- * A command prefix that kills the child when its parent dies, even if the child is frozen. Processes on lab hosts get
- * the same prefix from `onHost`.
+ * A command prefix that kills a child process when its parent dies, even if the child is frozen. Processes in the test
+ * network's namespaces get the same prefix from the function `onHost`.
  */
 const DIES_WITH_PARENT = process.platform === "linux" ? ["setpriv", "--pdeathsig", "KILL", "--"] : [];
 const IDENTITY_FILE = "identity.json";
@@ -85,9 +86,10 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
   #count = 0;
 
   /**
-   * `directory` contains the sockets through which the test controls the nodes, and the test messages that the nodes
-   * have received (places.ts). `ledger` records the child processes, so that they can be found if this process is
-   * killed. `resources` are used only for members of a cluster.
+   * `directory` holds the sockets through which the test controls the nodes. The nodes also record there which test
+   * messages they have received. places.ts defines the paths. `ledger` records the child processes, so that they can be
+   * found if this process is killed. `resources` provides hosts, disks and clocks, and is used only for members of a
+   * cluster.
    */
   constructor(directory: string, ledger?: Ledger, resources?: ClusterResources) {
     this.#directory = directory;
@@ -98,7 +100,10 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
     this.lab = { abilities: lab.abilities, injector, hosts: async () => resources?.hosts() ?? {} };
   }
 
-  /** Reserves a slot for a new node, and returns the slot's name. Call `restart` to start the node. */
+  /**
+   * Registers a new node without starting it. Returns the node's slot, a name that identifies it across restarts. Pass
+   * the slot to `restart` to start the node.
+   */
   place(
     mesh: string,
     type: string,

@@ -1,7 +1,8 @@
 /**
- * The interfaces through which a `Cluster` controls its processes. For a running cluster, the launcher implements these
- * interfaces. For a temporary cluster, `OwnProcesses` does. The launcher reverts a change if the requesting process
- * dies.
+ * The interfaces through which a `Cluster` controls its processes. For a cluster that `mesh up` runs, the launcher
+ * implements these interfaces. For a temporary cluster, which is started only for a chaos run, `OwnProcesses`
+ * implements them. If a process asks the launcher for a change, such as freezing a node, and then dies, the launcher
+ * reverts that change.
  */
 import type { NodeProcess } from "@meshwork/supervisor";
 import type { Abilities } from "../lab/abilities.js";
@@ -38,7 +39,10 @@ export interface RunningProcess {
   readonly state: string;
   /** True if other nodes run in the same process. */
   readonly shared: boolean;
-  /** True if the node is not a member of the cluster, for example because it is a duplicate. */
+  /**
+   * True if the node does not count as a member of the cluster, for example because a fault has started it with a copy
+   * of another node's identity.
+   */
   readonly aside?: boolean;
   readonly pid: number | undefined;
   readonly id: string | undefined;
@@ -47,9 +51,9 @@ export interface RunningProcess {
   readonly seed?: string | undefined;
   readonly dataDir?: string;
   readonly bootMs?: number | undefined;
-  /** How the last process in this slot ended. */
+  /** How the node's last process ended. */
   readonly exit?: { readonly signal: string | null } | undefined;
-  /** The handle of the node's latest process. It is set only if this process has started the node's process. */
+  /** The handle of the node's latest process. It is set only in that process's parent. */
   readonly run?: NodeProcess | undefined;
 }
 
@@ -76,7 +80,7 @@ export interface Processes {
   thaw(slot: string): Promise<void>;
 }
 
-/** Options for starting a node. Only a temporary cluster accepts them. */
+/** Options for starting a node. They work only in a temporary cluster that was started for a chaos run. */
 export interface NodeStart {
   readonly seeds?: readonly string[] | undefined;
   readonly contacts?: Contacts | undefined;
@@ -84,7 +88,7 @@ export interface NodeStart {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** Seeds of other meshes. */
+/** The seeds of the other meshes that a node can call, by mesh name. */
 export type Contacts = Readonly<Record<string, readonly string[]>>;
 
 /**
@@ -117,21 +121,27 @@ export interface ChaosEnvironment {
   destroy(slot: string): Promise<void>;
   /**
    * Restarts the node gracefully with the same identity, but with a small disk or a fake clock. These conditions apply
-   * until `release`. This method needs a lab.
+   * until `release` is called. The cluster must run in a lab, which simulates separate hosts.
    */
   settle(slot: string, conditions: Conditions): Promise<void>;
   /**
-   * Removes the small disk or fake clock that `settle` has set up. The node in this slot uses its normal disk and clock
-   * from its next start on. If `slot` is omitted, all nodes are affected.
+   * Removes the small disk or fake clock that `settle` has set up for the node that `slot` identifies. The node uses
+   * its normal disk and clock from its next start on. If `slot` is omitted, all nodes are affected.
    */
   release(slot?: string): Promise<void>;
-  /** Starts a second process with the identity of the node in the slot. Rejects if that process does not start. */
+  /**
+   * Starts a second process with the same identity as the node that `slot` names. Rejects if that process does not
+   * start.
+   */
   twin(slot: string): Promise<Twin>;
 }
 
 export interface LabEnvironment {
   readonly abilities: Abilities;
   readonly injector: HostFaultInjector;
-  /** Hosts by slot; the console's slot is `console`. */
+  /**
+   * Resolves with the simulated host of each node. The keys are the nodes' slots, which are the ids that the supervisor
+   * gives them. The console's host has the key `console`.
+   */
   hosts(): Promise<Readonly<Record<string, LabHost>>>;
 }

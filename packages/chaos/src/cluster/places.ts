@@ -12,8 +12,9 @@ import { isRunning, ownMark, parseMark } from "@meshwork/telemetry/process";
 const PREFIX = "meshwork-senses-";
 const OWNER_FILE = "owner.json";
 /**
- * The environment variable that passes the path of the chaos directory to the nodes of a temporary cluster. They cannot
- * derive the path from their parent's pid, because one process may run several clusters.
+ * The environment variable that tells the nodes of a temporary cluster in which directory to keep their files for chaos
+ * runs. A node normally derives that directory from its parent's pid, but one parent may run several temporary
+ * clusters.
  */
 export const DIRECTORY_VARIABLE = "CHAOS_DIRECTORY";
 /**
@@ -32,8 +33,8 @@ export const chaosDirectory = (launcherPid: number) => join(socketRoot(), `${PRE
 export const socketOf = (pid: number) => `${pid}.sock`;
 
 /**
- * Creates this process's directory and removes those of dead launchers. The launcher calls this before it starts its first node. Returns a function that
- * removes the directory.
+ * Creates the directory for this launcher's chaos runs, and removes the directories that dead launchers have left. The
+ * launcher calls this before it starts its first node. Returns a function that removes the new directory.
  */
 export function makeChaosDirectory(): () => void {
   removeStale();

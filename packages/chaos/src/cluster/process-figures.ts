@@ -37,8 +37,9 @@ export function readProcessFigures(collect: boolean): ProcessFigures {
 /**
  * Multiply the code size that V8 reports by this factor to estimate the real size. V8's statistics omit literals,
  * dependency lists and type feedback. Heap snapshots on Node.js 20 show that compiled code occupies 1.3 to 1.7 times
- * the reported bytes. The factor was 1.6 in a soak test with churn, 1.3 and 1.5 in the TypeScript compiler, and 1.4 to
- * 1.7 for generated functions. The error of the estimate stops growing once V8 compiles no more code.
+ * the reported bytes. The factor was 1.6 in a soak test that kept replacing nodes, 1.3 and 1.5 when running the
+ * TypeScript compiler, and 1.4 to 1.7 for generated functions. The estimate's error grows with the amount of compiled
+ * code, and stops growing once V8 compiles no more.
  */
 const CODE_BYTES_PER_COUNTED = 1.5;
 

@@ -1,6 +1,7 @@
 /**
- * Runs a telemetry collector (OTLP over HTTP) and a name server for the lab's hosts. Both services run in the network
- * namespace of the lab's bridge, and can be made to fail. The process ends with its parent.
+ * Runs a telemetry collector (OTLP over HTTP) and a name server for the lab, a virtual network of hosts on this
+ * machine. Both services run in the network namespace of the bridge that connects the hosts, and can be made to fail.
+ * The process ends with its parent.
  */
 import { createSocket } from "node:dgram";
 import { stopSignals } from "@meshwork/telemetry/process";

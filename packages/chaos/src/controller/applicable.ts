@@ -8,15 +8,15 @@ const NEEDS_LAB = "this cluster runs in the machine's own network; start it with
 const NEEDS_PROCESSES = "all nodes share one process; start the cluster without --inline";
 
 export interface FaultCard extends Pick<Fault, "name" | "summary" | "expects" | "withinMs" | "healedWithinMs"> {
-  /** The abilities that a lab must have for this fault. */
+  /** What the network lab must be able to simulate for this fault, such as `delay` or `firewall`. */
   readonly needs: readonly string[];
   /** Why the fault is not possible in this cluster, or null if the fault is possible. */
   readonly obstacle: string | null;
 }
 
 /**
- * The abilities of a cluster that runs in the machine's own network instead of a network lab. Every ability is marked
- * as missing.
+ * An ability is a network condition that a network lab can simulate, such as delay or packet loss. This value marks
+ * every ability as missing. It applies to a cluster that runs in the machine's own network instead of a lab.
  */
 export const NO_LAB = Object.fromEntries(
   Object.keys(ABILITIES).map((ability) => [ability, { ability, ok: false, detail: NEEDS_LAB }]),

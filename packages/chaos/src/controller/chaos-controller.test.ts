@@ -123,8 +123,8 @@ test("rounds start at their interval, and a stop ends the wait for the next roun
   controller.start(every(1_000));
   await untilOver(controller);
   expect(controller.runs()[0]).toMatchObject({ state: "done", total: 2, counts: { skipped: 2 } });
-  // The bound is slightly below the interval, because timers may fire early. If the run did not wait between its two
-  // rounds, it would take only a few milliseconds.
+  // The run's two rounds start 1,000 ms apart. The test accepts 900 ms, because timers may fire early. If the run did
+  // not wait between the rounds, it would take only a few milliseconds.
   expect(controller.runs()[0]?.tookMs).toBeGreaterThan(900);
   controller.start(every(3_600_000));
   expect(await controller.stop(2)).toMatchObject({ state: "stopped" });

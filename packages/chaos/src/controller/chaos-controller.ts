@@ -22,8 +22,9 @@ import { ChaosRun, type RunView } from "./run.js";
 
 const MAX_RUNS = 20;
 /**
- * Limits the size of the stored runs. Each verdict counts as one line, and so does each node's detection time in a
- * verdict. A line takes about 60 bytes in the API. A run of 200 faults in a cluster of 18 nodes has about 2,000 lines.
+ * Limits the total size of the chaos runs that the controller remembers. The size is counted in lines. Each fault's
+ * result is one line, plus one line for each node's time to detect the fault. A line takes about 60 bytes in the API. A
+ * run of 200 faults in a cluster of 18 nodes has about 2,000 lines.
  */
 const MAX_LINES = 10_000;
 
@@ -45,7 +46,9 @@ export interface ChaosRequest {
 export interface ChaosControllerOptions {
   readonly processes: Processes;
   readonly environment: ChaosEnvironment;
-  /** The directory that contains the sockets of the cluster's agents (places.ts). */
+  /**
+   * The directory that contains the sockets through which the controller talks to the nodes' processes. See places.ts.
+   */
   readonly directory: string;
   readonly span?: ChaosSpan;
   /** The nodes that the launcher had to restore, because the previous controller died during a fault. */
@@ -73,7 +76,10 @@ export class ChaosController {
     return this.#acting.size;
   }
 
-  /** Increases whenever the view of a run changes, except for its elapsed times. */
+  /**
+   * Returns a counter that increases whenever the reported state of a chaos run (`RunView`) changes. The mere passing
+   * of time does not count as a change.
+   */
   changes(): number {
     return this.#changes;
   }

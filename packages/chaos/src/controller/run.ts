@@ -1,6 +1,6 @@
 /**
- * Holds the plans, the progress and the verdicts of one chaos run on a running cluster. `ChaosController` owns the
- * runs, and keeps at most `MAX_RUNS` of them.
+ * Holds one chaos run on a running cluster: the faults that are planned, the run's progress, and the verdict on each
+ * fault. `ChaosController` owns the runs, and keeps at most `MAX_RUNS` of them.
  */
 
 import { monotonicMs } from "../clock.js";
@@ -13,10 +13,10 @@ export interface RunOrder {
   readonly blind: boolean;
 }
 
-/** A run as the console's API returns it. The API's schema `ChaosRun` explains the fields. */
+/** A chaos run, in the form in which the console's API returns it. The API's schema `ChaosRun` explains the fields. */
 export type RunView = ReturnType<ChaosRun["view"]>;
 
-/** The active fault or, in the phase `waiting`, the next one. */
+/** The fault that is in progress. In the phase `waiting`, this is the fault that comes next. */
 interface Current {
   readonly due: Due;
   phase: Exclude<Step["kind"], "known"> | "waiting";

@@ -20,7 +20,7 @@ export interface Fault {
    * directories".
    */
   readonly expects: string;
-  /** The time within which the observing nodes must detect the fault, measured from the injection. */
+  /** The time within which the other nodes must detect the fault, measured from the injection. */
   readonly withinMs: number;
   /**
    * The time limit for recovery. This long after the fault is reverted, no node's directory may have a missing or stale
@@ -28,8 +28,8 @@ export interface Fault {
    */
   readonly healedWithinMs: number;
   /**
-   * Picks the targets and prepares them for the fault. It is called before `judge` starts to record what the nodes
-   * report.
+   * Picks the target nodes and prepares them for the fault. It is called before the chaos run starts to record what the
+   * nodes report.
    */
   prepare(stage: Stage): Promise<FaultRun> | FaultRun;
 }
@@ -44,8 +44,8 @@ export interface FaultRun {
    */
   readonly withinMs?: number;
   /**
-   * Injects the fault. It may resolve with the monotonic time from which detection times are measured. Default: they
-   * are measured from the moment when the promise resolves.
+   * Injects the fault. The time that nodes take to detect the fault is normally measured from when this promise
+   * resolves. To measure from another moment, resolve with that moment's monotonic time.
    */
   inject(): Promise<number> | Promise<void>;
   /**
@@ -54,8 +54,8 @@ export interface FaultRun {
    */
   detect(witness: ClusterNode, sinceMs: number, deadlineMs: number): Promise<number | undefined>;
   /**
-   * Reverts the fault, even if it was only partly injected. The judge always calls this exactly once. Some faults wait
-   * for their effect to wear off; they skip that wait if `signal` aborts.
+   * Reverts the fault, even if it was only partly injected. The chaos run always calls this exactly once. For some
+   * faults, this method also waits until the fault's effect has worn off, unless `signal` aborts.
    */
   revert(signal: AbortSignal): Promise<void>;
   /** Checks further conditions once all directories are correct again. Resolves with an error message if one is violated. */
@@ -110,9 +110,9 @@ export function hostOf({ host }: ClusterNode): LabHost {
 }
 
 /**
- * Returns a detector that waits until all targets have left an observing node's directory. The detector resolves with
- * the time at which the last target left. Pass `beganAtMs` if the injection takes a while, because a node may notice
- * the fault before the injection has finished.
+ * Returns a function that waits until a given node sees all targets as dead, left or expired. That function resolves
+ * with the time of the last of these changes. It normally ignores changes from before the fault was fully injected. If
+ * injecting takes a while, pass `beganAtMs`, so that changes count from the start of the injection.
  */
 export function goneFrom(targets: readonly { readonly id: string }[], beganAtMs?: () => number): FaultRun["detect"] {
   return async (witness, injectedAtMs, deadlineMs) => {

@@ -5,8 +5,9 @@ import type { Stage } from "./fault.js";
 import { lossyLink } from "./links.js";
 
 /**
- * Runs the lossy-link fault with a single observing node. From request number `lateFrom` on, every tenth answer is
- * late. `lost` is the number of packets that the lab reports as dropped.
+ * Runs the lossy-link fault on a fake cluster, in which one node sends requests to the affected node. From request
+ * number `lateFrom` on, every tenth answer is late. `lost` is the number of packets that the fake network reports as
+ * dropped.
  */
 async function lose({ lateFrom = 1, lost = 100, withinMs = 60_000 } = {}) {
   const target = { id: "n1", mesh: "mesh1", host: { name: "h1" } };

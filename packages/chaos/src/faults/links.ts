@@ -58,8 +58,8 @@ async function answersFrom(
 
 /**
  * Sends a request from `witness` to `other`. If the request times out or fails as unreachable, resolves with the time
- * of the failure. These two errors also prove that `witness` still lists `other`, because a request to an unlisted node
- * fails with a different code.
+ * of the failure. Either error also proves that `other` is still in the directory of `witness`, because a request to a
+ * node that is not in the directory fails with a different code.
  */
 async function refusalBy(witness: ClusterNode, other: ClusterNode): Promise<number | undefined> {
   try {
@@ -103,7 +103,10 @@ export const partitionSubset = labFault({
   },
 });
 
-/** Returns a function that applies a `LinkShape` to all network links between these nodes and all other hosts. */
+/**
+ * Returns a function that applies network conditions, such as delay or packet loss, to all traffic between these nodes
+ * and all other hosts.
+ */
 function uplinksOf(cluster: Cluster, injector: HostFaultInjector, nodes: readonly ClusterNode[]) {
   const [hosts, others] = [nodes.map((node) => hostOf(node).name), cluster.hostsBut(nodes)];
   return (shape: LinkShape) => injector.shape(hosts, others, shape);
@@ -157,8 +160,9 @@ export function slowAnswerFrom(witness: ClusterNode, target: ClusterNode, leastM
 }
 
 /**
- * Sends requests to the target until at least `LATE_PROBES` answers have arrived late. The number of requests is not
- * fixed, because packets are lost at random. The deadline leaves time for hundreds of requests.
+ * Detects packet loss, which makes some answers late. Sends requests to the target until at least `LATE_PROBES` answers
+ * have taken 20 ms or more. The number of requests is not fixed, because packets are lost at random. The deadline
+ * leaves time for hundreds of requests.
  */
 async function lateAnswersFrom(
   witness: ClusterNode,

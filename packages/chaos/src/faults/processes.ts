@@ -1,4 +1,7 @@
-/** Process faults: nodes that are killed, restarted or stuck. They do not need a lab. */
+/**
+ * Process faults: nodes that are killed, restarted or stuck. These faults work without a lab (a virtual network on this
+ * machine).
+ */
 import { monotonicMs } from "../clock.js";
 import type { ClusterNode } from "../cluster/cluster-node.js";
 import { entryAt, type FaultRun, goneFrom, hasId, processFault, type Stage, witnessesOf } from "./fault.js";

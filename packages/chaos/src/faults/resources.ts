@@ -86,8 +86,8 @@ export const clockSkew = labFault({
         await cluster.release(target);
       },
       verifyHealed: async () => {
-        // Several nodes (`witnesses`) watch the target. Ask one that is still running, because another fault may have
-        // killed some of these nodes.
+        // `witnesses` are the nodes that watch this fault's target. Ask a witness that is still running, because
+        // another fault may have killed some witnesses.
         const seen = await aheadMs(witnesses.find(({ isRunning }) => isRunning) as ClusterNode);
         return Math.abs(seen.aheadMs) < 2_000 ? undefined : `the node's clock is still ${seen.aheadMs} ms off`;
       },
@@ -116,8 +116,8 @@ export const memoryPressure = labFault({
         const { process } = await target.call("stats", {});
         const ended = target.ended();
         await injector.limitMemory(host, process.rssBytes + SPARE_BYTES);
-        // Allocate more than the whole limit, because version 1 of control groups counts only memory that is allocated
-        // after the limit is set.
+        // Make the node allocate more than its whole memory limit, because cgroups v1 counts only memory that is
+        // allocated after the limit is set.
         target.call("hoard", { bytes: process.rssBytes + HOARD_BYTES }, 30_000).catch(() => {});
         const signal = await ended;
         if (signal !== "SIGKILL") throw new Error(`the node ended with ${signal} instead of SIGKILL`);

@@ -1,4 +1,7 @@
-/** Violates each invariant on purpose, to see that the check finds it. */
+/**
+ * A chaos run checks certain invariants. These tests violate each invariant on purpose, and expect the violation to be
+ * reported.
+ */
 import { expect, test } from "vitest";
 import type { Cluster } from "../cluster/cluster.js";
 import type { ClusterNode } from "../cluster/cluster-node.js";

@@ -3,14 +3,14 @@
  * nodes' reports.
  *
  * 1. No false death: a node is declared dead only if the fault has killed it or made it unreachable.
- * 2. The fault affects one mesh alone: in the other mesh, no member is lost and no message fails.
+ * 2. The fault affects one mesh alone: in any other mesh, no member is lost and no message fails.
  * 3. No acknowledged message is lost or processed twice.
  * 4. No connection storm: a node opens only a few connections per peer.
  * 5. No growing queue: soon after the fault, each node has worked off its backlog.
  *
- * If somebody else changes the cluster during the fault, the results are worthless, so that also counts as a violation.
- * This file does not check for listed nodes that no longer run. The judge finds those when it waits for all directories
- * to be correct.
+ * If somebody else changes the cluster during the fault, the results are worthless, so such a change also counts as a
+ * violation. This file does not check whether a directory still lists a node that no longer runs. The chaos run finds
+ * such nodes when it waits for all directories to be correct.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";

@@ -33,7 +33,10 @@ export interface Verdict {
   readonly witnesses?: readonly { readonly name: string; readonly waitedMs: number | null }[];
   readonly waitedMs?: Waits;
   readonly reverted?: boolean;
-  /** Time from the revert until all directories were correct again; null if that took too long. */
+  /**
+   * The time from undoing the fault until all directories were correct again. It is null if they were not correct in
+   * time.
+   */
   readonly healedMs?: number | null;
   readonly notes?: NoteFigures;
   readonly maxConnectionsOpened?: number;
@@ -53,9 +56,9 @@ export interface JudgeOptions {
   /** Multiplies every time limit, for busy machines. Default 1. */
   readonly patience?: number;
   /**
-   * Turns on a self-test of the checks. Once the fault is injected, every node keeps reporting its old state to the
-   * chaos run, so no node seems to detect the fault. The verdict must then be `failed`. If it is `passed`, the checks
-   * ignore what the nodes report.
+   * Turns on a self-test of `judge`. Once the fault is injected, every node keeps reporting its old state, so no node
+   * seems to detect the fault. The verdict must then be `failed`. A verdict of `passed` would reveal a bug: that
+   * `judge` ignores what the nodes report.
    */
   readonly blind?: boolean;
   readonly signal?: AbortSignal;
@@ -96,7 +99,10 @@ const untimed: ChaosSpan = (_, __, work) => work();
 const WHOLE_BEFORE_MS = 60_000;
 const ANSWER_WITHIN_MS = 1_000;
 const NOTE_INTERVAL_MS = 300;
-/** Time for pending messages to finish and for agents to report the outcomes. */
+/**
+ * How long to wait after the test traffic is turned off, so that pending messages can finish and the nodes can report
+ * the outcomes.
+ */
 const DRAIN_MS = 3_500;
 /** After a fault, each node has this much time to work off the backlog in its queues. */
 const DRAINED_MS = 5_000;

@@ -1,9 +1,9 @@
 /**
- * Performs a chaos run from start to finish: starts a lab and a cluster, runs one fault after the other, and removes
- * everything. All faults share the cluster.
+ * Performs a chaos run from start to finish: sets up a lab (a test network of Linux network namespaces), starts a
+ * cluster in it, runs one fault after the other, and removes everything. All faults share the cluster.
  *
- * Without root or network namespaces, the cluster runs on loopback. Faults that need a lab are then skipped, and the
- * verdict states the reason.
+ * Without root or network namespaces, the cluster runs on loopback. Each fault that needs a lab is then skipped, and
+ * its result states the reason.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { Cluster } from "../cluster/cluster.js";
@@ -16,9 +16,10 @@ import { judge, type Verdict } from "./judge.js";
 import { stageOf } from "./targets.js";
 
 /**
- * Returns the abilities that a chaos run can use. A lab needs both network namespaces and the ability to cut network
- * links. If the machine cannot cut links, namespaces are reported as missing too, with the same reason, so that all lab
- * faults are skipped.
+ * Returns which of this machine's features a chaos run can use. The test network, called the lab, needs both network
+ * namespaces and a way to cut network links. If the machine cannot cut links, the result marks namespaces as
+ * unavailable too, so that all faults that need the lab are skipped. As the reason, the result says why links cannot be
+ * cut.
  */
 export function forLab(abilities: Abilities): Abilities {
   const { namespaces, cuts } = abilities;
@@ -99,12 +100,15 @@ export const lab = {
 };
 
 interface RunOptions {
-  /** If false, the cluster runs on loopback, where only process faults are possible. Default: a lab if the machine supports it. */
+  /**
+   * Whether the cluster runs in a lab, which is a test network of Linux network namespaces. If false, it runs on
+   * loopback, where only process faults are possible. Default: true if the machine supports a lab.
+   */
   readonly lab?: boolean;
   readonly seed?: number;
   /**
-   * Turns on a self-test of the checks: all nodes keep reporting their state from before the fault, so the verdict must
-   * be `failed`.
+   * Tests that a chaos run is able to fail. If true, all nodes keep reporting what they saw before the fault, as if
+   * they had not noticed it. The fault's result must then be `failed`.
    */
   readonly blind?: boolean;
   readonly signal?: AbortSignal;
@@ -163,8 +167,8 @@ export async function runSpecs({ specs, ...options }: SpecOptions): Promise<Sess
 }
 
 /**
- * Runs the tasks in order. If a fault leaves the cluster broken, a new cluster is started, so that the damage does not
- * affect the next verdict.
+ * Runs the fault of each task, one after the other. If a fault leaves the cluster broken, a new cluster is started, so
+ * that the damage does not affect the result of the next fault.
  */
 async function run(tasks: Iterable<Task> | AsyncIterable<Task>, options: RunOptions): Promise<SessionReport> {
   const { seed = Date.now() % 2 ** 32, blind = false, log = () => {}, onVerdict = () => {} } = options;

@@ -32,8 +32,9 @@ export const ABILITIES = {
 } as const;
 
 /**
- * To detect a feature, this module tries it in a temporary namespace or control group with this name. The name is
- * random. A name based on the pid could collide with resources that a killed process has left behind.
+ * To find out whether this machine supports a feature, this module tries the feature in a temporary namespace or
+ * control group with this name. The name is random. A name based on the pid could collide with resources that a killed
+ * process has left behind.
  */
 const SCRATCH = `mwlprobe${randomBytes(4).toString("hex")}`;
 

@@ -53,15 +53,18 @@ export class ControlGroup {
   }
 
   /**
-   * Returns the fraction (0 to 1) of the scheduler periods in which the group used up its CPU quota. Only periods with
-   * runnable processes are considered. Returns 0 if the group has no quota.
+   * Returns the fraction (0 to 1) of the scheduler periods in which the control group used up its CPU quota. Only
+   * periods with runnable processes are considered. Returns 0 if the control group has no quota.
    */
   throttledShare(): number {
     const file = join(this.#path, "cpu.stat");
     return existsSync(file) ? throttledShareOf(readFileSync(file, "utf8")) : 0;
   }
 
-  /** Removes the group. Its processes are first moved back to the group that the limited process came from. */
+  /**
+   * Removes this control group, which was created to limit one process. All processes in the group are first moved to
+   * that process's original control group.
+   */
   remove(): void {
     const pids = readFileSync(join(this.#path, "cgroup.procs"), "utf8").split("\n").filter(Boolean);
     for (const pid of pids) {

@@ -1,9 +1,9 @@
 /**
- * Delays packets on kernels without netem. The sender routes the packets of a delayed network link into a TUN device.
- * socat carries the packets over UDP to the switch process (switch-process.ts), which delays them and forwards them to
- * the receiver's TUN device.
+ * Delays packets on kernels without netem. The sending host routes the packets of a delayed network link into a TUN
+ * device. socat carries them over UDP to a helper process, called the switch (see switch-process.ts). The switch delays
+ * the packets and forwards them to the receiving host's TUN device.
  *
- * IP addresses do not change, so connections notice only the delay. Packets on links without delay bypass the tunnel.
+ * IP addresses do not change, so connections notice only the delay. Packets on links without delay bypass this tunnel.
  * The routes can be changed while nodes run.
  *
  * `Links` owns the tunnel. There is one switch per lab and one socat for each host that ever had a delayed link. These
@@ -45,8 +45,9 @@ export class DelayTunnel {
   }
 
   /**
-   * Applies a `LinkShape` to a network link. Packets are delayed by a separate process, the switch. The switch receives
-   * the shape before any of the link's packets are routed through it.
+   * Applies network conditions, such as a delay, to the packets from `from` to `to`. A separate process, the switch,
+   * delays the packets. This method first tells the switch the conditions, and only then routes the packets through the
+   * switch.
    */
   async shape(from: LabHost, to: LabHost, shape: LinkShape): Promise<void> {
     this.#switch ??= HubProcess.start(this.#hub, "switch", this.#note);

@@ -129,8 +129,9 @@ export class LabFaultInjector {
   }
 
   /**
-   * Blocks inbound UDP, except for flows that the host opens from now on. Earlier flows are blocked too. A test packet
-   * is sent to `port` at once, so that the counter of dropped packets shows whether the block works.
+   * Blocks inbound UDP, except for replies on flows that the host opens from now on. Flows that are already open are
+   * blocked. This method also sends one test packet to `port`. If the block works, the firewall's count of dropped
+   * packets is therefore at least 1.
    */
   async blockInboundUdp(name: string, port: number): Promise<void> {
     const host = this.#host(name);

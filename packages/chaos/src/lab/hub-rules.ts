@@ -8,9 +8,9 @@ import type { LinkShape } from "./shape.js";
 interface Gate {
   readonly map: string;
   /**
-   * Returns the argument for `rule` that produces the network conditions in `shape`, or undefined if these conditions
-   * do not need the rule. The set of possible values must be small, because each value gets an nftables chain that
-   * lasts as long as the lab.
+   * Returns the number to pass to `rule`, such as a loss rate, to produce the network conditions in `shape`. Returns
+   * undefined if these conditions do not need the rule. The set of possible values must be small, because each value
+   * gets an nftables chain that lasts as long as the lab.
    */
   readonly value: (shape: LinkShape) => number | undefined;
   readonly rule: (value: number) => string;
@@ -27,8 +27,8 @@ const LOSSY: Gate = {
 };
 
 /**
- * Drops packets that are larger than `mtuBytes`. Each distinct size needs an nftables chain. The number of chains is
- * bounded, because sizes above the lab's MTU are refused.
+ * Drops packets that are larger than `mtuBytes`. Each distinct value of `mtuBytes` needs an nftables chain. The number
+ * of chains is bounded, because `mtuBytes` may not exceed the lab's own MTU.
  */
 const NARROW: Gate = {
   map: "narrow",
@@ -48,7 +48,7 @@ add rule bridge lab forward ip saddr . ip daddr vmap @${map}
 `,
 ).join("")}`;
 
-/** Sums the counters of the loss rules in the output of `nft list`. */
+/** Returns how many packets the lab has dropped to simulate packet loss. `rules` is the output of `nft list`. */
 export function lostPackets(rules: string): number {
   return [...rules.matchAll(/numgen random mod 1000 < \d+ counter packets (\d+)/g)].reduce(
     (sum, [, count]) => sum + Number(count),

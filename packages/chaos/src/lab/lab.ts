@@ -1,11 +1,11 @@
 /**
  * The lab simulates separate hosts on one Linux machine. Each host is a network namespace. A bridge connects the hosts.
- * The bridge has its own namespace, called the hub, so the machine's own network is not touched. Network links can be
- * cut or slowed down while nodes run.
+ * The bridge has its own namespace (`hub` in the code), so the machine's own network is not touched. Network links can
+ * be cut or slowed down while nodes run.
  *
- * Each resource is recorded in a file (`Ledger`) before it is created. `down` removes the lab. If the owner's process
- * dies, the lab's processes die with it (pdeathsig). `mesh lab down` or the next lab then removes the namespaces,
- * mounts and other resources.
+ * Each resource is recorded in a file before it is created (see `Ledger`). The method `down` removes the lab. If the
+ * process that created the lab dies, the lab's processes die with it (pdeathsig). `mesh lab down`, or the start of
+ * another lab, then removes the namespaces, mounts and other resources.
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -129,7 +129,10 @@ export class Lab {
     return place.address;
   }
 
-  /** Returns a bridge port, an address and a gateway for a host behind `nat`, or in the lab's own network. */
+  /**
+   * Returns a bridge port, an IP address and a gateway for a host. The host is placed behind `nat`, or in the lab's
+   * public network if `nat` is undefined.
+   */
   #place(number: number, nat: Nat | undefined): Place {
     const socket = { namespace: this.hub.namespace, bridge: "br0", port: `p${number}` };
     return nat?.place() ?? { socket, address: addressOf(number), gateway: HUB_ADDRESS };

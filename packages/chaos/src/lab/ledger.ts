@@ -87,8 +87,9 @@ export class Ledger {
   }
 
   /**
-   * Records a process after it has started, because its pid is not known earlier. If the parent crashes before this
-   * call, no process is left behind, because the child dies with its parent (pdeathsig).
+   * Records a process of the lab, so that the lab's cleanup can kill it. This is possible only after the process has
+   * started, because its pid is not known earlier. If the parent crashes before this call, no process is left behind,
+   * because the child dies with its parent (pdeathsig).
    */
   addProcess(pid: number): void {
     const startTime = readStartTime(pid);
@@ -144,8 +145,9 @@ export function parseLedger(id: string, text: string): LedgerState {
     ...(isMark(raw.owner) ? { owner: raw.owner } : {}),
     ...(raw.cluster === true ? { cluster: true } : {}),
     namespaces: names(raw.namespaces, (name) => name.startsWith(prefix) && !name.includes("/")),
-    // Never list pid 1 among the processes to kill. The validation in `isMark` accepts pid 1, because it also checks
-    // the lab's owner, which can have that pid in a container.
+    // Never list pid 1 among the processes to kill. `isMark`, which has validated these entries, lets pid 1 through. It
+    // has to, because it also validates the process that created the lab, and in a container that process can have pid
+    // 1.
     processes: marks.filter(({ pid }) => pid > 1),
     mounts: names(raw.mounts, inLab),
     controlGroups: names(raw.controlGroups, (name) => name.startsWith("/sys/fs/cgroup/") && inLab(name)),

@@ -160,10 +160,10 @@ const UNLIMITED_RATE = "10gbit";
 const MAX_CLASSES = 4_000;
 
 /**
- * Manages the `tc` traffic classes of the sending hosts for `Links`. A host's network device has one class for each
- * rate-limited destination. If the kernel has netem, each delayed destination has a class too.
+ * Manages the `tc` traffic classes with which the lab slows down a host's outgoing packets. A host's network device has
+ * one class for each rate-limited destination. If the kernel has netem, each delayed destination has a class too.
  *
- * When a network link is restored, its class is kept, and only the limit is removed.
+ * When a network link returns to normal, its class is kept, and only the class's limit is removed.
  */
 class Queues {
   readonly #netem: boolean;

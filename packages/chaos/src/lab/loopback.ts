@@ -1,7 +1,7 @@
 /**
  * The environment of a chaos run that uses the machine's own network instead of a lab's isolated network. Like a lab,
  * the run records its resources in a file (`Ledger`). `mesh chaos stop` uses that file to find the run. If the run was
- * killed, the command also removes the run's directory and the processes that the run had frozen.
+ * killed, `mesh chaos stop` also removes the run's directory, and kills the processes that the run had frozen.
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";

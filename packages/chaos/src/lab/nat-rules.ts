@@ -1,20 +1,21 @@
 /**
- * The four kinds of NAT as nftables rules of a router, for IPv4. For UDP they differ as follows (RFC 4787 describes the same behaviours in newer
- * terms):
+ * Builds the nftables rules with which a router acts as one of four kinds of IPv4 NAT. Below, a socket is an IP address
+ * and a port, and "inside" means behind the NAT. For UDP the kinds differ as follows (RFC 4787 describes the same
+ * behaviours in newer terms):
  *
  * | kind | mapping: the public port depends on | filtering: a packet is accepted from |
  * |---|---|---|
  * | full cone | the inside socket alone | anyone |
- * | restricted | the inside socket alone | addresses that the socket has sent to |
- * | port-restricted | the inside socket alone | sockets that it has sent to |
- * | symmetric | the inside socket and the destination | sockets that it has sent to |
+ * | restricted | the inside socket alone | IP addresses that the inside socket has sent to |
+ * | port-restricted | the inside socket alone | sockets that the inside socket has sent to |
+ * | symmetric | the inside socket and the destination | sockets that the inside socket has sent to |
  *
- * The first three kinds derive the public port from a hash of the inside socket. The port is the same for every destination; the inside port is not
- * preserved. If the hashes of two sockets collide, they share a public port and the second socket loses its packets. This happens to one pair in
- * 32,768.
+ * The first three kinds derive the public port from a hash of the inside socket. The port is the same for every
+ * destination; the inside port is not preserved. If the hashes of two sockets collide, they share a public port and the
+ * second socket loses its packets. This happens to one pair in 32,768.
  *
- * Other protocols than UDP are accepted if conntrack knows the flow, whatever the kind. There is no hairpinning: inside hosts cannot reach each other
- * by the public address.
+ * For protocols other than UDP, every kind accepts a packet if conntrack knows its flow. There is no hairpinning:
+ * inside hosts cannot reach each other by the public address.
  */
 export const NAT_KINDS = ["full-cone", "restricted", "port-restricted", "symmetric"] as const;
 
@@ -27,16 +28,19 @@ export interface NatSides {
   readonly network: string;
   /** The router's interface on the inside. */
   readonly device: string;
-  /** Seed of the port hash (32 bits). It gives each NAT different ports. */
+  /**
+   * The router picks each public port by hashing the private address and port. This is the 32-bit seed of that hash, so
+   * each NAT picks different ports.
+   */
   readonly seed: number;
   /**
-   * The address of the lab's bridge. The router accepts UDP from this address, because the user-space switch, which
-   * delays packets, sends from it.
+   * The address of the Linux bridge that connects the test network's hosts. To delay packets, the test network passes
+   * them through a program that forwards them from this address. The router must therefore accept UDP from it.
    */
   readonly hubAddress: string;
 }
 
-/** How long a mapping lives without outgoing packets. RFC 4787, REQ-5, demands at least two minutes. */
+/** How long the NAT keeps a port mapping without outgoing packets. RFC 4787, REQ-5, demands at least two minutes. */
 const MAPPING_LIFETIME_S = 120;
 /**
  * Shell commands that configure the router's kernel settings. The settings affect only the router's network namespace.
@@ -121,8 +125,9 @@ const LEARNT = `flags dynamic,timeout; timeout ${MAPPING_LIFETIME_S}s; size ${PO
 const CONTACTED = "udp dport . ip saddr @contacted ";
 
 /**
- * Returns rules that record the mapping of every outgoing packet, including answers. The rules run before the source is
- * rewritten. Each packet extends the life of its mapping.
+ * Returns nftables rules that record which private address and port each public port maps to. Every outgoing UDP packet
+ * creates or renews its mapping, even if the packet is a reply. The rules run before the packet's source address is
+ * rewritten.
  */
 function learnMappings(sides: NatSides): string[] {
   return [
@@ -133,8 +138,8 @@ function learnMappings(sides: NatSides): string[] {
 }
 
 /**
- * Returns rules that record which addresses each public port has sent to. The rules run after the source is rewritten,
- * because they need the public port.
+ * Returns nftables rules that record which addresses each public port has sent to. The rules run after the NAT has
+ * rewritten a packet's source address and port, because they need the public port.
  */
 function learnContacts({ publicAddress, device }: NatSides): string[] {
   return [

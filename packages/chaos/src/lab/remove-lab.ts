@@ -41,7 +41,7 @@ export async function removeLab(state: LedgerState): Promise<string[]> {
   return left;
 }
 
-/** Removes the labs whose owner died. */
+/** Removes each network lab whose owning process has died. Returns the resources that could not be removed. */
 export async function removeLeftOvers(): Promise<string[]> {
   const left: string[] = [];
   for (const state of readLedgers().filter(isLeftOver)) left.push(...(await removeLab(state)));

@@ -1,16 +1,18 @@
 /**
- * The lab's MTU. It leaves room for the headers that `DelayTunnel` adds to a full-size packet, so delaying a network
- * link does not reduce the usable packet size.
+ * The MTU of the virtual network on which chaos tests run. To delay packets, `DelayTunnel` wraps them in additional
+ * headers. This MTU leaves room for those headers, so delaying a network link does not reduce the usable packet size.
  */
 export const MTU = 1_600;
-/** The smallest MTU that a link may have. RFC 791 requires every host to accept packets of this size. */
+/** The smallest MTU that a network link may have. RFC 791 requires every host to accept packets of this size. */
 const SMALLEST_MTU = 68;
 
-/** How a link behaves in one direction. An absent property does not restrict the link. */
+/**
+ * How a network link treats packets in one direction. If a property is absent, the link does not have that impairment.
+ */
 export interface LinkShape {
-  /** The link drops all packets. */
+  /** If true, the network link drops all packets. */
   readonly cut?: boolean;
-  /** The percentage of packets that the link drops, from 0 to 100. */
+  /** The percentage of packets that the network link drops, from 0 to 100. */
   readonly lossPercent?: number;
   readonly delayMs?: number;
   /**

@@ -1,8 +1,9 @@
 /**
  * The user-space switch is a process that delays packets on kernels without netem. It runs in the same network
- * namespace as the bridge that connects the simulated hosts. Hosts send it the packets that must be delayed through a
- * UDP tunnel (socat with a TUN device). The switch forwards them late or drops them. Its parent process sends it the
- * delay and loss settings (`LinkShape`) over IPC. The switch ends when its parent does.
+ * namespace as the bridge that connects the simulated hosts. If a packet must be delayed, its host sends it to the
+ * switch through a UDP tunnel (socat with a TUN device). The switch forwards the packet after the delay, or drops it.
+ * The switch's parent process sends it the delay and loss settings (`LinkShape`) over IPC. The switch ends when its
+ * parent does.
  */
 import { createSocket } from "node:dgram";
 import { stopSignals } from "@meshwork/telemetry/process";

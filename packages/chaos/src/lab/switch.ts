@@ -33,7 +33,7 @@ export function delayOf(shape: LinkShape | undefined, bytes: number, random: () 
 }
 
 /**
- * The UDP port of the switch and of each host's end of the tunnel. A fixed port is safe, because no other program runs
- * in the lab's network namespaces.
+ * Each host of the test network sends its packets to the user-space switch through a UDP tunnel. Both ends of the
+ * tunnel use this port. A fixed port is safe, because no other program runs in the test network's namespaces.
  */
 export const SWITCH_PORT = 7077;

@@ -80,7 +80,7 @@ async function dialByHand(endpoint: LinkEndpoint, target: Transport): Promise<Ra
 }
 
 /**
- * A stream's tag selects the handler for the stream. This tag is from the range that is reserved for extensions. Tests
- * use this tag and `TEST_TAG + 1`.
+ * Each stream begins with a number, its tag, that selects the handler for the stream. Tests use `TEST_TAG` and
+ * `TEST_TAG + 1`, which are in the range that is reserved for extensions.
  */
 export const TEST_TAG = 0x90;

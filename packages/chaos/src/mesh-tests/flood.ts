@@ -22,11 +22,17 @@ const BODY = Buffer.alloc(1_024, 7);
 const LEAST_ROUND_TRIPS = 2_000;
 const HELD_TAG = TEST_TAG + 1;
 const FRAME_BYTES = 65_536;
-/** These frames add up to 16 MiB, which is more than all flow-control windows and queues can hold. */
+/**
+ * The number of frames that the test writes to a stream that nobody reads. They add up to 16 MiB, which is more than
+ * all flow-control windows and queues can hold.
+ */
 const FRAMES = 256;
-/** The writer counts as blocked if it has sent no frame for this long. */
+/** The sender on a stream counts as blocked by back-pressure if it has sent no frame for this long. */
 const STILL_MS = 500;
-/** The time limit for an echo on a second stream while the unread stream is blocked. */
+/**
+ * The test blocks one stream by not reading it. Meanwhile, an echo request on a second stream must be answered within
+ * this time.
+ */
 const OTHER_WITHIN_MS = 10_000;
 const JOIN_MS = 60_000;
 

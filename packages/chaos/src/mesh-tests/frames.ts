@@ -1,6 +1,6 @@
 /**
- * Tests the framer. The frames must come out unchanged, no matter how the stream is cut into chunks. A stream that ends
- * inside a frame must be reported as truncated.
+ * Tests the code that encodes frames into a byte stream and decodes them again. The frames must come out unchanged, no
+ * matter how the stream is cut into chunks. A stream that ends inside a frame must be reported as truncated.
  */
 import { DecodeError, encodeFrame, FrameDecoder } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
@@ -14,7 +14,7 @@ const LENGTHS = [0, 1, 3, 4, 5, 1_023, 1_024, 1_025, 65_532, 65_536, 70_000];
 /** The timeout for an answer. It is so long that even a slow machine does not reach it. */
 export const ANSWER_LIMIT_MS = 60_000;
 
-/** The framer under test. frames.test.ts passes broken ones. */
+/** The frame encoder and decoder under test. frames.test.ts substitutes deliberately broken implementations. */
 export interface Framing {
   readonly encode: (payload: Uint8Array) => Uint8Array;
   readonly decoder: (maxFrameBytes: number) => Pick<FrameDecoder, "push" | "end">;

@@ -21,7 +21,10 @@ export function unanswered(answers: readonly Answer[]): string[] {
   return answers.flatMap(({ from, to, code }) => (code === undefined ? [] : [`${to} did not answer ${from}: ${code}`]));
 }
 
-/** Checks that each node has reached a member of every type in its own mesh by name. */
+/**
+ * Checks that each node got an answer from at least one member of every type in its own mesh. The requests addressed
+ * the members by name. Returns the problems.
+ */
 export function missingTypes(
   nodes: readonly ObservedNode[],
   types: readonly string[],

@@ -1,4 +1,7 @@
-/** Runs mesh tests one after the other. Once the run is interrupted, the remaining tests have no result. */
+/**
+ * Runs the given tests of a mesh one after the other. If the run is interrupted, the remaining tests are left out of
+ * the results.
+ */
 import { CheckFailed, type MeshTest, type TestStage } from "./mesh-test.js";
 
 export interface TestResult {

@@ -1,6 +1,6 @@
 /**
- * Tests streams between two real endpoints. An echo must return what was written. A stream with an unknown tag must be
- * rejected without harm to its connection.
+ * Tests streams between two real endpoints. An echo must return what was written. A stream that asks for an unknown
+ * protocol must be rejected without harm to its connection.
  */
 
 import { Random } from "@meshwork/protocol/testing";
@@ -11,7 +11,7 @@ import { expectNone, type TestStage } from "./mesh-test.js";
 
 const ECHO_FRAMES = 40;
 const ECHO_FRAME_BYTES = 60_000;
-/** A stream's tag says which protocol the stream carries. No protocol uses these tags. */
+/** Each stream starts with a byte that says which protocol the stream carries. No protocol uses these values. */
 const UNKNOWN_TAGS = [0x00, 0x06, 0x42, 0x80, 0xff];
 
 export async function biStreamEcho(stage: TestStage): Promise<string> {

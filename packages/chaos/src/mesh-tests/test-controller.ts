@@ -21,11 +21,11 @@ export type TestMessage =
   | { readonly kind: "done" };
 
 export interface TestProcess {
-  /** Asks the process to stop everything that it has started, and then to exit. */
+  /** Asks the process that runs the tests to stop everything that it has started, and then to exit. */
   stop(): void;
   /**
-   * Resolves when the process has ended. The value is undefined if the process had reported `done`, and otherwise says
-   * why it ended early.
+   * Resolves when the process that runs the tests has ended. The value is undefined if the process had reported that it
+   * was done, and otherwise says why it ended early.
    */
   readonly ended: Promise<string | undefined>;
 }

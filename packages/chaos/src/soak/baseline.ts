@@ -51,11 +51,14 @@ const FLOW_CAPS: Readonly<Record<string, number>> = {
   protectedContacts: 64,
   syncPlanned: 20_000,
   gossipTimers: 10_000,
-  /** Peers that have left the mesh but are still finishing their work. */
+  /** The limit for the number of peers that have left the mesh but are still finishing their work. */
   leavers: 1_024,
-  /** The periodic checks of whether members are still alive. */
+  /** The limit for the entries that a node keeps for its periodic checks of whether members are still alive. */
   auditEntries: 64,
-  /** The connections over which up to 64 nodes send telemetry to the console. They stay open between uses. */
+  /**
+   * The limit for the TCP connections over which nodes send telemetry to the console. It allows for 64 nodes, whose
+   * connections stay open between uses.
+   */
   tcpConnections: 64,
 };
 const PAST_CAPS: Readonly<Record<string, number>> = {
@@ -69,11 +72,11 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
   verifierKeys: 4_096,
   knownPeers: 32_768,
   refusingPeers: 1_024,
-  /** The results of looking up nodes in other meshes. Each result is cached for a minute. */
+  /** The limit for the cached results of looking up nodes in other meshes. Each result is cached for a minute. */
   remoteAnswers: 256,
-  /** Meshes that this node has called. */
+  /** The limit for the number of other meshes that a node remembers having called. */
   remoteMeshes: 1_000,
-  /** Meshes that a backbone has announced to this node. */
+  /** The limit for the number of meshes that a backbone has announced to a node. */
   vouchedMeshes: 1_000,
   rulesDocuments: 17_409,
   rulesPulls: 4,
@@ -97,8 +100,8 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
 };
 const MAX_TOPICS = 2;
 /**
- * How many peers outside its own mesh a node may have. These peers are the console, and nodes of the other mesh with
- * which the node exchanges calls.
+ * How many peers outside its own mesh a node may have. These peers are the console, and nodes of other meshes that call
+ * the node or are called by it.
  */
 const OTHERS = 8;
 
@@ -139,7 +142,8 @@ export function capOf(count: string): number | undefined {
 }
 
 /**
- * Lists the resource counts that have changed, and says whether each change is acceptable for the count's `CountKind`.
+ * Lists the resource counts that have changed, and says whether each change is acceptable. What is acceptable depends
+ * on the kind of count (see `CountKind`).
  */
 export function differencesOf(process: string, before: QuietCounts, after: QuietCounts): Difference[] {
   const differences: Difference[] = [];

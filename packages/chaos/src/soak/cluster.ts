@@ -12,12 +12,15 @@ export interface SoakCluster {
    * in a network lab, all lab features are reported as missing.
    */
   readonly abilities: Abilities;
-  /** The launcher's directory with the sockets of all processes (../cluster/places.ts). */
+  /**
+   * The launcher's directory, which holds the sockets through which the test reaches the cluster's processes.
+   * ../cluster/places.ts defines the sockets' paths.
+   */
   readonly directory: string;
   readonly launcherPid: number;
   /** The process id that the console had when the cluster started. */
   readonly consolePid: number;
-  /** Sizes of the console's own collections, including those of its node. */
+  /** Resolves with the sizes of the internal maps, sets and queues of the console and of the console's node. */
   consoleSizes(): Promise<Readonly<Record<string, number>>>;
   /**
    * Resolves with the reason when the cluster ends by itself. If that never happens, it resolves when `close` is

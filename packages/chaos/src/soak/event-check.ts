@@ -31,8 +31,8 @@ export interface EventDisk {
 
 const POLL_MS = 500;
 /**
- * How long `finish` waits for the next missing event. The event may have to be copied between keepers first, and
- * keepers compare their events at most every 10 s.
+ * How long `finish` waits for the next missing event. The event may have to be copied between keepers first, and two
+ * comparisons of the keepers' events can be 10 s apart.
  */
 const ARRIVAL_MS = 60_000;
 /** Maximum number of lost events that are listed. */

@@ -1,7 +1,7 @@
 /**
- * The faults that a soak test injects. Most are faults of `mesh chaos` that affect only their targets; some of them
- * have a shorter name here. Three further faults exist only in a soak, because they need its traffic or data
- * directories. docs/how-to/keep-events.md states the guarantees that must hold for events.
+ * The faults that a soak test injects. Most come from `mesh chaos`, sometimes under a shorter name, and affect only the
+ * nodes at which they are aimed. Three further faults exist only in a soak test, because they need that test's traffic
+ * or data directories. docs/how-to/keep-events.md states the guarantees that must hold for events.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -23,8 +23,8 @@ export interface SoakStage extends Stage {
   /** Starts a new node in the place of one that has ended. */
   replace(node: ClusterNode): Promise<void>;
   /**
-   * The launcher's chaos directory, in which each node lists the test requests that it has answered
-   * (../cluster/places.ts).
+   * The directory on disk in which each of the launcher's nodes logs the test requests that it has answered. See
+   * ../cluster/places.ts.
    */
   readonly directory: string;
   dataDirOf(node: ClusterNode): string;
@@ -198,7 +198,8 @@ const clone: SoakFault = {
       await stage.diskLost(target, dataDir);
     };
     // The node and its clone have the same id, so a peer is connected to only one of them. Each time the clone starts,
-    // its connections replace those of the original node. Each start therefore counts as an interruption.
+    // its connections replace those of the original node, which then has to reopen them. `interruptions` counts how
+    // often that happens.
     return { ...listedAgain(target), inject, revert, interruptions: () => starts + 1 };
   },
 };

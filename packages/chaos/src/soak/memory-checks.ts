@@ -38,7 +38,8 @@ export interface SlopeRow extends LeakFinding {
 export function slopesOf({ series }: SoakState): SlopeRow[] {
   const all = Object.entries(series).flatMap(([process, { label, parts }]) =>
     (Object.keys(METRICS) as MemoryMetric[])
-      // The saved state of a soak from an older version has no figures for external memory.
+      // Skip the metric `externalBytes` if it was never measured. That is the case if an older version of meshwork
+      // saved this soak test's data.
       .filter((metric) => metric !== "externalBytes" || parts.some((part) => metric in part))
       .map((metric) => ({ process, label, metric, parts: parts.map((part) => pointsOf(part[metric] ?? [])) })),
   );
@@ -50,13 +51,15 @@ export function slopesOf({ series }: SoakState): SlopeRow[] {
 
 const pointsOf = (minima: readonly (number | null)[]) => minima.flatMap((y, x) => (y === null ? [] : [{ x, y }]));
 
-/** Whether the series belongs to the node that leaks on purpose. */
+/**
+ * A soak test can make one node leak on purpose. Returns whether a series of memory measurements belongs to that node.
+ */
 export const isPlanted = ({ plantedLeak }: SoakState, { process }: Pick<SlopeRow, "process">) =>
   plantedLeak !== null && process === `node ${plantedLeak.place}`;
 
 /**
- * Summarises the leak verdicts of all series as one check. `directory` is the soak's directory, which the message
- * suggests as the argument of `--continue`.
+ * Combines the leak verdicts of all series of memory measurements into one check. If the result is inconclusive, the
+ * check's message suggests `mesh soak --continue` with `directory`, which is this soak test's directory.
  */
 export function leakCheck(state: SoakState, slopes: readonly SlopeRow[], directory: string): Check {
   const id = "memory leaks";
@@ -88,9 +91,9 @@ export function leakCheck(state: SoakState, slopes: readonly SlopeRow[], directo
 }
 
 /**
- * Describes the memory series that grow faster than the leak limit, but for a harmless reason such as a single jump. A
- * series is listed if the whole confidence interval of its growth is above the limit. The result has one sentence for
- * each reason.
+ * Describes the series of memory measurements that grow fast enough to count as a leak, but have a harmless
+ * explanation, such as a single jump. A series is listed only if even the lower end of its growth's confidence interval
+ * would count as a leak. The result has one sentence for each explanation.
  */
 function excusedText(rows: readonly SlopeRow[]): string[] {
   const highWater = `memory outside the heap may still rise to its high-water mark before minute ${HIGH_WATER_MINUTE}`;
@@ -104,14 +107,17 @@ function excusedText(rows: readonly SlopeRow[]): string[] {
 }
 
 /**
- * Returns how many hours a soak must run to decide whether the inconclusive series leak. PSS and RSS need longer,
- * because they rise until `HIGH_WATER_MINUTE` even without a leak.
+ * `open` lists the series of memory measurements for which the leak check was inconclusive. Returns how many hours a
+ * soak test must run to decide them. PSS and RSS need longer than the other metrics, because they rise until
+ * `HIGH_WATER_MINUTE` even without a leak.
  */
 function hoursToTell(open: readonly SlopeRow[]): number {
   return open.some(({ metric }) => METRICS[metric].hasHighWater) ? HIGH_WATER_MINUTE / 60 + 2 : 2;
 }
 
-/** Checks the leak detection itself: it must find the node that leaks on purpose. */
+/**
+ * Checks the leak detection itself. If the soak test has made a node leak on purpose, that leak must have been found.
+ */
 export function plantedLeakChecks(state: SoakState, slopes: readonly SlopeRow[]): Check[] {
   if (state.plantedLeak === null) return [];
   const id = "the planted leak";

@@ -6,7 +6,10 @@ export interface ProcFigures {
   /** User and system time since the process started. */
   readonly cpuMs: number;
   readonly rssBytes: number;
-  /** Proportional set size: shared pages are divided among the processes that use them. Only this figure can be summed over many processes. */
+  /**
+   * Proportional set size: shared pages are divided among the processes that use them. Unlike RSS, this figure can
+   * therefore be summed over many processes.
+   */
   readonly pssBytes: number;
   /**
    * The number of open file descriptors. TCP connections are excluded, because the telemetry exporter opens and closes
@@ -66,9 +69,10 @@ function linkOf(path: string): string {
 const LISTENING = "0A";
 
 /**
- * Returns the inodes of connected TCP sockets: the tenth field of /proc/net/tcp, without listeners (proc(5)). In a lab,
- * the console also has connections that the launcher passed to it. Those connections are in this process's network
- * namespace instead of the console's, so the tables of both namespaces are read.
+ * Returns the inodes of the connected TCP sockets that the process `pid` may hold. They are the tenth field of
+ * /proc/net/tcp (proc(5)); listening sockets are skipped. If `pid` is in another network namespace than this process,
+ * the tables of both namespaces are read. That is needed for a console on a virtual host, because the launcher passes
+ * it connections from this process's namespace.
  */
 function connectedInodes(pid: number): Set<string> {
   const isElsewhere = linkOf(`/proc/${pid}/ns/net`) !== linkOf("/proc/self/ns/net");

@@ -10,8 +10,8 @@ import type { SampledSoak } from "./sampler.js";
 import type { BaselineReturn } from "./state.js";
 
 /**
- * The wait before the baseline is read. Idle connections close after 30 s (`idleMs` of the transport), and gossip
- * forgets delivered messages after 90 s.
+ * How long the cluster is left idle before its resource counts are read as the baseline. Idle connections close after
+ * 30 s (`idleMs` of the transport), and gossip forgets delivered messages after 90 s.
  */
 const SETTLE_MS = 45_000;
 const WINDOW_MS = 30_000;
@@ -24,7 +24,9 @@ const RETURN_TIMEOUT_MS = 340_000;
 
 export type Baseline = ReadonlyMap<string, QuietCounts>;
 
-/** Waits until the cluster is quiet, then takes the minimum of each count over half a minute. */
+/**
+ * Waits `SETTLE_MS` for the cluster to become idle, then takes the minimum of each resource count over half a minute.
+ */
 export async function readBaseline(soak: SampledSoak): Promise<Baseline> {
   await sleep(SETTLE_MS, undefined, { signal: soak.signal });
   const windows = new Map<string, QuietWindow>();
@@ -36,8 +38,9 @@ export async function readBaseline(soak: SampledSoak): Promise<Baseline> {
 }
 
 /**
- * Merges two comparisons with the baseline, for a finished soak that was extended with `--continue`. Leaks from the
- * first comparison remain in the result.
+ * A soak ends by comparing resource counts with their baseline. If a finished soak is extended with `--continue`, it
+ * makes a second comparison, which this function merges with the first. Leaks from the first comparison remain in the
+ * result.
  */
 export function mergeReturns(before: BaselineReturn | null, now: BaselineReturn): BaselineReturn {
   if (before === null) return now;
@@ -48,7 +51,7 @@ export function mergeReturns(before: BaselineReturn | null, now: BaselineReturn)
   };
 }
 
-/** Waits until every count has returned to the baseline, or until the time is over. */
+/** Waits until every resource count has returned to its baseline, but at most for `RETURN_TIMEOUT_MS`. */
 export async function awaitReturn(soak: SampledSoak, baseline: Baseline): Promise<BaselineReturn> {
   const windows = new Map<string, QuietWindow>();
   const startedAtMs = performance.now();

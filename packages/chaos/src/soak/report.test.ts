@@ -6,8 +6,8 @@ import { makePlaces } from "./schedule.js";
 import { newSoakState, type SoakState } from "./state.js";
 
 /**
- * Adds the growth of compiled code to a heap series. The rate of 1.5 MB per hour was measured in the nodes of a soak
- * with churn.
+ * `heap` holds one heap size per minute. This function adds the growth that JIT-compiled code causes. The rate of 1.5
+ * MB per hour was measured in a soak test in which nodes kept joining and leaving.
  */
 const compiling = (heap: number[]) => heap.map((bytes, minute) => bytes + (1.5e6 * minute) / 60);
 
@@ -78,7 +78,7 @@ function goodSoak(further: Partial<SoakState> = {}, leaking?: string): SoakState
 const checkOf = (state: SoakState, id: string) => buildReport(state).checks.find((check) => check.id === id);
 const outcomeOf = (state: SoakState, id: string) => checkOf(state, id)?.outcome;
 
-/** Lets a single series grow by 4 MB/h. */
+/** Changes the recorded values of one memory metric of one process, so that they grow by 4 MB per hour. */
 function growing(state: SoakState, process: string, metric: string): SoakState {
   const part = state.series[process]!.parts[0]!;
   part[metric] = part[metric]!.map((bytes, minute) => (bytes ?? 0) + (4e6 * minute) / 60);

@@ -42,8 +42,8 @@ export interface SoakReport {
 
 export const DEATH_BOUND_MS = 5_000;
 /**
- * The report shows the resource usage at two points of the soak test. This is the minute of the second point. The
- * project's first measurements were taken at the same minute, so the figures are comparable.
+ * The report shows two readings of the resource usage. The second reading is taken this many minutes into the soak
+ * test. The project's earliest soak tests used the same minute, so their figures can be compared with new ones.
  */
 const SECOND_READING_MINUTE = 32;
 
@@ -156,7 +156,8 @@ function respawnChecks({ plan, respawns }: SoakState): Check[] {
 function returnCheck({ quiet, status }: SoakState): Check {
   const id = "return to the baseline";
   const kept = quiet?.differences.filter(({ returned }) => !returned) ?? [];
-  // If a finished soak was continued and then stopped, still report the leaks that were found when it first finished.
+  // Skip this check for a soak test that was stopped early, unless leaks (`kept`) were already found. Leaks can be
+  // known if the test finished once, and was then continued and stopped.
   if (quiet === null || (status !== "finished" && kept.length === 0))
     return { id, outcome: "skipped", detail: "the soak was stopped before this check" };
   const { compared, settledMs } = quiet;

@@ -1,10 +1,11 @@
 /**
- * Records the resource usage of the cluster's processes. The sampler reads /proc every 5 s, asks each process for its
- * own metrics every 10 s, and forces a garbage collection every 20 s. For a process that runs throughout the soak, each
- * metric is stored as a time series of per-minute minima. Other processes contribute only to the totals.
+ * Records the resource usage of the cluster's processes during a soak test. The sampler reads /proc every 5 s, asks
+ * each process for its own metrics every 10 s, and forces a garbage collection every 20 s. For a process that runs
+ * throughout the test, each metric is stored as a time series of per-minute minima. Other processes count only towards
+ * the cluster's totals.
  *
- * Each uninterrupted run of a soak has its own sampler. The sampler keeps one entry per running process, and writes the
- * series into the soak's state.
+ * The sampler keeps one entry per running process. The time series are saved with the test's progress in `state.json`.
+ * A test that is resumed from that file gets a new sampler.
  */
 import type { ProcessFigures } from "../cluster/process-figures.js";
 import { type ProcFigures, readProc } from "./proc.js";
@@ -53,7 +54,9 @@ export class Sampler {
     this.#partFromMs = state.parts.at(-1)?.fromMs ?? 0;
   }
 
-  /** `elapsedMs` is the time since the schedule began. */
+  /**
+   * Takes one sample of each process. `elapsedMs` is how long the soak test has been running its schedule of faults.
+   */
   async sample(elapsedMs: number): Promise<void> {
     const tick = this.#ticks++;
     const processes = this.#soak.processes();
@@ -161,7 +164,7 @@ export class Sampler {
   }
 }
 
-/** A series covers at most one week. */
+/** The time series of a metric has one value per minute, and covers at most one week. */
 const MAX_MINUTES = 10_080;
 
 /**

@@ -1,18 +1,18 @@
 /**
- * Derives the schedule of a soak from its seed. The schedule refers to a `Place` instead of a node. A place is a slot
- * with a mesh, a type and an index, which several nodes may occupy over time.
+ * Derives the schedule of a soak test from its random seed. The schedule refers to a `Place` instead of a node. A place
+ * has a mesh, a type and an index, and several nodes may occupy it over time.
  *
- * For each type, every second place is "mortal", which means that faults may end and replace its process. Processes in
- * the other places, the console and the launcher are permanent. They run from start to end, so their memory growth can
- * be measured.
+ * Half of the places of each type are "mortal", which means that faults may end and replace their processes. The
+ * console, the launcher and the nodes in all other places run from start to end, so their memory growth can be
+ * measured.
  */
 import { Random } from "@meshwork/protocol/testing";
 
 /**
- * The length of the first phase, in which nodes are replaced five times as often. Some bounded collections, such as the
- * list of departed nodes, grow for hundreds of replacements, and that growth would look like a leak. The faster pace
- * fills these collections before minute 15, when the measurement of memory growth begins. A continued soak repeats this
- * phase, because its processes are new.
+ * The length of a soak test's first phase, in which nodes are replaced five times as often as later. Some bounded
+ * collections, such as the list of departed nodes, reach their limit only after hundreds of replacements, and their
+ * growth would look like a leak. The faster pace fills these collections before minute 15, when the measurement of
+ * memory growth begins. A soak that is resumed with `--continue` repeats this phase, because its processes are new.
  */
 const FILLING_MS = 600_000;
 const FILLING_FACTOR = 5;
@@ -22,7 +22,7 @@ export interface Place {
   readonly index: number;
   readonly mesh: string;
   readonly type: string;
-  /** Whether faults may end the process that occupies this `Place`. */
+  /** Whether faults may end this node's process. */
   readonly mortal: boolean;
 }
 
@@ -41,17 +41,18 @@ export interface SoakPlan {
 export interface PlannedFault {
   readonly name: string;
   /**
-   * True if the fault ends its target's process. The target is then chosen only among nodes with `Place.mortal` set.
+   * True if the fault ends its target's process. The target is then chosen only among the nodes that the soak test may
+   * kill (`Place.mortal`).
    */
   readonly endsProcess: boolean;
-  /** Number of targets, all in one mesh. Default 1. */
+  /** The number of nodes that the fault strikes. They are all in one mesh. Default 1. */
   readonly strikes?: number;
 }
 
 export type SoakEvent = {
   readonly atMs: number;
   readonly place: number;
-  /** Seed for random choices during the event. */
+  /** The seed for the random choices during this fault or node replacement. */
   readonly seed: number;
 } & (
   | { readonly kind: "fault"; readonly fault: string; readonly others?: readonly number[] }
@@ -111,8 +112,8 @@ export function makeSchedule(plan: SoakPlan, places: readonly Place[], fromMs = 
 }
 
 /**
- * Picks the additional targets of a fault. It uses the event's own seed, so that these draws do not change the rest of
- * the schedule.
+ * Picks the additional targets of a fault. It uses a random seed that belongs to this fault alone, so that these draws
+ * do not change the rest of the schedule.
  */
 function othersOf(first: Place, { strikes = 1 }: PlannedFault, places: readonly Place[], seed: number) {
   const neighbours = places.filter(({ mesh, index }) => mesh === first.mesh && index !== first.index);

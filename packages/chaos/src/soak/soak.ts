@@ -45,8 +45,8 @@ const CHECKPOINT_MS = 60_000;
 const MAX_NOTED = 200;
 const MAX_LOST = 20;
 /**
- * How long to wait until a surviving node notices that another node has ended or joined. The soak keeps waiting after a
- * node has missed its deadline, so that the report can show how late the node was.
+ * How long to wait until a surviving node notices that another node has ended or joined. This is longer than a node is
+ * allowed to take, so that the soak's report can show how late a slow node was.
  */
 const LEARN_TIMEOUT_MS = 30_000;
 /**
@@ -82,7 +82,10 @@ class Soak implements SampledSoak {
   readonly #nodes = new Map<number, ClusterNode>();
   /** The data directory of each node, by id. */
   readonly #disks = new Map<string, string>();
-  /** The slots of the cluster (`Place.index`) whose node is currently the target of a fault, or is being replaced. */
+  /**
+   * Each node of the cluster has a numbered slot (`Place.index`), which its replacement takes over. This set holds the
+   * slots whose node is currently the target of a fault, or is being replaced.
+   */
   readonly #busy = new Set<number>();
   /**
    * The nodes that a fault has hit. Each node's id maps to a time. Until that time, the soak does not record how
@@ -340,8 +343,9 @@ class Soak implements SampledSoak {
   }
 
   /**
-   * Returns how long each node in `observers` took to notice the change for which `detect` waits, or null if the wait
-   * timed out. Nodes that have ended or were hit by a fault are left out.
+   * Waits until each node in `observers` has noticed a change in the cluster. `detect` does the waiting for one node.
+   * Returns how long each node took, with null for a node whose wait timed out. Nodes that have ended or were hit by a
+   * fault are left out.
    */
   async #waitFor(observers: readonly ClusterNode[], sinceMs: number, detect: FaultRun["detect"]) {
     const waits = observers.map(async (observer) => {

@@ -48,7 +48,7 @@ export interface SoakState {
   elapsedMs: number;
   /** The runs of this soak: one entry for the first run, and one for each `--continue`. */
   readonly parts: { readonly startedAt: string; readonly fromMs: number; convergedMs: number }[];
-  /** The measured series, keyed by process: `node 4`, `console` or `launcher`. */
+  /** The metrics of each process over time. The keys name the processes, such as `node 4`, `console` or `launcher`. */
   readonly series: Record<string, SeriesState>;
   readonly totals: TotalsState;
   readonly faults: FaultRecord[];
@@ -72,7 +72,10 @@ export interface SoakState {
 export interface SeriesState {
   label: string;
   readonly kind: "node" | "console" | "launcher";
-  /** One entry for each run of the soak. An entry maps each metric to its minimum in each minute. */
+  /**
+   * One entry for the soak test's first run, and one for each `--continue`. An entry maps each metric to its minimum in
+   * each minute.
+   */
   readonly parts: Record<string, (number | null)[]>[];
 }
 
@@ -95,7 +98,10 @@ export interface FaultRecord {
   readonly passed: boolean;
   readonly skipped: boolean;
   readonly detail: string;
-  /** How long each survivor took to notice the death. An entry is null if the survivor exceeded the timeout. */
+  /**
+   * How long each of the other nodes took to notice the death of the fault's target. An entry is null if that node did
+   * not notice it in time.
+   */
   readonly deathWaitsMs: readonly (number | null)[];
   readonly returnWaitsMs: readonly (number | null)[];
 }

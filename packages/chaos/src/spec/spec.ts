@@ -66,7 +66,10 @@ function scheduleOf(schedule: unknown): Pick<Plan, "everyMs" | "rounds"> {
   return { everyMs: spanOf("schedule.every", every, MIN_EVERY_MS, MAX_EVERY_MS), rounds: rounds as number };
 }
 
-/** Converts a selector to a string. A mesh and a type become the prefix of a node name. */
+/**
+ * Converts a selector, which says which nodes a fault may hit, to a string. For example, `{ mesh: "shop", type: "till"
+ * }` becomes the name prefix `shop.till.`.
+ */
 function targetOf(selector: unknown): string {
   if (typeof selector === "string") {
     const name = toName(selector);
@@ -100,8 +103,9 @@ function bad(detail: string): MeshError {
 }
 
 /**
- * One round of a fault, with the time at which it is due. Faults run one at a time, ordered by due time and then by the
- * order of the plans. If a fault becomes due while another fault is active, it waits until the active fault is over.
+ * One round of a fault, with the time at which it is due. Faults run one at a time, ordered by due time. Faults with
+ * the same due time run in the order in which they were specified. If a fault becomes due while another fault is
+ * active, it waits until the active fault is over.
  */
 export interface Due {
   readonly plan: Plan;

@@ -103,8 +103,8 @@ export function seriesPlot(state: SoakState, series: SeriesState): string {
 
 const ROW = 20;
 /**
- * The plot clips confidence intervals at this growth rate, in MB per hour, because only their position relative to the
- * leak threshold matters.
+ * The largest memory growth that the plot shows, in MB per hour. A confidence interval that reaches further is cut off.
+ * It only matters whether the interval is above or below the growth that counts as a leak.
  */
 const MAX_SHOWN = 8;
 
@@ -161,7 +161,10 @@ export function waitsPlot(waits: readonly (number | null)[], boundMs: number | n
   return svg(frame, title, axes + bars.join("") + bound);
 }
 
-/** Scales and axes of the report's plots. Colours are CSS variables of the page, so that plots follow its theme. */
+/**
+ * The size and the margins of a plot in the soak's report. A plot's colours are CSS variables of the report's page, so
+ * that the plot follows the page's theme.
+ */
 interface Frame {
   readonly width: number;
   readonly height: number;

@@ -38,7 +38,10 @@ export interface LeakFinding {
   readonly rising: boolean;
 }
 
-/** Memory growth above this rate counts as a leak. It is the design goal for memory growth during churn. */
+/**
+ * Memory growth above this rate counts as a leak. The design goal is to stay within this rate even while nodes
+ * constantly join and leave.
+ */
 export const LEAK_MB_PER_HOUR = 0.5;
 /** Growth is measured from this minute on. Before it, caches fill and V8 adjusts the size of its heap. */
 export const SETTLED_FROM_MINUTE = 15;
@@ -50,9 +53,9 @@ export const HIGH_WATER_MINUTE = 240;
 const CONFIDENCE = 0.95;
 
 /**
- * Judges whether a memory series shows a leak. `parts` has one list of points for each run of the soak. A point's x is
- * the minutes since the run's processes started, and its y is in bytes. `hasHighWater` is true for metrics that cover
- * the whole process instead of only its heap.
+ * Judges whether a series of memory measurements shows a leak. A soak test can consist of several runs, and `parts` has
+ * one list of points for each run. A point's x is the minutes since the run's processes started, and its y is in bytes.
+ * `hasHighWater` is true for metrics that include memory outside the heap, which rises for hours even without a leak.
  */
 export function judgeLeak(
   parts: readonly (readonly Point[])[],

@@ -66,8 +66,8 @@ function pairSlopes(points: readonly Point[]): number[] {
 const kendallVariance = (n: number) => (n * (n - 1) * (2 * n + 5)) / 18;
 
 /**
- * Returns the factor, at least 1, by which autocorrelation of the points increases the variance. Only correlations that
- * are significant at the 5 % level are included.
+ * Returns the factor, at least 1, by which autocorrelation of the points increases the variance of Kendall's S (see the
+ * file header). Only correlations that are significant at the 5 % level are included.
  */
 function correction(points: readonly Point[], slope: number): number {
   const n = points.length;
@@ -131,7 +131,10 @@ const TAIL = 0.02425;
 const polynomial = (coefficients: readonly number[], x: number) =>
   coefficients.reduce((sum, factor) => sum * x + factor, 0);
 
-/** Acklam's rational approximation (2003), with a relative error below 1.2e-9. `probability` must be between 0 and 1, exclusive. */
+/**
+ * Returns a quantile of the standard normal distribution. It uses Acklam's rational approximation (2003), whose
+ * relative error is below 1.2e-9. `probability` must be between 0 and 1, exclusive.
+ */
 export function normalQuantile(probability: number): number {
   if (probability < TAIL) {
     const q = Math.sqrt(-2 * Math.log(probability));

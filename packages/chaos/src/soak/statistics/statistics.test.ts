@@ -44,8 +44,9 @@ test("a straight line has an interval of zero width", () => {
 });
 
 test("the interval has the bounds that Sen's ranks give", () => {
-  // For n = 10 and independent residuals, σ² is 125 and z·σ is 21.9. The interval's bounds are therefore at ranks 11.5
-  // and 33.5 of the 45 pairwise slopes.
+  // Ten points have 45 pairwise slopes. Sen's method sorts them, and takes an interval of z·σ ranks around the middle.
+  // For ten points with independent residuals, σ² is 125, and z is 1.96 at 95 % confidence. The interval is therefore
+  // 21.9 ranks wide, from rank 11.5 to rank 33.5.
   const y = [1, 3, 2, 5, 4, 6, 5, 8, 7, 9];
   const points = y.map((value, x) => ({ x, y: value }));
   const slopes = points.flatMap((b) => points.filter((a) => a.x < b.x).map((a) => (b.y - a.y) / (b.x - a.x)));

@@ -1,4 +1,7 @@
-/** Tests the report of a virtual-time soak. Each of the report's checks must fail when it is given a faulty result. */
+/**
+ * Tests the report of a soak test that runs in simulated time. Each check in the report must fail when the soak test's
+ * results show the problem that the check looks for.
+ */
 import { expect, test } from "vitest";
 import { buildVirtualReport } from "./report.js";
 import type { FinishedVirtualSoak } from "./run.js";

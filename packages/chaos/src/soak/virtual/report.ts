@@ -18,8 +18,8 @@ const NOT_SIMULATED: Readonly<Record<string, string>> = {
 };
 const MAX_NAMED = 5;
 /**
- * These collections hold records of departed nodes, which expire after 24 h. If the mesh stays idle for longer than
- * that after the last fault, the records must be gone.
+ * A node remembers departed members in these collections, and each entry expires after 24 h. If the simulation runs for
+ * longer than that after the last fault, the entries must be gone.
  */
 const REMEMBERED = ["directoryTombstones", "directoryDepartures", "healingEntries"];
 const REMEMBERED_MS = 24 * 3_600_000;
@@ -134,7 +134,10 @@ function deathsText({ falseDeaths }: FinishedVirtualSoak): string {
 
 const CUT_SHORT = "the soak was stopped before its quiet time";
 
-/** Checks that the collection sizes have returned to their baseline, by the same rules as `mesh soak` (baseline.ts). */
+/**
+ * Checks that the nodes' internal collections have returned to the sizes that they had before the faults. It allows the
+ * same deviations as `mesh soak` (baseline.ts).
+ */
 function returnCheck({ before, after, stopped }: FinishedVirtualSoak): Check {
   if (stopped) return { id: "return to the baseline", outcome: "skipped", detail: CUT_SHORT };
   const { compared, differences } = compareCounts(before, after);

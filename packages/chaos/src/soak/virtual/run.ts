@@ -1,10 +1,11 @@
 /**
  * Runs a soak test in virtual time. For several simulated days, one fault after another is injected into a simulated
- * mesh. The mesh must recover from each fault. It then stays idle until even the records of departed nodes have
- * expired. The sizes of all collections are read before, during and after the faults.
+ * mesh. The mesh must recover from each fault. After the last fault, the mesh stays idle until even the records of
+ * departed nodes have expired. To find leaks, the test reads the sizes of the nodes' internal collections before,
+ * during and after the faults.
  *
- * Faults may end the processes of every second node. The other nodes run from start to end, so their collection sizes
- * can be compared before and after the faults.
+ * Only half of the nodes may be killed, stopped or restarted by faults. The other nodes run from start to end, so their
+ * collection sizes can be compared before and after the faults.
  */
 import { setImmediate as turn } from "node:timers/promises";
 import {
@@ -40,7 +41,10 @@ export interface VirtualSoakOptions {
   readonly durationMs: number;
   /** The pause between two faults. */
   readonly everyMs: number;
-  /** The length of the quiet time at the end. It must exceed the time for which departed members are remembered. */
+  /**
+   * How long the simulation runs on after the last fault. This time must exceed the time for which nodes remember
+   * departed members.
+   */
   readonly quietMs: number;
 }
 
@@ -115,9 +119,10 @@ export async function runVirtualSoak({ options, progress, signal }: VirtualRun):
       const watch = new MembershipWatch(cluster);
       verdicts.push({ atMs, fault, ...strike(cluster, watch, fault, isMortal) });
       world.runFor(everyMs);
-      // A false death is a running node that is declared dead. Do not count false deaths for a partition, because each
-      // side is right to declare the unreachable nodes dead. After the partition heals, these obituaries may reach the
-      // other side, where they would look like false deaths (swarm.ts).
+      // `watch` has counted the false deaths, in which a running node was declared dead. If the fault was a network
+      // partition, discard that count by storing a fresh watch. During a partition, each side is right to declare the
+      // other side's nodes dead. After the partition heals, these obituaries may reach the other side, where they would
+      // look like false deaths (swarm.ts).
       watches.push(fault.endsWith("partition") ? new MembershipWatch(cluster) : watch);
       // Round the remaining time up. A tiny fraction of a millisecond might not advance the virtual clock, and the loop
       // would never end.
@@ -179,7 +184,10 @@ function sizesOf({ nodes, network }: Cluster, index: number): Record<string, num
   return { ...membership!.sizes(), ...router.sizes(), connections: network.connectionCount(index) };
 }
 
-/** The smallest size of each collection while no fault is active, on the nodes that run from start to end. */
+/**
+ * Runs the mesh for a while without faults, and returns the smallest size that each node's internal collections had in
+ * that time. It measures only the nodes that are never killed, stopped or restarted.
+ */
 function readCounts(cluster: Cluster, isMortal: (index: number) => boolean): Map<number, QuietCounts> {
   const steady = cluster.running().filter(({ index }) => !isMortal(index));
   const windows = steady.map(({ index }) => ({ index, window: new QuietWindow() }));
