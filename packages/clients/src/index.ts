@@ -63,7 +63,8 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
   const address = httpAddress(options);
   const { shares } = eventsOf(node);
   const programs = new LocalPrograms(node, localPrograms(options), shares);
-  // Close `programs` only after the node, because calls may still run while the node closes.
+  // `programs` forwards calls from other nodes to local HTTP servers. Close it only after the node has closed, because
+  // such calls may still run while the node closes.
   void node.closed.then(() => programs.close());
   if (address === undefined) return undefined;
   const warn = (error: unknown) =>

@@ -38,7 +38,10 @@ const UNIX_MS = /^\d{12,13}$/;
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[-+ ]\d\d:?\d\d))?$/i;
 const HTTP_DATE = /^\w{3}, \d\d? \w{3} \d{4} \d\d:\d\d:\d\d GMT$/;
 
-/** Parses a query parameter as a Unix time in ms. Only unambiguous formats are accepted. */
+/**
+ * Parses a query parameter that holds a time, such as `10m` or `2026-12-24`, and returns it as Unix time in ms.
+ * Ambiguous formats, such as a time of day without a zone, are refused.
+ */
 export function timeIn(query: URLSearchParams, name: string, nowMs: number): number | undefined {
   const text = textIn(query, name);
   if (text === undefined) return undefined;
@@ -71,8 +74,8 @@ const MEANT_PLUS = /(?<=^|\/)\+(?=$|[/\d])/g;
 
 /**
  * Parses a query string. A `+` in the parameter `key` is ambiguous: libraries use it to encode a space, but people type
- * it for a literal plus. It stays a plus where `MEANT_PLUS` matches, and is otherwise read as a space. Throws
- * MESH_E_INVALID_INPUT if the key would then begin or end with a space.
+ * it for a literal plus. It stays a plus if it is a wildcard (`berlin/+`) or starts a number (`+4930123`). Any other
+ * `+` is read as a space. Throws MESH_E_INVALID_INPUT if the key would then begin or end with a space.
  */
 export function parseQuery(text: string): URLSearchParams {
   if (!text.includes("+")) return new URLSearchParams(text);

@@ -89,7 +89,8 @@ test("a request that a crash has cut in the middle goes on after its last line",
     const options = { headers: { "idempotency-key": `test#${at + 1}/import` }, [HAS_OWN_REQUEST_NAME]: true };
     await node.append("cut", line, options);
   }
-  // Append an unrelated event, which must not be counted as part of the repeated request.
+  // The two events above simulate a request that a crash has interrupted. Now append an unrelated event. When the
+  // client repeats its request, the node must not count that event as one of the request's lines.
   await node.append("cut", "other");
   await node.close();
   await start();
@@ -167,7 +168,8 @@ test("server-sent events go on after the last one that a browser has seen", asyn
   const all = await (await ask("GET", "/topics/sse?live=0", undefined, accept)).text();
   const [, id = ""] = [...all.matchAll(/^id: (.+)$/gm)].at(-1)!;
   await ask("POST", "/topics/sse", "3");
-  // Last-Event-ID must win over the `last=0` that is still in the URL.
+  // A browser reconnects with its original URL. Here that URL has `last=0`, which skips all stored events. The header
+  // Last-Event-ID must take precedence, so that the browser gets the event that it missed.
   const again = { ...accept, "last-event-id": id };
   const rest = await (await ask("GET", "/topics/sse?live=0&last=0", undefined, again)).text();
   expect([...rest.matchAll(/"text":"(.)"/g)].map(([, text]) => text)).toEqual(["3"]);
@@ -369,7 +371,8 @@ test("the log says why a page got no WebSocket", async () => {
 
 test("a finished upload counts no longer while its connection stays open", async () => {
   expect((await ask("POST", "/topics/uploads", Buffer.alloc(1_000_000))).status).toBe(201);
-  // Wait until the server has checked for unfinished requests, which it does ten times a second.
+  // Ten times a second, the server recounts the memory of unfinished requests. Wait for such a recount, which must no
+  // longer include the finished upload.
   await new Promise((resolve) => setTimeout(resolve, 300));
   expect(node.stats().sizes["pool.memory"]).toBeLessThan(500_000);
 });

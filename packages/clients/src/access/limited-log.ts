@@ -14,7 +14,7 @@ const MAX_REMEMBERED = 2_000;
 export class LimitedLog {
   readonly #write: (line: string) => void;
   readonly #linesPerSecond: number;
-  /** Holds when each line was last written. */
+  /** Maps the text of each log line to the time at which that line was last logged. */
   readonly #written = new Map<string, number>();
   #second = { sinceMs: Number.NEGATIVE_INFINITY, lines: 0 };
   #leftOut = 0;

@@ -12,7 +12,7 @@ const HASH_BYTES = 32;
 /** The maximum number of cached password digests. It is ample, because a node has at most 1,000 clients. */
 const MAX_KNOWN = 2_000;
 
-/** `password` is the stored hash. */
+/** A client's stored login. The field `password` holds the password's hash, not the password itself. */
 type WithPassword = { readonly password?: string };
 
 /** Returns a salted scrypt hash. The call blocks for about 50 ms. */
@@ -46,9 +46,10 @@ export class PasswordChecks {
   }
 
   /**
-   * Queues the slow scrypt check of a password. Returns a promise, after which `isRight` can tell whether the password
-   * is correct. Returns undefined if no scrypt check is needed. `share` belongs to the IP address that logs in. Throws
-   * MESH_E_OVERLOADED if too many checks are waiting.
+   * Queues the slow scrypt check of a password. Once the returned promise resolves, the method `isRight` can tell
+   * whether the password is correct. Returns undefined if `isRight` can tell at once, because the client has no
+   * password or its correct password is cached. The waiting check counts against `share`, the share of the client's IP
+   * address. Throws MESH_E_OVERLOADED if too many checks are waiting.
    */
   check({ password: stored }: WithPassword, password: Uint8Array, share: Share): Promise<void> | undefined {
     if (stored === undefined || this.#right.has(stored)) return undefined;
@@ -56,7 +57,8 @@ export class PasswordChecks {
     if (this.#waiting.has(key)) return this.#waiting.get(key);
     const slot = share.account.hold("passwordChecks");
     const address = share.user.name;
-    // Copy the password: the check can outlast its connection, and a view would keep the whole packet in memory.
+    // Copy the password, because `password` shares its memory with the whole login packet. The check can outlast the
+    // client's connection, and would otherwise keep that packet in memory.
     const copy = new Uint8Array(password);
     const inTurn = () => {
       this.#last = this.#last.then(() => this.#verify(stored, copy));
@@ -80,8 +82,9 @@ export class PasswordChecks {
   }
 
   /**
-   * Whether the password is correct. Call `check` first. This method compares keyed digests, so its timing reveals
-   * nothing.
+   * Whether the password is correct. This method only looks in a cache, so first call `check`, which verifies the
+   * password and fills the cache. The compared digests include a secret, so the timing of the comparison reveals
+   * nothing about the password.
    */
   isRight({ password: stored }: WithPassword, password: Uint8Array): boolean {
     return stored !== undefined && this.#right.get(stored) === this.#digestOf(password);

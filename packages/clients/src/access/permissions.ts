@@ -31,9 +31,9 @@ const nameIn = (node: MeshNode, topic: string, mesh: string | undefined): string
   mesh === undefined || mesh === node.mesh ? topic : `${mesh}/${topic}`;
 
 /**
- * Returns true if `topic` is a companion topic and no pattern matches the topic to which it belongs. For example,
- * `sales.*` matches `sales.fraud.failed`, but not its owner `sales`. Returns false if a pattern is the companion
- * topic's exact name.
+ * Returns true if `topic` is a companion topic, and none of the client's `patterns` matches its owner, the topic to
+ * which it belongs. For example, `sales.*` matches `sales.fraud.failed`, but not its owner `sales`. As an exception,
+ * the result is false if a pattern is the companion topic's exact name.
  */
 function lacksOwner(node: MeshNode, patterns: readonly string[], topic: string, mesh: string | undefined): boolean {
   if (ownerOfTopic(topic, () => true) === undefined || patterns.includes(nameIn(node, topic, mesh))) return false;
@@ -68,8 +68,8 @@ export function checkTopic(
 export type EventCheck = (headers: Readonly<Record<string, string>>) => void;
 
 /**
- * Returns a function that takes an event's headers, and throws if it is a failed event that the client may not see.
- * Returns undefined if the client may see all events of the topic.
+ * Returns a function that checks one event by its headers. That function throws for a failed event that the client may
+ * not see. Returns undefined instead of a function if the client may see all events of the topic.
  */
 export function checkOfEvents(
   node: MeshNode,
@@ -122,7 +122,7 @@ export function checkCall(
   const { mesh = node.mesh, type } = typeof target === "string" ? typeOf(node, target) : target;
   const name = mesh === node.mesh ? `${type}` : `${mesh}/${type}`;
   const isAllowed = isMeant(client.call, name) || isMeant(client.call, `${name}/${operation}`);
-  // Reserved operations are for traffic between nodes, so no client may call them.
+  // Operations whose names begin with `mesh.` are reserved for traffic between nodes, so no client may call them.
   if (isAllowed && !isReservedOperation(operation)) return;
   throw new ClientError("MESH_E_FORBIDDEN", `${client.name} may not call ${name}/${operation}`);
 }

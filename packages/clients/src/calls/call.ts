@@ -35,7 +35,8 @@ export const callRoute = (node: MeshNode): Route => ({
     const gone = new AbortController();
     response.once("close", () => gone.abort(CLIENT_LEFT));
     const sent = await body(MAX_CALL_BYTES);
-    // Charge the body's memory a second time, because `node.request` keeps an encoded copy of the body.
+    // Reading the body has already counted it against the client's memory share. Count it a second time, because
+    // `node.request` keeps an encoded copy of the body.
     share.hold("memory", sent.length);
     const reply = await node.request(targetOf(target, mesh), operation, sent, {
       signal: gone.signal,

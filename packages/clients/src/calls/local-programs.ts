@@ -15,9 +15,9 @@ import { readBody } from "../http/body.js";
 
 const MAX_SOCKETS = 64;
 /**
- * The node closes an idle connection after this time, before the web server does. Some web servers close idle
- * connections after only 2 s, and a call that is sent at that moment fails. The node could not retry that call, because
- * the server may already have run it.
+ * The node closes an idle connection to a local web server after this time, before the server closes it. Some web
+ * servers close idle connections after only 2 s, and a call that is sent at that moment fails. Retrying such a call
+ * would be unsafe, because the server may already have run it.
  */
 const IDLE_MS = 500;
 const MAX_SHOWN_CHARS = 500;
@@ -41,7 +41,8 @@ export class LocalPrograms {
     const { operation, signal } = incoming;
     const response = await this.#send(url, agent, incoming).catch((error: NodeJS.ErrnoException) => {
       signal.throwIfAborted();
-      // The program never received the request. Report an overload, so that the caller may retry at another node.
+      // If the local web server has refused the connection, it never received the request. Report an overload, because
+      // that error tells the caller that it may retry at another node.
       if (error.code === "ECONNREFUSED")
         throw new MeshError("MESH_E_OVERLOADED", `the program for ${operation} does not run`, { cause: error });
       throw new Error(`the program for ${operation} has not answered: ${error.message}`, { cause: error });
@@ -58,8 +59,8 @@ export class LocalPrograms {
     if (status >= 200 && status < 300) return reply;
     const summary = `the program for ${operation} says ${status}`;
     const why = `${summary} ${reply.toString().trim().slice(0, MAX_SHOWN_CHARS)}`.trim();
-    // Guests get only the summary in the two errors below, because a web server's error page can reveal file names and
-    // user names.
+    // If the caller is a guest, the next two errors leave out the body of the web server's reply, because an error page
+    // can reveal file names and user names.
     const told = incoming.from.guest === undefined ? why : summary;
     if (status === 429 || status === 503) throw new MeshError("MESH_E_OVERLOADED", told);
     if (status >= 400 && status < 500) throw new MeshError("MESH_E_REFUSED", told);

@@ -211,8 +211,8 @@ test("the notes of groups and named readers are not among the topics that * stan
     headers: { authorization: `Bearer ${token}` },
   });
   expect(table.status).toBe(403);
-  // Unlike `*`, a permission for the exact name allows appending to this topic, because a user may have an ordinary
-  // topic with this name.
+  // A permission for all topics (`*`) does not cover `mesh.groups.orders`, where groups store their progress. A
+  // permission for that exact name does, because a user may have an ordinary topic with the same name.
   allowClient(dataDir, "test", { append: ["mesh.groups.orders"] });
   await expect.poll(async () => (await note()).status).toBe(201);
 });

@@ -152,12 +152,13 @@ export class ClientGroups {
     const { id, attempt } = await givenIn(exchange);
     const held = this.#held.get(`${name} ${id}`);
     if (!isBack && error === undefined) {
-      // The event counts as done, even if the group has passed it to another program by now.
+      // The client reports success. The event counts as done, even if the group has given it to another worker by now.
       const isHeard = held?.hasLeader() === true;
       held?.end({});
-      // Normally the worker that holds the job passes the result to the group's leader. If that worker is gone or has
-      // no connection to the leader, the result exists only in this node's memory. In that case, send the result
-      // separately, and respond only when the leader has it.
+      // This node runs a worker on behalf of each HTTP client. Normally the worker that holds the job passes the
+      // client's result to the group's leader. If that worker is gone or has no connection to the leader, the result
+      // would exist only in this node's memory. In that case, send the result to the leader separately, and answer the
+      // HTTP request only when the leader has the result.
       if (!isHeard)
         await this.#late.done(
           name,
@@ -197,8 +198,8 @@ export class ClientGroups {
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
 
 /**
- * Reads the event's id and attempt from the body, which is an event's JSON line or a bare id. Throws
- * MESH_E_INVALID_INPUT.
+ * Reads an event's id and attempt number from the request body. The body is either the line of JSON in which the client
+ * received the event, or only the id. Throws MESH_E_INVALID_INPUT.
  */
 async function givenIn(exchange: Exchange): Promise<{ readonly id: string; readonly attempt: number | undefined }> {
   const given = await givenEvent(exchange);

@@ -1,9 +1,9 @@
 /**
- * Tracks the group events that this node's HTTP clients are still processing. An event is removed when its result
- * arrives.
+ * Tracks the events that this node's HTTP clients are processing as workers of a group. An event is removed when the
+ * client reports its result.
  *
- * `ClientGroups` owns this collection. Each stream holds at most `parallel` events, which count against its client's
- * memory limit.
+ * `ClientGroups` owns this collection. A worker's option `parallel` limits how many events it holds. These events count
+ * against the client's memory limit.
  */
 import type { GroupResult } from "@meshwork/protocol";
 
@@ -15,8 +15,8 @@ export interface HeldEvent {
   /** Whether the worker is connected to the group's leader, so that a result can be delivered now. */
   readonly hasLeader: () => boolean;
   /**
-   * Reports the event's result. Pass undefined if the program has disconnected without a result. Calls after the first
-   * are ignored.
+   * Reports the result of processing the event. Pass undefined if the client has disconnected without a result. Calls
+   * after the first are ignored.
    */
   readonly end: (result: Omit<GroupResult, "id"> | undefined) => void;
 }
@@ -39,8 +39,8 @@ export class HeldEvents {
   }
 
   add(name: string, event: HeldEvent): void {
-    // If the group has reassigned the event, another program of this node may still hold it. End that earlier
-    // assignment first.
+    // If the group has reassigned the event, another client of this node may still hold it. End that earlier assignment
+    // first.
     this.#events.get(name)?.end({ isBack: true });
     this.#events.set(name, event);
     this.#bytes += event.bytes;

@@ -44,8 +44,9 @@ export class LateResults {
   }
 
   /**
-   * Tells the group's leader that the event `id` is done, and resolves when the leader has received that result. `name`
-   * identifies the group. Throws MESH_E_INVALID_INPUT or MESH_E_TIMEOUT.
+   * Tells the group's leader that the event `id` is done, and resolves when the leader has received that result.
+   * Results with the same `name` share one queue. Rejects with MESH_E_INVALID_INPUT if the group does not exist, and
+   * with MESH_E_TIMEOUT if no keeper answers.
    */
   done(name: string, group: GroupName, id: string): Promise<void> {
     const line = this.#lines.get(name) ?? { last: Promise.resolve(), next: undefined };

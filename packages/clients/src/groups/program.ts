@@ -16,7 +16,10 @@ import { framed, lineOf } from "../topics/event-lines.js";
 import type { EventStream } from "../topics/event-streams.js";
 import type { HeldEvent, HeldEvents } from "./held-events.js";
 
-/** The timeout for leaving a group. After this time, the group notices by itself that the program has gone. */
+/**
+ * How long the node tries to tell a group that a client's program is leaving. If that fails, the group notices by
+ * itself that the program has gone.
+ */
 const LEAVE_MS = 30_000;
 /** The approximate memory of one running job, excluding the event's body. */
 const JOB_BYTES = 2 * 1024;
@@ -27,10 +30,16 @@ export interface ProgramOptions {
   readonly topic: Topic;
   readonly joining: Omit<Joining, "onJob">;
   readonly stream: EventStream;
-  /** The program's events count against this share. */
+  /**
+   * The client's share of the node's resources. The memory for the events that are assigned to the client's program is
+   * reserved from this share.
+   */
   readonly share: Share;
   readonly held: HeldEvents;
-  /** Converts an event's id into the name under which `held` tracks the event. */
+  /**
+   * Converts an event's id into its key in `held`, the collection of events that are currently assigned to clients'
+   * programs.
+   */
   readonly nameOf: (id: string) => string;
   /** The client's name. */
   readonly client: string;
@@ -68,7 +77,8 @@ export class Program {
         try {
           topic.checkReadable();
         } catch {
-          // This node may no longer read the topic, so end the stream. The program gets the error when it reconnects.
+          // This node has lost its permission to read the topic, so end the client's stream. The client gets the
+          // permission error when it reconnects.
           stream.end();
         }
       },
@@ -138,7 +148,7 @@ export class Program {
     if (this.#isLeaving && this.#own.size === 0) this.#options.stream.end();
   }
 
-  /** Queues a job for the stream. Jobs that arrive together are sent in one write. */
+  /** Queues a job to be sent to the client. Jobs that arrive together are sent in one write. */
   async #send(job: GroupJob): Promise<void> {
     const { stream, share } = this.#options;
     this.#unsent.push(job);

@@ -46,7 +46,7 @@ export function answer(
 export function unreadOf(response: ServerResponse, share: Share): () => void {
   let unread: Hold | undefined;
   const count = () => {
-    // Count the length twice, because Node.js holds both the string and its encoded bytes.
+    // Count the unsent data twice, because Node.js holds it in memory both as a string and as encoded bytes.
     const bytes = 2 * response.writableLength;
     if (bytes === 0 && unread === undefined) return;
     if (unread === undefined) {
@@ -106,7 +106,10 @@ function endAfterUpload(response: ServerResponse, onUpload: () => void): void {
   response.req.once("end", end).resume();
 }
 
-/** Answers a request that the parser has refused, for example because of an unencoded umlaut in its path. */
+/**
+ * Answers a request that the HTTP parser of Node.js has refused, for example because of an unencoded umlaut in the
+ * request's path.
+ */
 export function answerMalformed(error: NodeJS.ErrnoException, socket: Duplex): void {
   if (error.code === "ECONNRESET" || !socket.writable) return void socket.destroy();
   if (error.code === "ERR_HTTP_REQUEST_TIMEOUT") {

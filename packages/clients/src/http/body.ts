@@ -49,8 +49,8 @@ interface Collecting {
 }
 
 /**
- * Reads and decompresses a body. Text in another character set is converted to UTF-8. The body's memory is charged to
- * `share` until the share closes. Throws a ClientError.
+ * Reads and decompresses an HTTP body. Text that is not in UTF-8 is converted to UTF-8. The body's memory stays charged
+ * to `share` until `share` is closed. Throws a ClientError if the body is refused, for example because it is too large.
  */
 export async function readBody(message: IncomingMessage, share: Share, options: ReadOptions = {}): Promise<Buffer> {
   const { maxBytes = MAX_BODY_BYTES, onAccepted, hasTimeLimit = false } = options;

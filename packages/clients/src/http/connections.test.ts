@@ -1,4 +1,4 @@
-/** Tests how connections end, with a real node. */
+/** Tests how the HTTP connections of clients to a real node end. */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";

@@ -1,8 +1,8 @@
 /**
  * Tracks the connections of the HTTP server, and charges each connection to a share. A connection runs one request at a
- * time. Its socket is paused while its client waits for CPU time.
+ * time. Its socket is paused while its client is throttled for using too much of the node's CPU time.
  *
- * `ClientServer` owns this object. The pool `httpConnections` limits the authenticated connections. Unauthenticated
+ * `ClientServer` owns the tracker. The pool `httpConnections` limits the authenticated connections. Unauthenticated
  * connections are closed to make room for new connections.
  */
 
@@ -36,9 +36,9 @@ const USUAL_HEADERS = 100;
 const HEAD_BYTES_PER_MS = 64 * 1024;
 
 /**
- * Why a connection is paused: too many of its requests are queued, or its IP address or client has to wait for CPU
- * time. An authenticated connection can be paused twice at once, if both its IP address and its client have used up
- * their CPU time.
+ * Why a connection is paused. `waiting` means that too many of its requests are queued. `time of <name>` means that the
+ * named client or IP address has used up its share of CPU time. An authenticated connection can be paused for its
+ * client and for its IP address at the same time.
  */
 type PauseReason = "waiting" | `time of ${string}`;
 
@@ -50,11 +50,14 @@ export class Connection {
    * authentication, it is the share of the client that sent the latest token.
    */
   share: Share;
-  /** The share of the remote IP address. This share stays open after the connection has closed. */
+  /** The share of the remote IP address. Work can still be charged to this share after the connection has closed. */
   readonly address: Share;
   /** One callback for each pipelined request that waits for an earlier response. The callback resumes the request. */
   readonly waiting = new Set<() => void>();
-  /** Whether no waiting request has made progress since the last periodic check. */
+  /**
+   * True if none of this connection's queued requests has made progress since the server's last periodic check of its
+   * connections.
+   */
   isStalled = false;
   /**
    * Whether the connection was closed because its queued requests exceeded the client's limits. Node.js still holds
@@ -103,7 +106,10 @@ export class Connections {
   readonly #byEnd = new Map<string, Connection>();
   readonly #bySocket = new WeakMap<Socket, Connection>();
   readonly #byUser = new Map<string, Set<Connection>>();
-  /** The connections that are paused for lack of CPU time, grouped by the client or IP address that has to wait. */
+  /**
+   * The connections that are paused because their client or IP address has used up its share of CPU time. The keys name
+   * that client or address.
+   */
   readonly #paused = new Map<string, Set<Connection>>();
 
   constructor(shares: Shares) {
@@ -179,7 +185,7 @@ export class Connections {
     this.#slots.trust(connection.socket);
   }
 
-  /** Stops counting a connection that another protocol has taken over. */
+  /** Stops charging a connection to its HTTP share, because another protocol has taken the connection over. */
   handOver(connection: Connection): void {
     this.#unlist(connection);
   }
@@ -193,8 +199,9 @@ export class Connections {
   }
 
   /**
-   * Call this first for each request. Returns a promise if the request has to wait for an earlier response, or until
-   * its client may use the CPU again. Closes the connection if its waiting requests exceed its share.
+   * Call this before handling each request. Returns a promise if the request has to wait for an earlier response, or
+   * until its client may use the CPU again. Closes the connection if the waiting requests exceed the client's limits on
+   * their number or memory.
    */
   turnOf(connection: Connection, request: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
     const { share, socket } = connection;
@@ -207,8 +214,8 @@ export class Connections {
     const isBehind = response.socket === null;
     const time = isBehind && this.#joinPause(connection) ? undefined : this.#step(connection);
     if (!isBehind && time === undefined) return undefined;
-    // Charge the request's memory to `share.account`, which outlives the connection. The request goes on waiting for
-    // CPU time even if its connection closes.
+    // Charge the request's memory to `share.account`, the client's overall share, which outlives the connection. A
+    // throttled request keeps waiting, and so stays in memory, even if its connection closes.
     const hold = share.account.tryHold("memory", memoryOf(request) + bytesAhead(request));
     const turn = hold && (isBehind ? behindOthers(connection, response) : time);
     if (turn === undefined) {
@@ -263,8 +270,8 @@ export class Connections {
   }
 
   /**
-   * Charges CPU time to the connection's client. The time for the first `READ_BYTES` is charged to the IP address
-   * instead, because those bytes may be parsed before the token is checked.
+   * Charges CPU time to the connection's client. The time spent on a connection's first `READ_BYTES` bytes is charged
+   * to the remote IP address instead, because those bytes may be parsed before the client's token is checked.
    */
   #spend({ socket, share, address }: Connection, ms: number): void {
     if (socket.bytesRead > READ_BYTES) return void share.spend(ms);
@@ -296,7 +303,9 @@ export class Connections {
     });
   }
 
-  /** Pauses the connection if its client is waiting for CPU time, and returns true in that case. */
+  /**
+   * Pauses the connection if its client is being throttled for using too much CPU time, and returns true in that case.
+   */
   #joinPause(connection: Connection): boolean {
     const { name } = connection.share.user;
     const paused = this.#paused.get(name)?.add(connection);
@@ -305,8 +314,8 @@ export class Connections {
   }
 
   /**
-   * Charges clients for the memory of incomplete headers, and resumes stalled connections. Call this a few times a
-   * second.
+   * Charges clients for the memory of incomplete headers. Also resumes reading from paused connections whose queued
+   * requests have made no progress. Call this a few times a second.
    */
   look(): void {
     for (const [, connections] of this.#byUser) {
@@ -334,8 +343,8 @@ const endsOf = ({ share }: Connection, shares: Shares): Share =>
 
 /**
  * Spreads the `close` listeners of sockets over several turns of the event loop. These listeners abort requests and
- * calls, and would block the node if a client closed hundreds of connections at once. They do not wait behind the
- * client's other work, because closing frees memory.
+ * calls, and would block the node if a client closed hundreds of connections at once. The listeners have their own
+ * share of CPU time, because they free memory and should not wait behind the client's other work.
  */
 function closeInTurn(socket: Socket, connection: Connection, shares: Shares): void {
   const emit: (name: string, ...values: unknown[]) => boolean = socket.emit.bind(socket);
@@ -365,8 +374,8 @@ function dropAfterRoute({ route }: Connection, hold: Hold | undefined): void {
  */
 function behindOthers(connection: Connection, response: ServerResponse): Promise<void> | undefined {
   const { waiting, share } = connection;
-  // Reserve the slot in the long-lived `share.account`, because `share` itself is replaced when the connection's first
-  // request authenticates.
+  // Count the waiting request in `share.account`, the overall share of the client or IP address. `share` itself belongs
+  // only to this connection, and is replaced when the connection's first request authenticates.
   const slot = share.account.tryHold("httpWaiting");
   if (slot === undefined) return undefined;
   if (waiting.size >= FEW_WAITING) connection.pause("waiting");
@@ -393,7 +402,8 @@ export function memoryOf({ url = "", rawHeaders }: IncomingMessage): number {
 
 /**
  * Keeps a socket paused. Node.js resumes a socket after each request and whenever a body is read, so this function
- * pauses it again each time. The returned function resumes the socket, unless Node.js itself has paused it.
+ * pauses it again each time. The returned function resumes the socket, unless the socket was already paused before and
+ * Node.js has not tried to resume it since.
  */
 function keepPaused(socket: Socket): () => void {
   let isWanted = !socket.isPaused();

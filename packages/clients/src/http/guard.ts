@@ -1,8 +1,9 @@
 /**
- * Checks where a request comes from. Even a server on loopback needs these checks, because any web page can make a
- * browser send requests there:
+ * Checks where an HTTP request comes from. Even a server on loopback needs these checks, because any web page can make
+ * a browser send requests there:
  * - The Host header must name this server, which prevents DNS rebinding.
- * - If a web page of another origin sends the request, that origin must be in the client's `origins`.
+ * - If a web page of another origin sends the request, the operator must have allowed that origin for the client
+ *   (`origins` in `clients.json`).
  */
 import type { IncomingMessage } from "node:http";
 import { hostsOf, isLoopbackHost } from "@meshwork/node/parts";
@@ -13,7 +14,10 @@ export class Guard {
   readonly #hosts = new Set<string>();
   readonly #origins = new Set<string>();
 
-  /** `names` lists host names, with or without a port, and the origins of proxies. */
+  /**
+   * `names` lists the names under which this server may be reached. Each is a host name, with or without a port, or the
+   * origin of a proxy, such as `https://shop.example`.
+   */
   constructor(names: readonly string[]) {
     for (const name of names) {
       const url = new URL(name.includes("://") ? name : `http://${name}`);
@@ -37,8 +41,8 @@ export class Guard {
   }
 
   /**
-   * Returns the CORS headers that let a web page read the response. Throws MESH_E_CROSS_SITE if the client does not
-   * allow the page's origin.
+   * Returns the CORS headers that let a web page read the response. Throws MESH_E_CROSS_SITE if pages of that origin
+   * are not allowed to use this client's token.
    */
   checkOrigin(
     { headers }: IncomingMessage,

@@ -11,7 +11,8 @@ const SILENCE_MS = 5_000;
 
 export function answerAfterHalfClose(socket: Socket): void {
   socket.allowHalfOpen = true;
-  // Setting a timeout is enough, because the HTTP server of Node.js destroys a socket that times out.
+  // Once the client has closed its sending side, end the connection after `SILENCE_MS` without traffic. The timeout
+  // needs no listener, because the HTTP server of Node.js destroys a socket that times out.
   socket.once("end", () => socket.setTimeout(SILENCE_MS));
 }
 

@@ -12,7 +12,8 @@ export interface Exchange {
   readonly response: ServerResponse;
   readonly client: Client;
   /**
-   * The client's share for this request. The share closes when the response has been sent, or when the connection ends.
+   * The client's share, to which this request's resources are charged. These resources are released when the response
+   * has been sent, or when the connection ends.
    */
   readonly share: Share;
   /**
@@ -44,7 +45,7 @@ export interface Route {
   readonly method: "GET" | "POST" | "PUT" | "DELETE";
   /** The path template, such as `/topics/{topic}`. A final `{key}` matches the rest of the path, including slashes. */
   readonly path: string;
-  /** The name of the function in a generated client. */
+  /** The name that this route's function gets in client code that is generated from the OpenAPI document. */
   readonly name: string;
   readonly about: string;
   readonly query?: Readonly<Record<string, Parameter>>;

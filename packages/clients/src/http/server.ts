@@ -105,8 +105,9 @@ export class ClientServer {
     // Without this property, Node.js drops the answers to a client that has half-closed its connection.
     Object.assign(this.#server, { httpAllowHalfOpen: true });
     ownServers.add(this.#server);
-    // Newer versions of Node.js call this function for each upgrade request. If it returns false, they serve the
-    // request as plain HTTP. On older versions, `handleAsPlain` has to feed such a request back to the server.
+    // Newer versions of Node.js call `shouldUpgradeCallback` for each request with an `Upgrade` header. If it returns
+    // false, Node.js serves the request as plain HTTP. On older versions, `handleAsPlain` has to feed such a request
+    // back to the server.
     Object.assign(this.#server, { shouldUpgradeCallback: (request: IncomingMessage) => this.#isUpgrade(request) });
     this.#server.prependListener("connection", (socket: Socket) => {
       this.#connections.add(socket);
@@ -208,8 +209,8 @@ export class ClientServer {
       if (isInternal(error) && !response.destroyed) this.#options.onInternal(error);
       if (!response.headersSent && !response.destroyed) this.#logRefusal(request, error);
       answerError(response, error, () => this.#connections.pace(connection));
-      // If the headers are large, free them now instead of waiting for the upload to finish. A refused request's memory
-      // is not charged to any client, so nothing else limits it.
+      // If the refused request has large headers, free them now instead of waiting for the rest of its body. A refused
+      // request's memory is not charged to any client, so nothing else limits that memory.
       if (!request.complete && memoryOf(request) > LARGE_HEAD_BYTES) {
         response.end();
         discardHeaders(request);
@@ -289,8 +290,8 @@ export class ClientServer {
   }
 
   /**
-   * Returns a placeholder client that allows the origins of all clients. It is used for origin checks before
-   * authentication.
+   * Returns a placeholder client that allows every web origin that any real client allows. It is used to check a
+   * request's `Origin` header before the request is authenticated.
    */
   #anyClient(): Pick<Client, "name" | "origins"> {
     return { name: "this node", origins: this.#options.clients.origins };

@@ -38,7 +38,7 @@ export class OpenTables {
 
   /**
    * Opens the table if necessary, and calls `work` with it. Throws MESH_E_OVERLOADED if the table does not fit into the
-   * client's share. If `request` is closed while the table is opening, this call rejects, but the table goes on
+   * client's share. If the client's request ends while the table is opening, this call rejects, but the table goes on
    * opening.
    */
   async use(
@@ -80,8 +80,8 @@ export class OpenTables {
       open.isOpening = false;
     });
     const open: OpenTable = { key, table, share, isOpening: true, usedAtMs: 0, users: 0 };
-    // If the table fails to open, a request that waits for it normally closes it. Close it here too, because all
-    // requests may have ended by then.
+    // A table that fails to open is normally closed by a request that was waiting for the table. Close the table here
+    // too, because all requests may have ended before it fails.
     table.catch(() => this.#close(open));
     return open;
   }

@@ -147,9 +147,9 @@ export class ClientTables {
     await topic.claim(share);
     let hasCopies = true;
     const apply = async (whenStored?: () => void) => {
-      // Reserve room in the pool `diskQueue`, which limits the bytes that wait to be written to disk. If the write has
-      // `copies`, release the room at once. Otherwise the write would hold the room while it waits for keepers, and
-      // block the client's other writes.
+      // Reserve room in the pool `diskQueue`, which limits the bytes that wait to be written to disk. The room is
+      // normally held until the write is done. A write with the option `copies` releases it at once. That write would
+      // otherwise hold the room while it waits for keepers, and block the client's other writes.
       const queued = await share.queue("diskQueue", CHANGE_BYTES + (text?.length ?? 0));
       if (options.copies > 0) queued.release();
       await share.turn();
@@ -204,12 +204,13 @@ export class ClientTables {
   async #with(exchange: Exchange, right: "read" | "append", work: (table: TopicTable) => Promise<void>): Promise<void> {
     const { params, query, response, share } = exchange;
     this.#checkRight(exchange, right);
-    // A write uses a share that outlives the connection, so that it is stored even if the client disconnects.
+    // A request normally loses its share of the node's resources when the client disconnects. A write keeps its share
+    // until it is done, so that the value is stored even then.
     const waiting = right === "read" ? share : exchange.untilDone();
     await this.#open.use(waiting, params.topic!, textIn(query, "mesh"), async (table) => {
       await share.turn();
-      // Error responses get these headers too. They tell a client whether a missing key may be due to an outdated
-      // table.
+      // Set these headers first, so that error responses have them too. If a key is not found, they tell the client
+      // whether this node's copy of the table may be outdated.
       response.setHeader("mesh-current", String(table.isCurrent));
       response.setHeader("mesh-missed-events", String(table.hasMissedEvents));
       await work(table);

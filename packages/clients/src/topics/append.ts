@@ -28,7 +28,10 @@ const PORTION_BYTES = 1024 * 1024;
  * the key and headers, so a small request could otherwise fill a disk.
  */
 const MAX_STORED_BYTES = 128 * 1024 * 1024;
-/** An event that waits for the disk takes about this much memory besides its bytes. */
+/**
+ * The approximate memory overhead of an event that is waiting to be written to disk, in addition to the event's own
+ * bytes.
+ */
 const EVENT_OBJECT_BYTES = 600;
 const EVENT_HEADER = "event-";
 
@@ -42,9 +45,12 @@ interface Wanted {
   readonly headers: Readonly<Record<string, string>> | undefined;
   /** The request's Idempotency-Key. Without it, a repeated request appends its events again. */
   readonly name: RequestName | undefined;
-  /** The client's share. It outlives the connection, because events are stored even if their client has left. */
+  /**
+   * The client's share of the node's resources. This object stays valid after the HTTP connection has closed, because
+   * the node stores the request's events even if the client has disconnected.
+   */
   readonly account: Share;
-  /** Accounts for the memory of the events that are being stored. */
+  /** Counts the memory of the request's events against the client's memory share while they are being stored. */
   readonly memory: Hold;
 }
 
@@ -52,8 +58,8 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
   const events = eventsOf(node);
 
   /**
-   * Appends one event. Resolves with its incarnation and number, and with the number of confirmed copies. Once a line
-   * of the request has failed, no later line is stored.
+   * Appends one event. Resolves with the event's incarnation and number, and with the number of keepers that have
+   * confirmed it. A request can hold one event per line. Once one of these events has failed, no later one is stored.
    */
   const append = (
     wanted: Wanted,
@@ -68,9 +74,9 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       stored = event;
       onDisk();
     };
-    // If a request has several lines or an Idempotency-Key, its events go to keepers only after they are on this node's
-    // disk. Otherwise the local write could fail, and the response would report an event as not stored although a
-    // keeper has it.
+    // An event is normally pushed to the keepers while it is still being written to this node's disk. If the request
+    // holds one event per line or has an Idempotency-Key, the push waits for the write. Otherwise the write could fail,
+    // and the response would report an event as not stored although a keeper has it.
     const hooks = { onStored, staysUntilStored: name !== undefined || line !== undefined };
     return new Promise<[EventName, number]>((resolve, reject) => {
       const done = (error: unknown, incarnation: string, n: number) => {
@@ -97,8 +103,8 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     const labelBytes = areLines ? events.sizeOf("", optionsOf(wanted, lines.length)) : 0;
     if (name !== undefined) await progress.check(key, lines, account);
     if (areLines) checkSizes(labelBytes, lines, progress.lines);
-    // Reserve memory before the first line is stored. A line takes far more memory once it is an event than it took in
-    // the request body.
+    // Each line of the request body becomes an event, which takes far more memory than the line did. Reserve that
+    // memory now, so that a lack of memory refuses the request before any line is stored.
     if (areLines && !memory.tryResize(portionOf(lines, progress.lines, labelBytes + EVENT_OBJECT_BYTES).bytes))
       throw noRoom(account);
     while (progress.lines < lines.length) {
@@ -110,7 +116,8 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       if (areLines) await account.turn();
       let unstored = portion.length;
       const onDisk = () => --unstored === 0 && queued.release();
-      // After one wait for copies has timed out, the remaining lines do not wait for copies.
+      // Each line of the request becomes an event. If an earlier event timed out while it waited for the keepers'
+      // confirmations (`copies`), append the remaining events without waiting.
       const now = progress.copies < wanted.copies ? { ...wanted, copies: 0 } : wanted;
       const outcomes = await allSettled(
         portion.map((line, at) => append(now, line, areLines ? done + at + 1 : undefined, series, onDisk)),
@@ -250,8 +257,8 @@ function wantedBy({ request, client, share, untilDone, params, query }: Exchange
 }
 
 /**
- * Returns the event's headers: the HTTP header `Event-Source` becomes `source`. A CloudEvent keeps its attributes and
- * its content type.
+ * Builds an event's headers from the HTTP headers that begin with `Event-`. For example, `Event-Source` becomes
+ * `source`. If the request is a CloudEvent, its `ce-` headers and its Content-Type become headers of the event too.
  */
 function eventHeaders(headers: Exchange["request"]["headers"]): Readonly<Record<string, string>> | undefined {
   let found: Record<string, string> | undefined;

@@ -10,7 +10,7 @@ const MAX_PAIRS = 2_000;
 
 interface Pair {
   readonly client: string;
-  /** The topic's key, "<mesh>/<topic>". */
+  /** The topic's full name, "<mesh>/<topic>". */
   readonly topic: string;
   events: number;
   atMs: number;

@@ -12,8 +12,8 @@ const PART_BYTES = 64 * 1024;
 const LINE_OBJECT_BYTES = 120;
 
 /**
- * Returns the body's non-empty lines. Throws MESH_E_INVALID_INPUT for invalid text, and also throws if the lines exceed
- * a limit.
+ * Returns the body's non-empty lines. Throws MESH_E_INVALID_INPUT for invalid text. It also throws if there are too
+ * many lines, if a line is too long for an event, or if the lines do not fit into the client's share of memory.
  */
 export async function linesOf(body: Buffer, share: Share): Promise<Buffer[]> {
   const text = new TextLines("name its charset in the Content-Type");

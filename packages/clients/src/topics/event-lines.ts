@@ -19,8 +19,9 @@ export const formatFor = ({ headers }: IncomingMessage): Format =>
 export const HEARTBEAT: Readonly<Record<Format, string>> = { lines: "\n", sse: ":\n\n" };
 
 /**
- * Which progress field an event's line has. Positions can be long, so only the last event of a batch has a `position`.
- * The other events can have a `mark`, which is their writer's part of the position.
+ * Says which field of an event's JSON tells the client how far it has read. Positions can be long, so if several events
+ * are delivered together, only the last one has a `position`. The other events can have a `mark`, which is their
+ * writer's part of the position.
  */
 export type Place = "none" | "mark" | "position";
 
@@ -54,8 +55,8 @@ const LINE_BREAKS = { "\u0085": "\\u0085", "\u2028": "\\u2028", "\u2029": "\\u20
 const ESCAPES = Object.entries(LINE_BREAKS);
 
 /**
- * Frames an event's JSON as a line or as a server-sent event. The position becomes the `id` of the server-sent event,
- * because a browser automatically sends the last `id` back when it reconnects.
+ * Formats an event's JSON as a line or as a server-sent event. `position` becomes the `id` of the server-sent event. A
+ * browser sends the last `id` back when it reconnects, and so continues where it stopped.
  */
 export function framed(json: string, format: Format, position: string | undefined): string {
   let line = json;

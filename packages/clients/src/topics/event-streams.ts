@@ -18,11 +18,17 @@ import { type Format, HEARTBEAT, MEDIA_TYPES } from "./event-lines.js";
 const HEARTBEAT_MS = 15_000;
 /** A client that reads nothing for this long is disconnected, because it has gone or hangs. */
 export const STUCK_MS = 120_000;
-/** When a client has read nothing for this long, the node drops the events that it has read ahead for that client. */
+/**
+ * When a client has accepted no data for this long, the node frees the events that it has loaded in advance for that
+ * client. It loads them again when the client continues.
+ */
 const PATIENCE_MS = 2_000;
 
 export interface StreamInfo {
-  /** An "export" stream ends at the newest event. A "group" stream ends when its program has left the group. */
+  /**
+   * A "live" stream keeps waiting for new events. An "export" stream ends at the newest stored event. A "group" stream
+   * delivers jobs to a worker, and ends when that worker has left its group.
+   */
   readonly kind: "live" | "export" | "group";
   readonly topic: string;
   /** The stream's named reader, as `<client>/<name>`. */
@@ -55,7 +61,7 @@ export class EventStream {
     response.on("error", () => {});
   }
 
-  /** Aborts when the client has gone. */
+  /** Aborts when the client has disconnected, or when `end` stops the stream. */
   get signal(): AbortSignal {
     return this.#stop.signal;
   }
@@ -99,8 +105,8 @@ export class EventStream {
   }
 
   /**
-   * Ends the response. For an aborted export it throws instead, because a clean end would make the export look
-   * complete.
+   * Ends the response. Throws instead if the stream is an export (a read that is not live) and was aborted, because a
+   * clean end would make the export look complete.
    */
   finish(): void {
     if (this.info.kind === "export") this.signal.throwIfAborted();

@@ -25,8 +25,9 @@ export function beginningOf(id: string): Beginning {
 }
 
 /**
- * Resolves with the `id` that records where a stream of server-sent events starts. Resolves with undefined if no such
- * id is needed: the stream begins with events at once, or its starting point is fixed.
+ * Resolves with an `id` to send at the start of a stream of server-sent events, so that a browser that reconnects
+ * resumes from the same point. Resolves with undefined if no such id is needed. That is the case if events, which have
+ * their own ids, follow at once, or if the request uses neither `last` nor `since`.
  */
 export async function firstIdOf(
   node: MeshNode,

@@ -1,9 +1,15 @@
-/** Parses a request body in which a client sends an event's JSON line back, for example to confirm the event. */
+/**
+ * A client receives each event as one line of JSON. To refer to an event, for example to confirm it, the client sends
+ * that line back as a request body. This file parses such a body.
+ */
 import { ClientError } from "../errors.js";
 import { holdText } from "../http/body.js";
 import type { Exchange } from "../http/route.js";
 
-/** The maximum number of JSON characters outside strings. Even an event with 64 headers stays below this limit. */
+/**
+ * An event that a client sends back as JSON may have at most this many characters, not counting the contents of its
+ * strings. Even an event with 64 headers stays below this limit.
+ */
 const MAX_STRUCTURE_CHARS = 10_000;
 
 /**

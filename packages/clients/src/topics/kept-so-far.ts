@@ -1,4 +1,7 @@
-/** Asks a topic's keepers for their current position. A reader that wants only new events starts there. */
+/**
+ * Asks a topic's keepers which events they have, and returns a position that lists these events. A reader that wants
+ * only new events starts at that position.
+ */
 
 import { askForStatus } from "@meshwork/events";
 import { Position } from "@meshwork/log";
@@ -8,8 +11,8 @@ import { keepsTopic, MeshError, type Share } from "@meshwork/protocol";
 /** Throws MESH_E_TIMEOUT if no keeper answers. */
 export async function keptSoFar(node: MeshNode, mesh: string, topic: string, share: Share): Promise<Position> {
   const keepers = node.directory.entries({ mesh }).filter(({ record }) => keepsTopic(record.keeps, topic));
-  // Limit the concurrent queries of each client. Keepers see all clients of this node as one peer, and one client must
-  // not fill that peer's queue.
+  // Limit the concurrent queries of each client. A keeper has one queue for all queries from this node, so one client
+  // could otherwise fill that queue and block the other clients.
   const slot = await share.queue("topicFigures", 1);
   share.checkOpen();
   const { answers } = await askForStatus(node, keepers, topic).finally(() => slot.release());

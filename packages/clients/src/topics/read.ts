@@ -84,7 +84,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         "MESH_E_INVALID_INPUT",
         "a named reader begins with the first event, or with last=0 at the next one",
       );
-    // Store the starting position now, so that a program that is killed before its first event misses nothing.
+    // Store the new reader's starting position now. Otherwise, if the client were killed before it confirmed an event,
+    // it would start again at the topic's new end, and miss the events in between.
     const now = await keptSoFar(node, textIn(query, "mesh") ?? node.mesh, params.topic!, share);
     await readers.confirm(reader, now, KEEPERS_WORD);
     return now;
@@ -141,7 +142,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const whom = {
       offset: {},
       client: name === undefined || name === client.name ? client.name : `${client.name}/${name}`,
-      // Sent events count as the reader's lag until the program has confirmed them.
+      // A named reader's lag includes the events that were sent to the client, but that the client has not confirmed
+      // yet.
       untaken: reader && (() => Math.max(0, stream.events - (readers.countOf(reader) - confirmedBefore!))),
     };
     const options = { mesh, live, looks: !live, key, timeoutMs };
@@ -165,7 +167,10 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     stream.finish();
   };
 
-  /** Answers a HEAD request, which must neither join a group nor end the stream of a reader. */
+  /**
+   * Answers a HEAD request with headers only. Unlike a GET request, it must not join a group, and must not end a stream
+   * that a reader already has open.
+   */
   const describe = async ({ request, response, client, params, query }: Exchange): Promise<void> => {
     checkTopic(node, client, query.has("group") ? "work" : "read", params.topic!, textIn(query, "mesh"));
     response.writeHead(200, { ...COMMON_HEADERS, "content-type": MEDIA_TYPES[formatFor(request)] }).end();
@@ -276,9 +281,9 @@ const badAfter = (text: string) =>
   );
 
 /**
- * Decodes and checks a client's position, and charges it to `memory`. Keep `memory` reserved until the route handler
- * returns, because the handler can hold the position even after its client has left. Throws MESH_E_OVERLOADED, or the
- * error that `invalid` returns.
+ * Decodes and checks a client's position, and resizes the reservation `memory` to the decoded position's size. Keep
+ * `memory` reserved until the route handler returns, because the handler can hold the position even after its client
+ * has left. Throws MESH_E_OVERLOADED, or the error that `invalid` returns.
  */
 async function admitted(
   text: string,
@@ -299,7 +304,10 @@ async function admitted(
   }
 }
 
-/** Reads the position from the body, which is an event's JSON line or a bare position. Throws MESH_E_INVALID_INPUT. */
+/**
+ * Reads a position from the HTTP request's body. The body is either the position itself, or the JSON line of an event
+ * that the client has read. Throws MESH_E_INVALID_INPUT.
+ */
 async function positionIn(exchange: Exchange): Promise<string> {
   const event = await givenEvent(exchange);
   if (typeof event === "string") return event.replaceAll('"', "");

@@ -1,4 +1,4 @@
-/** Finds the record in which the mesh keeps the position of an HTTP client's named reader. */
+/** Loads the cursor that the mesh stores for an HTTP client's named reader. */
 import { createHash } from "node:crypto";
 import { type CursorName, type Epoch, type Events, RecordStore, recordKey } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
@@ -7,8 +7,8 @@ import { groupsTopicOf, isGroupName, isOperationName, type MeshError, type Share
 const DIGEST_CHARS = 12;
 const STEM_CHARS = 19;
 /**
- * How long a confirmation waits for a keeper to store the cursor. Once a keeper has the cursor, the program can resume
- * at any other node.
+ * When an HTTP reader confirms events, its request waits this long for a keeper to store the reader's cursor. Once a
+ * keeper has the cursor, the reader can resume at any other node.
  */
 const COPY_MS = 1_000;
 /**

@@ -1,7 +1,7 @@
 /**
- * One named reader of an HTTP client. Its cursor is stored twice: in local files, and as a record at the keepers. With
- * the files, the client can keep reading while no keeper answers. With the record, the client can resume at another
- * node.
+ * One named reader of an HTTP client. Its cursor is stored twice: in this node's files, and at the keepers. With the
+ * local copy, the client can keep reading while no keeper answers. With the keepers' copy, the client can resume at
+ * another node.
  *
  * `Readers` owns each `Reader`. A `Reader` holds only one position in memory.
  */
@@ -11,14 +11,16 @@ import { type Hold, MeshError, type Share } from "@meshwork/protocol";
 import type { LoadRecord, ReaderRecord } from "./reader-records.js";
 
 /**
- * How long a reader waits for the keepers: `KNOWN_MS` if this node has the reader's position, and otherwise `NEW_MS`.
+ * How long a reader waits for the keepers to send its cursor. It waits `KNOWN_MS` if this node has a local copy of the
+ * cursor, and otherwise `NEW_MS`.
  */
 const KNOWN_MS = 2_000;
 const NEW_MS = 5_000;
 /** If no keeper has answered, the reader asks again after this time. */
 const AGAIN_MS = 10_000;
 /**
- * Above this memory size, a position is written to the local file and to the mesh in sequence, instead of concurrently.
+ * A reader's cursor is normally written to its local file and to the mesh concurrently. If the cursor takes more memory
+ * than this, the two writes run one after the other.
  */
 const HEAVY_BYTES = 4 * 1024 ** 2;
 
@@ -34,7 +36,9 @@ export class Reader {
   readonly share: Share;
   /** Charges the reader's client for the memory that the cursor's position takes. */
   readonly memory: Hold;
-  /** True once the reader has confirmed a position. Deleting the reader's cursor resets it to false. */
+  /**
+   * True once the reader has confirmed a position. This flag becomes false again when the reader's cursor is deleted.
+   */
   hasPosition: boolean;
   /** Counts the requests that use the reader now. */
   users = 0;
@@ -56,11 +60,12 @@ export class Reader {
     this.#options = options;
     this.files = files;
     this.hasPosition = position !== undefined;
-    // A failure to store the cursor in the mesh is ignored, because the next write includes this position.
+    // Saves the cursor both to a local file and in the mesh. A failure to store it in the mesh is ignored, because the
+    // next save also covers all events of this position.
     const save = async (done: Position) => {
       const saveRecord = () => this.#record?.save(done).catch(() => {});
-      // Let other work run between saving the cursor to the file and to the mesh. Each save encodes the position, which
-      // can use up the client's whole slice of CPU time.
+      // The cursor is saved twice: to the local file and to the mesh. Let other work run between the two saves. Each
+      // save encodes the position, which can take all the CPU time that one client may use without a pause.
       const file = share.turn().then(() => files.save(done));
       if (memoryOf(done) > HEAVY_BYTES) await file;
       await Promise.all([file, share.turn().then(saveRecord)]);
@@ -96,9 +101,10 @@ export class Reader {
     this.#isInMesh = record.done !== undefined || !record.isCurrent;
     if (!record.isCurrent) this.#loadLater();
     if (this.isEarlier && !record.isCurrent) return;
-    // Earlier versions stored a reader's cursor only at its node, so two nodes could have separate readers of the same
-    // name. If the keepers already have a cursor under this name, it belongs to the other node's reader. Keep this
-    // reader's cursor local in that case, so that both readers still get all events.
+    // Earlier versions of meshwork stored a reader's cursor only at its node, so two nodes could have separate readers
+    // of the same name. Suppose this reader's cursor file comes from such a version, and the keepers already have a
+    // cursor of that name. The keepers' cursor then belongs to another node's reader. Keep this reader's cursor local
+    // in that case, so that both readers still get all events.
     this.#isOfThisNode = this.isEarlier && record.done !== undefined;
     if (!this.#isOfThisNode) return this.#take(record);
     warn(`the reader ${name.name} of ${name.client} stays with this node, because another one has its name`);
@@ -107,16 +113,17 @@ export class Reader {
   async #take({ store, done, epoch, isCurrent }: ReaderRecord): Promise<void> {
     const { files, isEarlier } = this;
     const known = files.epoch;
-    // If no keeper has answered, the loaded cursor came from the local disk, and may predate the reader's last deletion
-    // or rewind.
+    // The cursor `done` normally comes from the keepers. If no keeper has answered, it comes from this node's disk and
+    // may be outdated. Ignore it if the reader's local cursor file shows that the reader was deleted or rewound later.
     const isOutdated = known !== undefined && isLater(known, epoch) && !isCurrent;
     if (isOutdated || isEarlier) this.#record = undefined;
     if (isOutdated) return;
     if (known !== undefined && isLater(epoch, known)) await this.#reset();
     files.epoch = epoch;
-    // Upgrade the local cursor file before storing the cursor in the mesh. In the opposite order, a crash could leave
-    // an old-format file and a cursor in the mesh. `#load` would mistake that state for a name conflict with another
-    // node's reader.
+    // If the local cursor file comes from an earlier version of meshwork, rewrite it in the new format before storing
+    // the cursor in the mesh. In the opposite order, a crash could leave both an old-format file and a cursor in the
+    // mesh. `#load` would then wrongly conclude that the mesh's cursor belongs to another node's reader of the same
+    // name.
     if (isEarlier) await this.confirm(new Position());
     this.#record = store;
     const isSame = done !== undefined && this.hasPosition && areSame(done, this.cursor.position);
@@ -137,8 +144,8 @@ export class Reader {
   }
 
   /**
-   * Stores the cursor in the format that earlier versions can read. Call this after `close`, unless the reader is being
-   * deleted.
+   * Stores the cursor once more, in a format that earlier versions of meshwork can read too. Call this after `close`,
+   * unless the reader is being deleted.
    */
   async finish(): Promise<void> {
     await Promise.all([this.files.finish().catch(() => {}), this.#record?.finish()]);
@@ -167,7 +174,8 @@ export class Reader {
     if (this.#isInMesh && this.#record === undefined && !this.#isOfThisNode)
       throw new MeshError("MESH_E_TIMEOUT", "no keeper answers, so the mesh cannot forget the reader now");
     await this.#reset();
-    // A reader that is local to this node keeps an empty cursor file, because the file is what marks it as local.
+    // If this reader's cursor is stored only at this node, write an empty cursor file again. Without that file, the
+    // reader would adopt the cursor that another node's reader has stored in the mesh under the same name.
     if (this.#isOfThisNode) await this.confirm(new Position());
     else if (hasPosition || this.#isInMesh) await this.#record?.remove();
   }

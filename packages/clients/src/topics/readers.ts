@@ -79,7 +79,11 @@ export class Readers {
     return this.#readers.get(idOf(name))?.cursor.position.distinctCount ?? 0;
   }
 
-  /** Resolves when the confirmation is on the disk. Throws MESH_E_INVALID_INPUT or MESH_E_OVERLOADED. */
+  /**
+   * Adds the events in `position` to the reader's cursor, and resolves when the cursor is on the disk. Throws
+   * MESH_E_INVALID_INPUT if the position is invalid or too long, and MESH_E_OVERLOADED if the client's share is used
+   * up.
+   */
   confirm(name: ReaderName, position: Position, gate: PositionGate): Promise<void> {
     return this.#with(name, async (reader) => {
       await reader.ready();

@@ -3,9 +3,9 @@
  * and each event carries that name in a header. The node's own log therefore shows which events of each request are
  * stored, even after a crash.
  *
- * `serveClients` owns this object and closes it. For each client, it remembers up to `MAX_REQUESTS` requests per topic,
- * in up to `MAX_TOPICS` topics. This memory counts against the client's own share of the pool `stored`, so one client
- * cannot evict another client's requests.
+ * `serveClients` owns this object and closes it. For each client, the object remembers up to `MAX_REQUESTS` requests
+ * per topic, in up to `MAX_TOPICS` topics. The memory for these requests counts against the client's own share of the
+ * pool `stored`, so one client cannot evict another client's requests.
  */
 import { createHash } from "node:crypto";
 import type { Events, Topic } from "@meshwork/events";
@@ -31,7 +31,7 @@ const MAX_TOPICS = 1_000;
 const LEAST_TOPICS = 64;
 /** The node remembers this many idempotency keys per client and topic, even if the client's share is used up. */
 const LEAST_REQUESTS = 100;
-/** A remembered request takes about this much memory besides its name. */
+/** The approximate memory needed to remember one request, not counting its idempotency key. */
 const REQUEST_BYTES = 450;
 /** After a restart, the node searches this many of its own latest events for idempotency keys. */
 const OWN_EVENTS = 200_000;
@@ -49,9 +49,12 @@ export interface RequestName {
 export class Progress {
   lines = 0;
   last: EventName | undefined;
-  /** How many keepers are known to have confirmed all stored lines. */
+  /** How many keepers have confirmed all events of this request so far, as far as this node knows. */
   copies = Number.POSITIVE_INFINITY;
-  /** The digest of the events' key and of all lines stored so far. Undefined if the request has no Idempotency-Key. */
+  /**
+   * A hash of the request's content so far: the event key that the client gave, and the lines of the body that have
+   * been stored. Undefined if the request has no Idempotency-Key.
+   */
   #digest: string | undefined;
 
   constructor(isNamed: boolean) {
@@ -138,7 +141,7 @@ interface KnownTopic {
 export class Repeats {
   readonly #shares: Shares;
   readonly #known = new Map<string, KnownTopic>();
-  /** The keys of the topics that each client has used, from the least to the most recently used. */
+  /** Maps each client's name to the topics that the client has used, from the least to the most recently used. */
   readonly #topicsOf = new Map<string, Set<string>>();
 
   readonly #stopWatching: (() => void) | undefined;
@@ -158,8 +161,8 @@ export class Repeats {
   }
 
   /**
-   * Runs requests with the same Idempotency-Key one at a time. Each request continues where the previous request
-   * stopped.
+   * Runs requests with the same Idempotency-Key one at a time. Each request stores only those lines of its body that
+   * the earlier requests have not stored.
    */
   async inTurn<T>(
     topic: Topic,
@@ -232,7 +235,8 @@ export class Repeats {
     const known: TopicRequests = new Map();
     release(before);
     try {
-      // Use the node's own share: all clients wait for this read, so one client's limit must not delay it.
+      // Charge this read to the node's own share, not to a client's share. All clients of the topic wait for the read,
+      // so one client's limit must not delay it.
       for await (const { name, event } of topic.ownEvents(OWN_EVENTS, this.#shares.own)) {
         const turn = share.step();
         if (turn !== undefined) await turn;
@@ -258,8 +262,8 @@ export class Repeats {
     if (client === undefined || given === undefined) return;
     const own = this.#requestsOf(known, client);
     const request = own.get(unquoted(given)) ?? newRequest();
-    // Skip this line unless all earlier lines of its request were found. The request may have begun before the
-    // `OWN_EVENTS` events that are searched.
+    // Each event holds one line of a request's body. Skip this event unless all earlier lines of its request were
+    // found. They can be missing because only the latest `OWN_EVENTS` events are searched.
     if (Number(line) !== request.progress.lines + 1) return;
     // Assume 0 copies, because the log does not record how many keepers confirmed the event.
     request.progress.add(key, body, name, 0);
@@ -277,8 +281,8 @@ function release(all: TopicRequests): void {
 export const unquoted = (name: string): string => /^"(.+)"$/s.exec(name)?.[1]?.replace(/\\(["\\])/g, "$1") ?? name;
 
 /**
- * Returns the event header that names the request. `line` counts from 1, and is undefined if the body is a single
- * event.
+ * Returns the value of the header that records which request has stored an event. `line` is the event's line in the
+ * request's body, counted from 1. It is undefined if the body is a single event.
  */
 export const headerOf = ({ client, name }: RequestName, line?: number): string =>
   line === undefined ? `${client}/${name}` : `${client}#${line}/${name}`;

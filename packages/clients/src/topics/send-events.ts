@@ -12,8 +12,8 @@ import type { EventStream } from "./event-streams.js";
 /** The approximate size of one write to the client's stream. */
 const PORTION_CHARS = 64 * 1024;
 /**
- * If a position has at most this many characters, every server-sent event carries it as its id. Longer positions, which
- * occur in topics with many writers, are sent only once per batch.
+ * Each server-sent event carries the reader's position as its id, as long as the position has at most this many
+ * characters. Longer positions, which occur in topics with many writers, are sent only once per batch.
  */
 const SHORT_ID_CHARS = 500;
 /** If a read is aborted to free memory, it restarts after a random pause between `PAUSE_MS` and twice that time. */
@@ -40,9 +40,9 @@ export interface Sending {
 }
 
 /**
- * Sends events until the stream ends. Events that are read ahead for a slow client would fill the memory. So the read
- * stops whenever the client reads nothing for a while, or the client's other requests need the memory. A new read then
- * continues after the last event that was sent.
+ * Reads events from a topic, and sends them to a client until the stream ends. Events that are read ahead for a slow
+ * client would fill the memory. The read therefore stops whenever the client accepts no data for a while, or the
+ * client's other requests need the memory. A new read then continues after the last event that was sent.
  */
 export async function sendEvents(
   stream: EventStream,
@@ -95,8 +95,8 @@ async function sendUntilSlow(
   const hasIds = stream.format === "sse" && marks !== "only";
   let idChars = 0;
   /**
-   * This is a separate function so that its variables go out of scope after each portion. Sent events can then be
-   * garbage-collected while the read waits for the next event.
+   * Sends the next few events in one write. This is a separate function so that its variables go out of scope after
+   * each write. Sent events can then be garbage-collected while the read waits for the next event.
    */
   const nextPortion = async () => {
     let text = "";
