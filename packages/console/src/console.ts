@@ -32,7 +32,7 @@ export interface ConsoleOptions extends ConsoleTokens, Omit<ModelOptions, "clock
    * in front of the console, list its whole origin (`https://mesh.example.org`).
    */
   readonly allowRemote?: { readonly hosts: readonly string[] };
-  /** Default: the decoders of `@meshwork/telemetry/intake`. */
+  /** The functions that decode incoming telemetry. Default: the decoders of `@meshwork/telemetry/intake`. */
   readonly decoders?: IntakeDecoders;
   /** Records one span `mesh.console.request` per API call. */
   readonly telemetry?: Pick<Telemetry, "withSpan">;
@@ -45,19 +45,19 @@ export interface ConsoleOptions extends ConsoleTokens, Omit<ModelOptions, "clock
   readonly portOwner?: (port: number) => { readonly pid: number; readonly command: string } | undefined;
   readonly limits?: HttpLimits & {
     /**
-     * Multiplies the limits on what the console keeps in memory: traces, edges between nodes, events and history
-     * entries. Default 1.
+     * Multiplies the limits on what the console keeps in memory: traces, call statistics for pairs of nodes, and the
+     * entries of its event log and its history. Default 1.
      */
     readonly keep?: number;
     /** The maximum body size of an OTLP request. Default 4 MiB. */
     readonly maxOtlpBodyBytes?: number;
-    /** How many clients may have the live stream open at once. Default 32. */
+    /** How many clients may subscribe to the console's live updates at once. Default 32. */
     readonly maxStreamClients?: number;
-    /** The time between two updates of the live stream. Default 250. */
+    /** The time between two live updates that the console sends to its clients. Default 250. */
     readonly streamTickMs?: number;
     /** How many nodes get their own series in `GET /metrics`. Default 250. */
     readonly maxMetricNodes?: number;
-    /** How often the console checks its alert rules. Default 2,000. */
+    /** How often the console checks its alert rules while a client watches it. Default 2,000. */
     readonly alertJudgeMs?: number;
     /**
      * Nodes send their stats only while a client watches the console. This is how long a client's first API request

@@ -131,7 +131,8 @@ test("only the console's own host names are accepted", async () => {
       const { status, body } = await rawRequest(port, path, { ...harness.auth, host });
       expect([status, JSON.parse(body).code]).toEqual([403, "MESH_E_BAD_HOST"]);
     }
-    // Loopback names are accepted with any port, because a tunnel forwards from another port.
+    // The Host header may name loopback with any port. If the user connects through a tunnel, the header has the
+    // tunnel's port instead of the console's.
     for (const host of [`127.0.0.1:${port}`, `LOCALHOST:${port}`, `[::1]:${port}`, "localhost:8080", "localhost"])
       expect((await rawRequest(port, path, { ...harness.auth, host })).status).not.toBe(403);
   }
@@ -255,7 +256,8 @@ test("clients without a token do not keep out one that has it", async () => {
     }
   };
   await openIdle(5);
-  // Each request opens a new connection, which has not presented a token yet.
+  // With `connection: "close"`, each request opens a new connection. Like the idle connections, it counts as
+  // unauthenticated until its token arrives.
   const headers = { ...small.auth, host: `127.0.0.1:${port}`, connection: "close" };
   expect((await rawRequest(port, "/api/cluster", headers)).status).toBe(200);
   expect(open()).toBe(5);

@@ -1,6 +1,6 @@
 /**
- * Tests how the API shows the states of members: as the console's directory lists them, as other nodes report them, and
- * as events.
+ * Tests what the console's API shows about the states of members. This covers the states in the console's own
+ * directory, the states that other nodes report, and the entries of the console's event log.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -154,8 +154,9 @@ test("a suspicion in a node's span becomes its view and an event, but does not c
     live: true,
     observers: [{ observer: gateway.name, state: "suspected" }],
   });
-  // None of these spans logs another event. The first repeats a suspicion, and the second reports a death. The others
-  // come from the console itself, come from an unknown node, concern their own sender, or name no peer.
+  // None of these spans adds an entry to the console's event log. The first repeats a suspicion, and the second reports
+  // a death. The third comes from the console itself, and the fourth from an unknown node. In the fifth, a node
+  // suspects itself. The last names no peer.
   await harness.sendSpans([
     peerSpan("mesh.peer.suspected", gateway, broker),
     peerSpan("mesh.peer.dead", gateway, remote),

@@ -95,8 +95,8 @@ test("a client gets a snapshot if the removals that it missed are no longer kept
   const first = await openStream(harness);
   const { id } = (await first.next())!;
   first.close();
-  // Each round adds gossip links and removes them again. In total, this causes more removals than the console
-  // remembers.
+  // Each round gives the gateway 20 gossip neighbours and removes them again. The console remembers a limited number of
+  // removals for clients that reconnect, and these rounds exceed that limit.
   for (let round = 0; round < 60; round += 1) {
     const peers = Array.from({ length: 20 }, (_, i) => entryOf("mesh1", "x", 1_000 + round * 20 + i).id);
     harness.node.pushStats(statsOf(gateway, { activeViews: { mesh1: peers } }));
@@ -129,7 +129,7 @@ test("twenty clients may read at once, the next one is refused, and all streams 
 });
 
 test("a client that stops reading does not delay others, and later gets one delta with everything it missed", async () => {
-  // Large rows fill the socket's buffers quickly.
+  // Pad the node's statistics, so that the console's updates fill the socket's buffers quickly.
   const padding = Object.fromEntries(
     Array.from({ length: 6_000 }, (_, i) => [`kind-${i}`, { sent: i, received: i, sentBytes: i, receivedBytes: i }]),
   );

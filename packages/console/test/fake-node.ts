@@ -108,7 +108,10 @@ export class FakeNode {
     this.entries = entries;
   }
 
-  /** The charters by mesh. A mesh without an entry has no authority. `revoked` holds the first 32 digits of ids. */
+  /**
+   * The charters by mesh. A mesh without an entry has no authority. `revoked` holds the first 32 digits of each revoked
+   * node's id.
+   */
   readonly charters = new Map<
     string,
     { revoked: string[]; issuers: { id: string }[]; root: string; bytes: Uint8Array }
@@ -124,7 +127,7 @@ export class FakeNode {
 
   /** Maps a node's id to the other nodes that joined with the same ticket. */
   readonly companions = new Map<string, { id: string; name: string; mesh: string }[]>();
-  /** The one mesh that has links, with its links. */
+  /** A mesh and its links. In this fake, only one mesh can have links. */
   linked: { mesh: string; links: { name: string; offers: string[]; pass?: Uint8Array }[] } = { mesh: "", links: [] };
   readonly admission = {
     modeOf: (mesh: string) => (this.charters.has(mesh) ? "closed" : "open"),

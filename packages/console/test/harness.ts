@@ -14,8 +14,8 @@ export const HANG_LIMIT_MS = 110_000;
 const PATIENCE = { headerTimeoutMs: HANG_LIMIT_MS, bodyTimeoutMs: HANG_LIMIT_MS, sendTimeoutMs: HANG_LIMIT_MS };
 
 /**
- * Replaces the decoders of the telemetry package. A trace request is a JSON list of spans. A metrics request counts as
- * malformed if its first byte is 0xff.
+ * Fake decoders for the telemetry that the console receives. They expect the body of a trace export to be a JSON list
+ * of spans. They treat a metrics export as malformed if its first byte is 0xff.
  */
 export const fakeDecoders: IntakeDecoders = {
   decodeTraceRequest: (bytes) => fakeDecoders.decodeTraceRequestJson(Buffer.from(bytes).toString()),

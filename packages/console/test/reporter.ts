@@ -9,7 +9,7 @@ export interface Figures {
   >;
   readonly opened?: Readonly<Record<string, number>>;
   readonly closed?: Readonly<Record<string, number>>;
-  /** Connected peers by kind of path. */
+  /** The number of connected peers for each kind of network path, such as direct or through a relay. */
   readonly paths?: Readonly<Record<string, number>>;
   readonly relay?: RelayStats;
   /** How many messages arrived at a full queue, by the queue's name. */
@@ -174,7 +174,7 @@ export function startReporter(
     request: (operation: string, outcome: string, seconds: number) =>
       requests.record(seconds, { [ATTR.operation]: operation, [ATTR.outcome]: outcome }),
     probeFailed: () => failures.add(1),
-    /** Pushes these figures and resolves when the console has them. */
+    /** Sends the figures in `next` to the console as metrics, and resolves when the console has them. */
     async report(next: Figures): Promise<void> {
       figures = next;
       await telemetry.flush(5_000);

@@ -142,8 +142,8 @@ test("a late event loop is known from stats, and without a client from reports",
   nowMs += 1_000;
   sendStats({ eventLoopDelayP99Ms: 20 });
   expect(ofBroker().loopDelayMs).toEqual({ value: 20, ageMs: 0 });
-  // A minute later, the stats are stale, so the event loop's delay is unknown. The collector must not fall back to the
-  // node's periodic report, which is even older than the stats.
+  // A minute later, the node's stats are stale, so the event loop's delay is unknown. `FactsCollector` must not fall
+  // back to the node's periodic report, which is even older than the stats.
   nowMs += 60_000;
   expect(ofBroker().loopDelayMs).toBeUndefined();
 });
@@ -161,8 +161,9 @@ test("a lasting one-sided link counts for one of its ends, and is unknown withou
   node.join({ ...third, receivedAtMs: nowMs, firstSeenAtMs: nowMs });
   const ofNodes = () => facts.collect(0).nodes.map(({ name, oneSidedLinks }) => [name, oneSidedLinks?.value]);
   for (const endMs = nowMs + LASTING_MS; nowMs <= endMs; nowMs += 10_000) {
-    // A gossip link is one-sided if only one of its two nodes reports it. `other` reports such a link to `third` in
-    // mesh2, which both nodes only observe. The check for one-sided links must ignore that mesh.
+    // A gossip link is one-sided if only one of two nodes lists the other as its neighbour. In mesh2, the node `other`
+    // has such a link to the node `third`. Both nodes are only observers of mesh2, so the check for one-sided links
+    // must ignore that link.
     for (const [entry, mesh1] of [
       [broker, [other.id, third.id]],
       [other, []],

@@ -1,9 +1,10 @@
 /**
  * Collects the figures on which the alert rules are evaluated. Most figures come from data that the console has anyway:
- * the directory's records, and the nodes' reports and stats. Nodes push a report once a minute, and send stats while a
- * client watches the console. The console queries nodes only about topics and the keepers' disks.
+ * the directory's records, and the nodes' metrics and stats. Nodes push their metrics once a minute, and send stats
+ * while a client watches the console. The console queries nodes only about topics and the keepers' disks.
  *
- * `AlertWatch` owns the collector, which holds three `CounterWindow`s for each node until that node departs.
+ * `AlertWatch` owns the collector. For each node, the collector holds the recent values of three counters until that
+ * node departs.
  */
 
 import { CounterWindow } from "../alerts/counter-window.js";
@@ -30,8 +31,8 @@ const OPENED_WINDOW_MS = 60_000;
 const MIN_RATE_MS = 20_000;
 const DROPPED_WINDOW_MS = 300_000;
 /**
- * A node that is considered dead but keeps sending reports is a sign of a network split. Reports within this time after
- * the death are ignored, because a node sends one last report while it shuts down.
+ * If a node is considered dead but keeps sending metrics reports to the console, the network may be split. Reports
+ * within this time after the death are ignored, because a node sends one last report while it shuts down.
  */
 const LAST_REPORT_MS = 10_000;
 /** How much later than the console other nodes may learn of a new member. */
@@ -53,7 +54,10 @@ export class FactsCollector {
   readonly #reports: ReadonlyMap<string, AgedReport>;
   readonly #windows = new Map<string, ReturnType<typeof newWindows>>();
   readonly #oneSided = new OneSidedLinks();
-  /** The members that joined too recently to appear in all current reports, newest first. */
+  /**
+   * The members that joined so recently that the latest reports of other nodes may not count them yet. The newest
+   * member comes first.
+   */
   #newcomers: readonly NodeRow[] = [];
   readonly #topics: TopicReports;
   readonly #keeperDisks: KeeperDisks;
@@ -122,8 +126,8 @@ export class FactsCollector {
       figureOf(report, (said) => (said.overflows.size === 0 ? undefined : sumOf(said.overflows.values()))),
     );
     const ownMeshListed = newest(
-      // The stats contain only the size of the node's whole directory. That size equals the number of listed members of
-      // its own mesh only if the node takes part in no other mesh.
+      // The stats contain only the size of the node's whole directory, which includes the meshes that the node
+      // observes. So use that size as the member count of the node's own mesh only if the node observes no other mesh.
       figureOf(stats, (said) => (Object.keys(said.activeViews).length === 1 ? said.directorySize : undefined)),
       figureOf(report, ({ directory }) => directory.find((line) => line.mesh === mesh)?.entries),
     );
@@ -248,9 +252,9 @@ function newest(...figures: readonly (Figure | undefined)[]): Figure | undefined
 }
 
 /**
- * Counts a node's connections beyond one per peer. Replaced connections, which stay open only until their streams end,
- * are not counted. Nodes of older versions do not report which connections are replaced, so all connections of those
- * nodes are counted.
+ * Counts a node's connections beyond one per peer. A connection that a newer one has replaced is not counted, because
+ * it stays open only until its streams end. Nodes of older versions do not report replaced connections, so for those
+ * nodes such connections are counted too.
  */
 function surplus(said: {
   readonly connections?: number;
@@ -265,7 +269,7 @@ function surplus(said: {
 
 /**
  * Returns the neighbours that each node reports in its stats or its record. Observers, such as this console, are left
- * out, because the mesh neither needs nor repairs links to them.
+ * out, because the mesh neither needs nor repairs gossip connections to them.
  */
 function neighborsOf(rows: readonly NodeRow[], nowMs: number): Map<string, Neighbors | undefined> {
   const meshOf = new Map(rows.map(({ id, mesh }) => [id, mesh]));

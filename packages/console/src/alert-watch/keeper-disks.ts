@@ -2,7 +2,7 @@
  * Asks each keeper about its disk once a minute. A full disk therefore raises an alert even if telemetry is off and no
  * dashboard is open.
  *
- * `FactsCollector` owns this object, which holds one entry for each live keeper. Each round starts at most
+ * `FactsCollector` owns this object, which holds one entry for each live keeper. Each call of `askDue` starts at most
  * `MAX_ASKED_AT_ONCE` queries.
  */
 import type { MeshNode, NodeStats } from "@meshwork/node";
@@ -25,7 +25,10 @@ export class KeeperDisks {
     this.#node = node;
   }
 
-  /** Queries the keepers whose next check is due, and forgets all nodes that are not in `keepers`. */
+  /**
+   * Asks each keeper for its disk space, if that keeper's next check is due. Forgets the answers of all nodes that are
+   * not in `keepers`.
+   */
   askDue(keepers: readonly string[], nowMs: number): void {
     this.#checks = new Map(keepers.map((id) => [id, this.#checks.get(id) ?? { dueAtMs: nowMs }]));
     const due = [...this.#checks].filter(([, { dueAtMs }]) => dueAtMs <= nowMs);

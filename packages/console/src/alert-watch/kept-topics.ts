@@ -12,7 +12,10 @@ import { CONSOLE_TYPE, type NodeRow } from "../live/node-row.js";
 
 const MAX_TOPICS = 1_000;
 
-/** Filters out the roster's topic, because the health summary has a separate message for a roster without a keeper. */
+/**
+ * Filters out the internal topic that stores the roster. If that topic has no keeper, the console reports it with a
+ * separate health message.
+ */
 const userTopics = (keeps: readonly string[] = []): string[] => keeps.filter((topic) => !isSitesTopic(topic));
 
 interface Known {

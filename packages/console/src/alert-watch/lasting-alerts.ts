@@ -1,8 +1,8 @@
 /**
- * Keeps two kinds of alerts open when the console no longer has figures for them. Normally, an alert resolves as soon
- * as the alert rules return no verdict for it, neither good nor bad. In two cases, the problem persists without a
- * verdict:
- * - Events that have not reached a keeper are on the disk of a node that does not answer.
+ * Keeps two kinds of alerts open when the console no longer has data about them. Normally, an alert resolves as soon as
+ * its alert rule returns no result for it, neither good nor bad. In two cases, the rule returns no result although the
+ * problem persists:
+ * - A node does not answer, and has events on its disk that have not reached a keeper.
  * - A topic lost its keeper before the console restarted.
  */
 import { keepsTopic } from "@meshwork/protocol";
@@ -13,8 +13,8 @@ import { CONSOLE_TYPE } from "../live/node-row.js";
 import type { ConsoleModel } from "../model/model.js";
 
 /**
- * Returns verdicts for the open alerts about waiting events (M019) and lost keepers (M028) that have no verdict in
- * `judged`.
+ * A verdict is the result of evaluating an alert rule. This function supplies verdicts for open alerts that have none
+ * in `judged`. It covers only the alerts about waiting events (M019) and lost keepers (M028).
  */
 export function lastingVerdicts(model: ConsoleModel, judged: readonly Verdict[]): Verdict[] {
   const unjudged = (code: AlertCode) => {
@@ -31,8 +31,8 @@ function stillWaiting({ live, topicChecks, rosters }: ConsoleModel, last: Verdic
   const sites = rosters.copies.find(({ mesh }) => mesh === last.mesh)?.sites ?? [];
   if (sites.some(({ name, state }) => name === last.node && state === "retired")) return [];
   const id = [...live.rows()].find((row) => row.name === last.node && isWell(row))?.id;
-  // Let the alert resolve if the node has answered. Its answer did not list the topic, so no events of the topic wait
-  // there any more.
+  // Let the alert about waiting events resolve if the node has answered the console's query about its topics. This code
+  // runs only if that answer did not list the alert's topic, so the node has no more events of that topic to send.
   if (id && topicChecks.answerOf(id) !== undefined) return [];
   return [{ ...last, judgement: "unknown", value: null, figureAgeMs: null }];
 }

@@ -15,7 +15,8 @@ test("a keeper is behind if it lacks events that another one had a minute before
   const lacks = (nowMs: number) => topics.collect(rows, reports, nowMs).map((facts) => facts.lacks);
   report("a", 0, 100);
   report("b", 20_000, 40);
-  // No keeper counts as behind yet, because the topic may have grown between the two reports.
+  // Keeper `b` has fewer events than `a`, but does not count as behind yet. A keeper is behind only if it lacks events
+  // that another keeper had a minute earlier.
   expect(lacks(20_000)).toEqual([0, 0]);
   report("a", 60_000, 200);
   report("b", 80_000, 110);

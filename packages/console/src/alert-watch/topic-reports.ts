@@ -1,9 +1,10 @@
 /**
  * Collects the figures of topics for the alert rules. It uses the nodes' answers to the console's queries, or else the
- * reports that nodes push once a minute.
+ * reports that nodes send once a minute.
  *
- * Keepers report at different times, and a busy topic grows in between. So a keeper counts as behind only if it lacks
- * events that another keeper had in an earlier report.
+ * Keepers report at different times, and a busy topic grows in between. Their latest event counts therefore differ even
+ * if no keeper is behind. A keeper counts as behind only if it lacks events that another keeper had in an earlier
+ * report.
  *
  * `FactsCollector` owns this object, which holds at most `MAX_COUNTS` event counts for each topic of each live keeper.
  */
@@ -18,12 +19,16 @@ import type { AgedReport } from "../metrics/node-reports.js";
  * every 10 s.
  */
 const SETTLED_MS = 30_000;
-/** How long a report counts as current. A node sends two more reports within this time. */
+/**
+ * How long a node's report of its topics counts as current. Nodes report once a minute, so a report expires only if the
+ * next two are missing.
+ */
 const FRESH_MS = 150_000;
 /**
- * How many past event counts are stored per keeper and topic. A keeper's report can be `FRESH_MS` old. It is compared
- * with the counts that the other keepers had `SETTLED_MS` before that report. The stored counts must therefore reach
- * back by `FRESH_MS + SETTLED_MS`.
+ * How many past event counts are stored per keeper and topic. The counts are at least `SETTLED_MS` apart. To see
+ * whether a keeper is behind, the console compares the keeper's last report with the counts that the other keepers had
+ * `SETTLED_MS` before that report. The report can be up to `FRESH_MS` old, so the stored counts must reach back by
+ * `FRESH_MS + SETTLED_MS`.
  */
 const MAX_COUNTS = FRESH_MS / SETTLED_MS + 2;
 
@@ -73,9 +78,10 @@ export class TopicReports {
   }
 
   /**
-   * Merges the two sources of a node's topic figures: its answer to the console's query, and the report that it pushes.
-   * The answer takes precedence, because it lists more topics. However, the console rarely queries nodes that only
-   * write. For a topic that the node does not keep, the report is therefore used if it is newer than the answer.
+   * Merges the two sources of a node's topic figures: its answer to the console's query, and the report that it sends
+   * once a minute. The answer normally takes precedence, because it lists more topics. However, the console rarely
+   * queries nodes that only write, so their answers can be old. For a topic that the node does not keep, the newer of
+   * the two sources is therefore used.
    */
   #entriesOf(row: NodeRow, pushed: AgedReport | undefined, nowMs: number): Entry[] {
     const { topics = [], atMs = Number.NEGATIVE_INFINITY } = this.#answerOf(row.id!) ?? {};
@@ -132,8 +138,8 @@ export class TopicReports {
 function archiveOf({ said, archiveUrl }: Entry, keepers: readonly Entry[]): ArchiveFacts | undefined {
   const archiving = keepers.filter((keeper) => keeper.said.archiveObjects !== undefined);
   const hasArchive = said.archiveObjects !== undefined;
-  // Skip a keeper that reports neither events nor an archive. It may be unable to open its log, in which case it
-  // reports no archive even if one is configured.
+  // Skip a keeper that reports neither events nor an archive. Such a keeper may be unable to open the topic's files. It
+  // then reports no archive even if one is configured, which would look like a configuration mistake.
   if (archiving.length === 0 || !(hasArchive || said.events)) return undefined;
   const differs = (other: Entry): boolean =>
     !hasArchive || (archiveUrl !== undefined && other.archiveUrl !== undefined && other.archiveUrl !== archiveUrl);
@@ -146,8 +152,9 @@ function archiveOf({ said, archiveUrl }: Entry, keepers: readonly Entry[]): Arch
 }
 
 /**
- * Returns the readers for which this keeper reports a smaller lag than the other keepers do. A reader can switch
- * keepers, and its earlier keepers then report an outdated lag.
+ * Returns the readers whose lag should be taken from this keeper's report. A reader can switch keepers, and its earlier
+ * keepers then report an outdated, larger lag. For each reader, only the keeper that reports the smallest lag therefore
+ * counts.
  */
 function readersOf({ row, said }: Entry, keepers: readonly Entry[]): ReaderFacts[] {
   return [...(said.readers ?? [])].flatMap(([name, { behind = 0, delaySeconds = 0 }]) => {
@@ -160,8 +167,8 @@ function readersOf({ row, said }: Entry, keepers: readonly Entry[]): ReaderFacts
 }
 
 /**
- * Returns the groups for which this keeper has the most recent figures. All keepers report the same groups, and each
- * group must be judged only once.
+ * Returns the groups for which this keeper has more recent figures than the other keepers. All keepers report the same
+ * groups, but the alert rules must check each group only once.
  */
 function groupsOf({ row, said }: Entry, keepers: readonly Entry[]): GroupFacts[] {
   return [...(said.groups ?? [])].flatMap(([name, report]) => {

@@ -36,7 +36,10 @@ const verdictOf = (judgement: Judgement, subject = "a1", value: number | null = 
   cause: "3 of 2",
 });
 
-/** Reports the same judgement to the tracker every 2 s of simulated time, until `forMs` has passed. */
+/**
+ * Tells the alert tracker that the alert's condition is good, bad or unknown (`judgement`). Repeats this every 2 s of
+ * simulated time, until `forMs` has passed.
+ */
 function judged(judgement: Judgement, forMs: number): void {
   for (const endMs = nowMs + forMs; nowMs < endMs; nowMs += 2_000) tracker.apply([verdictOf(judgement)]);
   tracker.apply([verdictOf(judgement)]);

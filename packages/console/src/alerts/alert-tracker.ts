@@ -1,16 +1,16 @@
 /**
  * Turns verdicts into alerts. A verdict is an alert rule's judgement of one condition, such as whether a certain node
  * is alive. A condition that is bad for long enough raises an alert. Once the condition is good for long enough, the
- * alert is resolved. A user can acknowledge an open alert. If the measured value becomes unknown, the alert stays open
- * without a value.
+ * alert is resolved. A user can acknowledge an open alert. If the condition can no longer be measured, the alert stays
+ * open and shows no measured value.
  *
- * A user can also dismiss an alert, which resolves it even if the problem persists. The problem then normally raises a
- * new alert only if it ends and comes back.
+ * A user can also dismiss an alert, which resolves it even if the problem persists. The problem then raises a new alert
+ * only if it ends and comes back. A few rules also raise a new alert when their measured value rises.
  *
- * `ConsoleModel` owns the tracker, which holds at most `MAX_OPEN` unresolved alerts and only counts further alerts. It
- * also remembers the bad conditions that have not raised an alert yet, at most one for each verdict. Dashboards receive
- * up to `MAX_RESOLVED` alerts that were resolved within the last hour. Up to `MAX_PAST` older alerts are kept for a
- * week.
+ * `ConsoleModel` owns the tracker, which holds at most `MAX_OPEN` unresolved alerts. Further alerts are counted but not
+ * stored. The tracker also remembers the bad conditions that have not raised an alert yet, at most one for each
+ * verdict. Dashboards receive up to `MAX_RESOLVED` alerts that were resolved within the last hour. Up to `MAX_PAST`
+ * older alerts are kept for a week.
  */
 
 import type { EventInput } from "../history/event-log.js";
@@ -70,9 +70,15 @@ export class AlertTracker {
   #coverage = new Map<AlertCode, { judged: number; unknown: number }>();
   #leftOut = 0;
   #nextId = 1;
-  /** Called with each alert that was raised, acknowledged or resolved, so that the journal can store it. */
+  /**
+   * Called with each alert that was raised, acknowledged or resolved, so that the console can store the alert for its
+   * next run.
+   */
   onChanged: (alert: PastAlert) => void = () => {};
-  /** Called when an alert is raised and when it is resolved. `text` is the message of the corresponding event. */
+  /**
+   * Called when an alert is raised and when it is resolved. `text` is the message that the console's event list shows
+   * for this change.
+   */
   onNotice: (text: string, alert: AlertView) => void = () => {};
   readonly removals: Removals;
 
@@ -110,8 +116,8 @@ export class AlertTracker {
   }
 
   /**
-   * Updates the alerts from the verdicts of all rules. If an alert's subject, such as a node or a topic, has no verdict
-   * in the list, the subject is considered gone.
+   * Updates the alerts from `verdicts`, the results of checking all alert rules. If no verdict mentions an alert's
+   * subject, such as a node or a topic, that subject is assumed to exist no longer.
    */
   apply(verdicts: readonly Verdict[]): void {
     const nowMs = this.#clock.nowMs();
@@ -182,8 +188,9 @@ export class AlertTracker {
     }
     const before = alert.verdict;
     const isDue = Math.floor(nowMs / TOLD_MS) > Math.floor(alert.judgedMs / TOLD_MS);
-    // Only a verdict with the judgement `bad` describes the cause of the problem. Any other verdict updates the alert's
-    // judgement and measured value, but the alert keeps the cause and the details of the last `bad` verdict.
+    // A verdict is the result of one check of the alert's rule. Only a `bad` verdict describes the cause of the
+    // problem. Any other verdict updates the alert's judgement and measured value, but the alert keeps the cause and
+    // the details of the last `bad` verdict.
     alert.verdict = judgement === "bad" ? verdict : { ...before, judgement, value, limit, figureAgeMs };
     alert.judgedMs = nowMs;
     if (
@@ -267,7 +274,10 @@ export class AlertTracker {
     this.#past = this.#past.slice(-MAX_PAST).filter(({ resolved }) => nowMs - resolved!.atMs <= PAST_KEPT_MS);
   }
 
-  /** Marks an alert as acknowledged, unless it is already acknowledged or resolved. Throws MESH_E_NO_SUCH_ALERT. */
+  /**
+   * Marks an alert as acknowledged, unless it is already acknowledged or resolved. Throws MESH_E_NO_SUCH_ALERT if no
+   * alert has this id.
+   */
   acknowledge(id: number): AlertView {
     const alert = this.#find(id);
     if (alert.resolved === undefined && alert.acknowledgedMs === undefined) {
@@ -281,7 +291,7 @@ export class AlertTracker {
 
   /**
    * Resolves an alert at a user's request. An alert that is already resolved is returned unchanged. Throws
-   * MESH_E_NO_SUCH_ALERT.
+   * MESH_E_NO_SUCH_ALERT if no alert has this id.
    */
   dismiss(id: number): AlertView {
     const alert = this.#find(id);

@@ -1,6 +1,4 @@
-/**
- * Defines an alert, and the format in which the journal stores alerts so that they survive a restart of the console.
- */
+/** Defines an alert, and the format in which the console stores alerts on disk, so that they survive its restart. */
 import type { AlertCode } from "./catalogue.js";
 import type { Verdict } from "./verdict.js";
 
@@ -9,15 +7,15 @@ export const REASONS = { cleared: "back to normal", gone: "the node or mesh is g
 export type Resolution = keyof typeof REASONS;
 
 /**
- * How long an alert about a dead node or a departed keeper stays open after it was restored from the journal. Normally,
- * these alerts last as long as the directory lists the departure, which is a day. A restarted console has lost that
- * list, so it uses this time instead.
+ * An alert about a dead node or a departed keeper normally stays open as long as the directory lists the departure,
+ * which is a day. A restarted console restores its alerts from disk, but its directory no longer lists earlier
+ * departures. It therefore keeps such an alert open until this long after the departure.
  */
 const DEATH_KEPT_MS = 86_400_000;
 /**
  * After a restart, the console needs time to find the nodes again. An alert from before the restart therefore stays
- * open this long, even if its rule cannot be evaluated yet. Alerts about dead nodes and departed keepers use
- * `DEATH_KEPT_MS` instead.
+ * open this long, even if the console cannot check the alert's condition yet. Alerts about dead nodes and departed
+ * keepers can stay open longer (see `DEATH_KEPT_MS`).
  */
 const FOUND_AGAIN_MS = 60_000;
 
@@ -25,15 +23,15 @@ export interface Alert {
   readonly id: number;
   verdict: Verdict;
   /**
-   * When the alert's rule was evaluated to produce `verdict`. `verdict.figureAgeMs` is the age that the measured value
-   * had at this time.
+   * When the console last checked the alert's condition. `verdict` is the result of that check. `verdict.figureAgeMs`
+   * says how old the checked measurement already was at that time.
    */
   judgedMs: number;
   readonly badSinceMs: number;
   readonly raisedMs: number;
   /**
-   * Until this time, the alert stays open even if its rule is not evaluated for the node or topic that the alert is
-   * about.
+   * An alert is normally resolved when the console can no longer check its condition, for example because its node or
+   * topic is gone. Until this time, the alert stays open even in that case.
    */
   readonly keptUntilMs: number;
   goodSinceMs: number | undefined;
@@ -45,8 +43,8 @@ export interface Alert {
 }
 
 /**
- * An alert as the journal stores it. Times are stored as ages, because values of the monotonic clock are meaningless
- * after a restart.
+ * An alert in the form in which the console saves it to disk. Times are stored as ages, because values of the monotonic
+ * clock are meaningless after a restart.
  */
 export interface PastAlert {
   readonly id: number;
@@ -92,7 +90,7 @@ export function pastOf(
   };
 }
 
-/** Rebuilds an alert from its journal entry `past`, which was written `agoMs` ago. */
+/** Rebuilds an alert from `past`, the form in which the console saved it to disk `agoMs` ago. */
 export function restoredAlert(past: PastAlert, agoMs: number, nowMs: number, version: number): Alert {
   const { id, verdict, badForMs, raisedAgeMs, acknowledgedAgeMs, resolved } = past;
   const writtenMs = nowMs - agoMs;

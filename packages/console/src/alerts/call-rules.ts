@@ -1,8 +1,9 @@
 /**
  * The alert rules for failed and slow calls, as pure functions of an operation's newest calls.
  *
- * A fault counts as over after a streak of good calls that would be unlikely if the fault persisted. If all calls
- * failed, one good call is enough. If every tenth call failed, about thirty good calls are needed.
+ * A problem counts as over once so many calls in a row have been good that this would be unlikely at the earlier
+ * failure rate. If all calls failed before, one good call is enough. If every tenth call failed, about thirty good
+ * calls are needed.
  */
 import type { RecentCall } from "../store/recent-calls.js";
 import type { CallFacts } from "../store/service-graph.js";
@@ -59,8 +60,8 @@ export function judgeCalls({ mesh, service, operation, perMinute, newest }: Call
   ): Verdict => {
     const bad = newest.filter(isBad);
     const [nodes, call] = [nodesOf(bad), bad.at(-1)?.key];
-    // Name a node only if it handled all bad calls. Otherwise the named node could change between checks, and
-    // Prometheus would treat each change as a new alert.
+    // The alert names a node only if that node handled all the failed or slow calls. If the alert named one of several
+    // nodes, the name could change between checks, and Prometheus would treat each change as a new alert.
     const at = { name: nodes.length === 1 ? nodes[0]! : null, mesh };
     const cause = nodes.length === 0 ? texts.cause : `${texts.cause} at ${listOf(nodes)}`;
     const judged = verdict(code, called, at, { value, ageMs: 0 }, limit, judgeNewest(newest, isBad, share), cause);

@@ -75,8 +75,8 @@ export const ALERT_RULES = {
     advice:
       "Check whether the peer was restarted or frozen. Unused connections are closed within 30 s; please report one that stays.",
     unit: "connections",
-    // A node reports its connections once a minute. With a delay of 90 s, only two bad reports in a row raise the
-    // alert.
+    // A node reports its connections once a minute. With a delay of 90 s, the alert is raised only if two reports in a
+    // row show a duplicate connection.
     raiseAfterMs: 90_000,
     clearAfterMs: 15_000,
   },

@@ -20,7 +20,10 @@ export class CounterWindow {
     while (this.#samples.length > 2 && this.#samples[1]!.atMs <= atMs - this.#windowMs) this.#samples.shift();
   }
 
-  /** Returns undefined until there are two samples. */
+  /**
+   * Returns how much the counter has grown between its oldest and newest stored samples. Returns undefined until there
+   * are two samples.
+   */
   grown(): { readonly by: number; readonly overMs: number; readonly atMs: number } | undefined {
     const [first, last] = [this.#samples[0], this.#samples.at(-1)];
     if (first === undefined || last === undefined || first === last) return undefined;

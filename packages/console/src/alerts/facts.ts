@@ -20,7 +20,7 @@ export interface NodeFacts {
   readonly cpuBudgetCores: number | undefined;
   readonly ramUsedBytes: Figure | undefined;
   readonly ramBudgetBytes: number | undefined;
-  /** Neighbours in the node's active view of its own mesh. */
+  /** The number of the node's gossip neighbours in its own mesh. */
   readonly peers: Figure | undefined;
   /** The number of the node's extra connections. The first connection to each peer is not counted. */
   readonly furtherConnections: Figure | undefined;
@@ -54,8 +54,9 @@ export interface NodeFacts {
    */
   readonly oneSidedLinks: Figure | undefined;
   /**
-   * The names of the nodes at the other ends of the one-sided links. This node lists the nodes in `holds` as
-   * neighbours, and the nodes in `heldBy` list this node.
+   * The names of the nodes with which this node has a one-sided neighbour relation. `holds` names the nodes that this
+   * node lists as neighbours, but that do not list it. `heldBy` names the nodes that list this node, but that it does
+   * not list.
    */
   readonly oneSidedTo: { readonly holds: readonly string[]; readonly heldBy: readonly string[] };
 }
@@ -69,22 +70,25 @@ export interface TopicFacts {
   /** How many of the node's events have not reached a keeper, and how long the oldest of them has waited. */
   readonly waiting: number;
   readonly waitingMs: number;
-  /** The size of the events that wait for a keeper, as a fraction of the disk space allowed for them. */
+  /** The size of a writer's log, as a fraction of the log's size limit. It is 0 if no events wait for a keeper. */
   readonly ownShare: number;
   /** How many events this keeper lacks, compared with the counts that other keepers reported at least 30 s earlier. */
   readonly lacks: number;
   readonly lateReaders: number;
   readonly damagedFiles: number;
-  /** Undefined if no keeper archives the topic, or if this node is not a keeper. */
+  /**
+   * The state of the topic's archive, as this node reports it. Undefined if no keeper archives the topic, or if this
+   * node is not a keeper.
+   */
   readonly archive?: ArchiveFacts | undefined;
   /**
-   * The readers for which this keeper has newer figures than the topic's other keepers. Each reader is thus checked
-   * only once.
+   * The topic's readers about which this keeper has the newest figures. Each reader is listed under one keeper only, so
+   * the alert rules check it only once.
    */
   readonly readers: readonly ReaderFacts[];
   /**
-   * The groups for which this keeper has newer figures than the topic's other keepers. Each group is thus checked only
-   * once.
+   * The topic's groups about which this keeper has the newest figures. Each group is listed under one keeper only, so
+   * the alert rules check it only once.
    */
   readonly groups: readonly GroupFacts[];
 }
@@ -101,7 +105,10 @@ export interface ArchiveFacts {
   readonly differsFrom: readonly string[];
 }
 
-/** A topic that has or had a keeper. A pattern such as `*` counts as one topic. */
+/**
+ * A topic that has or had a keeper. If a keeper's option `keep` has a pattern such as `*`, that pattern counts as one
+ * topic.
+ */
 export interface KeptTopicFacts {
   readonly mesh: string;
   readonly topic: string;
@@ -149,7 +156,10 @@ export interface ConsoleFacts {
   readonly name: string;
   readonly loopDelayMs: number;
   readonly rejectedSpans: number;
-  /** Absent if the console has no webhook. */
+  /**
+   * How many alert messages the console could not deliver to its webhook, and why. Absent if the console has no
+   * webhook.
+   */
   readonly webhook?: { readonly undelivered: number; readonly why: string };
 }
 

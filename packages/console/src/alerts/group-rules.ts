@@ -6,7 +6,7 @@ import type { GroupFacts, TopicFacts } from "./facts.js";
 import { above, type Verdict, verdict } from "./verdict.js";
 
 const LIMITS = {
-  /** How long events may wait while the group finishes none of them. */
+  /** An alert is raised if events are waiting, and the group has finished none for this long. */
   standstillMs: 300_000,
   clearedMs: 60_000,
   /**

@@ -10,7 +10,10 @@ beforeEach(() => {
   links = new OneSidedLinks();
 });
 
-/** In `said`, "a b" means that a lists b as its neighbour. `atMs` is the time of both reports, or one time per node. */
+/**
+ * Feeds `links` one report of neighbours from each of the nodes a and b. In `said`, "a b" means that a lists b as its
+ * neighbour. `atMs` is the time of both reports, or one time per node.
+ */
 function follow(said: string, atMs: number | { a?: number; b?: number }) {
   const times = typeof atMs === "number" ? { a: atMs, b: atMs } : atMs;
   const of = (id: "a" | "b") => {
@@ -48,8 +51,9 @@ test("the time starts over if the other end becomes the holder, or the link or a
 
 test("while an end is silent, the link neither becomes lasting nor stops being so", () => {
   follow("a b", 0);
-  // Node `a` lists `b` as its neighbour, but `b` does not list `a`. `follow` returns such a link only when the reports
-  // of both nodes have shown this for `LASTING_MS`. Here, only `a` has sent a recent report.
+  // Node `a` lists `b` as its neighbour, but `b` does not list `a`. `follow` returns such a one-sided pair only when
+  // the reports of both nodes have shown the mismatch for `LASTING_MS`. Here, the reports of `a` cover that time, but
+  // `b` stopped reporting after one second.
   expect(follow("a b", { a: 2 * LASTING_MS, b: 1_000 })).toEqual([]);
   expect(follow("a b", {})).toEqual([]);
   expect(follow("a b", LASTING_MS)).toHaveLength(1);

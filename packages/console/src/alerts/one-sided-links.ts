@@ -1,12 +1,12 @@
 /**
- * Finds gossip links that stay one-sided: only one end lists the other as its neighbour. Links are one-sided for a
- * moment whenever neighbours change, and the mesh repairs any remaining one-sided link within 20 s. A link is therefore
- * reported only if the reports of both ends have shown it as one-sided for `LASTING_MS`. Time without reports does not
- * count, so a slow machine raises no alert.
+ * Finds gossip links that stay one-sided: only one of two nodes lists the other as its neighbour. Links are one-sided
+ * for a moment whenever neighbours change, and the mesh repairs any remaining one-sided link within 20 s. A link
+ * therefore causes an alert only if the neighbour lists that both nodes send have shown it as one-sided for
+ * `LASTING_MS`. Time in which no new lists arrive does not count, so a slow machine raises no alert.
  *
  * `FactsCollector` owns this object, which holds one entry per one-sided link. An entry is removed when the link
- * becomes two-sided, or when the link or one of its nodes is gone. While either node sends no reports, the entry stays
- * unchanged.
+ * becomes two-sided, or when the link or one of its nodes is gone. While either node sends no neighbour lists, the
+ * entry stays unchanged.
  */
 export const LASTING_MS = 30_000;
 
@@ -31,8 +31,9 @@ export class OneSidedLinks {
   readonly #entries = new Map<string, Entry>();
 
   /**
-   * Updates the list of one-sided gossip links, and returns the links that have been one-sided for at least
-   * `LASTING_MS`. `members` has the neighbours of every live member, or undefined for a member without a recent report.
+   * Updates the list of one-sided links, in which only one of two nodes lists the other as its neighbour. Returns the
+   * links that have been one-sided for at least `LASTING_MS`. `members` maps every live member to its neighbours, or to
+   * undefined if the member has not reported them recently.
    */
   follow(members: ReadonlyMap<string, Neighbors | undefined>): OneSidedLink[] {
     for (const [key, { holder, other }] of this.#entries) {
@@ -61,8 +62,9 @@ export class OneSidedLinks {
 }
 
 /**
- * Groups one-sided links by the node that probably causes them. It picks the node that is involved in the most links,
- * and repeats with the remaining links. In a tie, the node that appears first in the list is picked.
+ * Groups one-sided links by the node that probably causes them. In a one-sided link, only one of two nodes lists the
+ * other as its neighbour. The function picks the node that is involved in the most links, and repeats with the
+ * remaining links. In a tie, it picks the node that appears first in `links`.
  */
 export function groupByCause(links: readonly OneSidedLink[]): ReadonlyMap<string, readonly OneSidedLink[]> {
   const groups = new Map<string, readonly OneSidedLink[]>();

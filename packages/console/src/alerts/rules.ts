@@ -25,8 +25,8 @@ const LIMITS = {
   isolatedCpuBad: 0.1,
   isolatedCpuGood: 0.05,
   /**
-   * The alert thresholds for the rate of new connections. In a stable mesh, a node opens fewer than one a minute, for
-   * regular checks and to exchange lists of gossip peers.
+   * The alert thresholds for the rate of new connections. In a stable mesh, a node opens fewer than one a minute. It
+   * needs those connections to check that other members are alive, and to exchange lists of gossip peers.
    */
   openedPerMinuteBad: 30,
   openedPerMinuteGood: 10,
@@ -36,8 +36,8 @@ const LIMITS = {
   loopDelayBadMs: 200,
   loopDelayGoodMs: 50,
   /**
-   * An alert is raised if a writer's events wait longer than `waitingMs` for a keeper. It is also raised if these
-   * events fill more than the fraction `ownShare` of their allowed disk space.
+   * An alert is raised if a writer's events wait longer than `waitingMs` for a keeper. It is also raised if events are
+   * waiting and the writer's log has grown beyond the fraction `ownShare` of its size limit.
    */
   waitingMs: 600_000,
   ownShare: 0.8,
@@ -49,7 +49,10 @@ const LIMITS = {
    * an outdated directory.
    */
   splitNodes: 2,
-  /** A node counts as split off if its directory is smaller than the console's by more than this share of the mesh. */
+  /**
+   * A node counts as split off if its directory lists clearly fewer members than the console's. The difference must
+   * exceed this fraction of the mesh's live members.
+   */
   splitShare: 0.1,
 } as const;
 
@@ -156,8 +159,8 @@ function judgeNode(node: NodeFacts, meshLive: number): Verdict[] {
 }
 
 /**
- * Judges the delay of a node's event loop. The problem is dated back by the length of the delay, to the moment at which
- * the loop stalled.
+ * Checks whether a node's event loop is delayed too much. A delay is measured only after it has ended, so the result
+ * says that the problem has already lasted for the length of the delay (`badForMs`).
  */
 function loopLate(node: NodeFacts): Verdict {
   const { id, name, mesh, loopDelayMs } = node;
@@ -220,8 +223,8 @@ function died({ id, name, mesh, forMs, isDeclared, process, by }: DeathFacts): V
 }
 
 /**
- * Describes a node's one-sided links for an alert: the neighbours that do not list the node, and the nodes that wrongly
- * list it as their neighbour.
+ * Describes a node's one-sided neighbour relations for an alert. The text names the neighbours that do not list the
+ * node, and the nodes that wrongly list it as their neighbour.
  */
 function ghosts({ holds, heldBy }: NodeFacts["oneSidedTo"]): string {
   const parts = [

@@ -3,39 +3,36 @@ import type { AlertCode } from "./catalogue.js";
 import type { Figure } from "./facts.js";
 
 /**
- * A measured value is `bad` if it passes the threshold that raises an alert, and `good` if it passes the threshold that
- * clears the alert. `between` these thresholds, the alert stays as it is. `unknown` means that the value is missing or
- * too old to judge.
+ * An alert has two thresholds: one raises it, and the other clears it. A measured value is `bad` if it crosses the
+ * first threshold, and `good` if it crosses the second. Otherwise it is `between`, and the alert stays as it is.
+ * `unknown` means that the value is missing or too old to judge.
  */
 export type Judgement = "bad" | "between" | "good" | "unknown";
 
 export interface Verdict {
   readonly code: AlertCode;
-  /**
-   * Identifies what the rule was evaluated for, such as a node or a topic. `code` and `subject` together identify an
-   * alert.
-   */
+  /** Identifies what the alert is about, such as a node or a topic. `code` and `subject` together identify an alert. */
   readonly subject: string;
   readonly node: string | null;
   readonly mesh: string | null;
   readonly judgement: Judgement;
-  /** The figure that the rule compared with `limit`, or null if the figure is unknown. */
+  /** The measured value that the alert rule compared with `limit`, or null if the value is unknown. */
   readonly value: number | null;
   readonly limit: number;
   readonly figureAgeMs: number | null;
   readonly cause: string;
-  /** A headline that is more specific than the rule's title. */
+  /** A headline for this alert that is more specific than the general title of its alert rule. */
   readonly headline?: string;
   /** The last failed or slow call, as `<trace id>/<span id>`. */
   readonly call?: string;
-  /** The topic, and optionally the group, whose page shows the cause. */
+  /** The topic, and optionally the group, whose page in the console shows the cause of the alert. */
   readonly about?: { readonly mesh: string; readonly topic: string; readonly group?: string };
   /**
    * The names of the nodes that reported the problem, or that handled the failed or slow calls. Absent if the console
    * detected the problem itself.
    */
   readonly by?: readonly string[];
-  /** How long the condition has already lasted, if that is known. */
+  /** How long the problem has already lasted, if that is known. */
   readonly badForMs?: number;
 }
 
@@ -72,7 +69,7 @@ export function verdict(
   };
 }
 
-/** The maximum number of names that one message lists. */
+/** The maximum number of names that the text of one alert lists. */
 export const MAX_NAMED = 5;
 
 export function listOf(names: readonly string[]): string {

@@ -7,8 +7,8 @@ import { ConsoleError } from "../schemas/errors.js";
 export interface ApiContext {
   readonly model: ConsoleModel;
   /**
-   * How long a request waits for the nodes' first stats. Nodes send stats only while a client watches, so the first
-   * request has to wait for them.
+   * How long an API request waits for the nodes' first statistics. Nodes stream statistics to the console only while
+   * somebody uses the console, so the first request has to wait for them.
    */
   readonly firstLookMs: number;
   readonly version: string;

@@ -105,7 +105,7 @@ function firstDescription(responses: Record<string, unknown>): string {
   return first?.description ?? "";
 }
 
-/** Describes the endpoints that do not go through the router (http/server.ts). */
+/** Adds to the OpenAPI document the endpoints that http/server.ts serves directly, without the Hono router. */
 export function describeRawRoutes(app: OpenAPIHono): void {
   const { openAPIRegistry: registry } = app;
   registry.registerComponent("securitySchemes", "bearer", { type: "http", scheme: "bearer" });

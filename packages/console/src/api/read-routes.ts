@@ -84,7 +84,8 @@ export function readRoutes(routes: OpenAPIHono, context: ApiContext): void {
   function nameInEvents(ref: string): string {
     const { row, ambiguous } = live.find(ref);
     const past = row === undefined && ambiguous === undefined ? model.events.nameOf(ref) : undefined;
-    // A process without a name has no events yet, so return "", which matches no event.
+    // A node that is still starting may have no name, and then has no events either. Return "" in that case, which
+    // matches no event.
     return past ?? rowOf(model, ref).name ?? "";
   }
 
@@ -182,7 +183,11 @@ interface Member {
   readonly name: string;
 }
 
-/** Live members of the node's mesh, without the node itself and this console. They are sorted by id, so that the same members are asked each time. */
+/**
+ * Returns the members that the console can ask about the node of `row`. These are the live members of that node's mesh,
+ * except the node itself and this console. The caller asks only the first few. The list is sorted by id, so that the
+ * caller asks the same members each time.
+ */
 function membersBeside({ live, node }: ConsoleModel, row: NodeRow): Member[] {
   const members: Member[] = [];
   for (const { id, name, mesh, state } of live.rows())

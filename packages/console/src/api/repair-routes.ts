@@ -137,8 +137,8 @@ export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
 }
 
 /**
- * If the mesh has refused an action for lack of rights, rethrows the error with advice for console users. The original
- * advice is meant for programs and the command line.
+ * Rethrows an error. If the mesh has refused an action for lack of rights, the error's hint is first replaced by a hint
+ * for console users. The original hint is meant for programs and the command line.
  */
 function explain(error: unknown): never {
   const { code, message } = error as Partial<MeshError>;

@@ -58,7 +58,8 @@ function orderOf({
 }
 
 /**
- * The defaults for fields that are missing from a verdict of a chaos run. The API represents an unknown value as null.
+ * A chaos run reports a result, called a verdict, for each injected fault. These are the defaults for fields that a
+ * verdict lacks. The API represents an unknown value as null.
  */
 const UNKNOWN = {
   withinMs: null,

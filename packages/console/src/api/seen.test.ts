@@ -31,7 +31,8 @@ test("every other member of the mesh is asked, and those without an answer are n
       { observer: gateway!.name, state: "dead", stateAgeMs: 1_200 },
     ],
   });
-  // The node's details now also show how the queried members see the node.
+  // The request above asked other members which state they see for the broker. Their answers now also appear in the
+  // API's details of the broker.
   const { observers } = await harness.get<NodeDetail>(`/api/nodes/${broker.name}`);
   expect(observers).toMatchObject([{ observer: gateway!.name, state: "dead" }]);
 });

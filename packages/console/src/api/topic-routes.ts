@@ -17,7 +17,10 @@ import type { ApiContext } from "./context.js";
 
 const MAX_TEXT = 2_000;
 const MAX_ROWS = 500;
-/** The time limit for reading events in one request. It is shorter than the API client's timeout. */
+/**
+ * The time limit for reading events in one request. It is shorter than the time for which a client of the console's API
+ * waits for an answer.
+ */
 const SEARCH_MS = 5_000;
 /** The maximum length of a position in a response. A position grows with each writer, and has to fit into a URL. */
 const MAX_POSITION = 8_000;
@@ -52,8 +55,8 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
       ...(after !== undefined && { after }),
     });
     const found = new FoundEvents();
-    // A request without `since` and `after` (`isOpen`) asks for the newest events, so read to the end and keep the last
-    // matches. Any other request stops as soon as its page is full.
+    // `isOpen` means that the request has neither `since` nor `after`, and so asks for the newest events. In that case,
+    // read to the end and keep the last matches. Any other request stops once it has found `MAX_EVENTS` events.
     const isFull = () => !isOpen && found.events.length === MAX_EVENTS;
     await found.collect(events, contains, isFull).catch((error: unknown) => {
       // After a timeout, return the events found so far. The next call continues after the last event that was read.
@@ -104,8 +107,9 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
 }
 
 /**
- * Returns a table's values as JSON strings. The values have already been parsed, so very large numbers are rounded. A
- * console with the option `repairs` reads the exact strings instead.
+ * Returns a table's values as JSON strings. The strings are rebuilt from parsed values, so very large numbers are
+ * rounded. A console that was started with the option `repairs` does not use this function, but reads the stored
+ * strings.
  */
 function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
   return {
@@ -115,8 +119,8 @@ function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
 }
 
 /**
- * Reads a topic, and replaces a timeout with an error that names a likely cause. Before a read begins, this node's own
- * events must have reached a keeper. That can take long if the keepers' disks are full.
+ * Reads a topic, and replaces a timeout with an error that names the likely cause. That cause is that a read first
+ * waits until this node's own events have reached a keeper. The wait can be long if the keepers' disks are full.
  */
 async function* read(node: MeshNode, mesh: string, topic: string, options: ReadTopicOptions) {
   keepersOf(node, mesh, topic);

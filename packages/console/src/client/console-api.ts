@@ -13,8 +13,8 @@ export interface ConsoleApiOptions {
   readonly token: string;
   readonly fetch?: typeof fetch;
   /**
-   * The timeout of a call. Default 10,000, which exceeds the console's own deadlines for reads, so that the console's
-   * error arrives first.
+   * The timeout of a call. The default, 10,000, is longer than the console's own timeouts for reading data. If such a
+   * read times out, the caller therefore gets the console's error.
    */
   readonly timeoutMs?: number;
   /** Called with the number of synthetic (simulated) members, if the console shows any. */
@@ -88,8 +88,9 @@ export class ConsoleApi {
   }
 
   /**
-   * Opens a response that continues until `signal` aborts or either side ends it. An event stream resumes after `lastEventId`. Throws ApiFailure if
-   * the response does not begin.
+   * Sends a GET request, and returns the response's body as a stream. The stream continues until `signal` aborts or
+   * either side ends it. A stream of server-sent events resumes after `lastEventId`. Throws ApiFailure if the console
+   * refuses the request or does not answer.
    */
   async stream(target: string, signal: AbortSignal, lastEventId = ""): Promise<ReadableStream<Uint8Array>> {
     const opening = new AbortController();
@@ -197,14 +198,17 @@ export class ApiFailure extends Error {
  * longer counts as broken.
  */
 
-/** The maximum length of one event of the stream. For comparison, a snapshot of 200 nodes is about 0.6 MB. */
+/**
+ * The maximum length of one server-sent event from the console. For comparison, a snapshot of 200 nodes is about 0.6
+ * MB.
+ */
 const MAX_EVENT_CHARS = 32 * 1024 * 1024;
 
 export interface StreamEvent {
   /** The event's id. Pass it to `ConsoleApi.stream` to resume the stream after this event. */
   readonly id: string;
   readonly event: string;
-  /** The event's payload, as JSON. */
+  /** The payload of the server-sent event, as JSON. */
   readonly data: string;
 }
 

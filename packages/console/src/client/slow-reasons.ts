@@ -10,8 +10,8 @@ export function slowestOf({ spans }: TraceView): SpanView | undefined {
 }
 
 /**
- * Returns the chain of reasons why a span was slow, starting with the span's own reason. The last reason can name a
- * span of another trace.
+ * Returns the reasons why a span was slow, starting with the span's own reason. A reason may blame another span, whose
+ * reason then comes next. The last reason can blame a span of another trace.
  */
 export function slowReasonsOf(span: SpanView, { spans }: TraceView): readonly SlowReason[] {
   const reasons: SlowReason[] = [];

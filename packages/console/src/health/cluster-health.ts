@@ -19,7 +19,7 @@ import { siteFindings } from "./site-findings.js";
 export interface HealthFacts {
   /** Names of the live nodes, without consoles. */
   readonly live: ReadonlySet<string>;
-  /** True if the node that computes the health is a member of a mesh but cannot reach any other node. */
+  /** True if the node that computes this health summary is a member of a mesh but cannot reach any other node. */
   readonly isAlone?: boolean;
   readonly suspected: readonly Affected[];
   /** The keepers that have not reported the state of their topics. */
@@ -48,7 +48,7 @@ interface Finding {
   readonly names: readonly string[];
   readonly forMs: number;
   readonly advice: string;
-  /** The code of the alert behind this finding, if there is one. */
+  /** If an alert reports this problem, this is the alert's code, such as `M019`. */
   readonly code?: string;
   readonly call?: string | undefined;
   readonly about?: AlertView["about"];
@@ -157,7 +157,10 @@ function uncheckedIn(keepers: readonly Affected[]): Finding[] {
   return nodesThat("", "warn", keepers, 0, UNCHECKED_ADVICE).map((finding) => ({ ...finding, text }));
 }
 
-/** Returns one finding about all `nodes`, or an empty list if `nodes` is empty. */
+/**
+ * Returns a list with one health problem that covers all `nodes`, such as "2 of 18 nodes died". Returns an empty list
+ * if `nodes` is empty.
+ */
 function nodesThat(
   what: string,
   state: Finding["state"],
@@ -200,8 +203,8 @@ const isOfChaos = ({ code, forMs }: Finding, chaosMs: number): boolean =>
 function byUrgency(a: Finding, b: Finding): number {
   const order = ({ isAcknowledged, state, code = "" }: Finding) =>
     4 * Number(isAcknowledged) + 2 * Number(state === "warn") + Number(!ABOUT_DATA.has(code));
-  // Rank a concrete fault before the finding that the sites' state is unknown, because the fault may explain why the
-  // state is unknown.
+  // One kind of problem only says that the console does not know the state of the sites. Rank it after concrete
+  // problems of the same urgency, because one of those may be its cause.
   const isVague = ({ view, code }: Finding) => Number(view === "sites" && code === undefined);
   return order(a) - order(b) || isVague(a) - isVague(b) || b.forMs - a.forMs;
 }

@@ -28,7 +28,8 @@ export interface SiteFinding {
 
 /**
  * Returns the problems of sites for the health summary. `alerts` are the unresolved alerts about silent sites (M027).
- * Such an alert stays open while no keeper knows whether its sites have reconnected.
+ * If no keeper can tell whether a silent site has reconnected, the site's alert stays open, and this function still
+ * reports a problem.
  */
 export function siteFindings(rosters: readonly RosterFacts[], alerts: readonly AlertView[]): SiteFinding[] {
   const common = { view: "sites", isAcknowledged: false } as const;

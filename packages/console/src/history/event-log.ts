@@ -1,7 +1,7 @@
 /**
- * Holds the latest events for the dashboard and `GET /api/events`. Events from before the console's last restart have
- * no valid ids, and are listed only if the caller passes `maxAgeMs`. `ConsoleModel` owns the log. When the log is full,
- * the oldest events are dropped.
+ * The console's event log holds the latest things that happened in the mesh, for the dashboard and `GET /api/events`.
+ * Events from before the console's last restart have no valid ids, and are listed only if the caller passes `maxAgeMs`.
+ * `ConsoleModel` owns the log. When the log is full, the oldest events are dropped.
  */
 
 import { dropOldest } from "@meshwork/protocol";
@@ -36,7 +36,8 @@ export interface EventFilter {
 
 export const MAX_EVENTS = 5_000;
 /**
- * Limits how many nodes have their own list of recent events. The limit is the log's capacity divided by this number.
+ * The event log also keeps a short list of recent events for each node. The maximum number of these lists is the event
+ * log's capacity divided by this number.
  */
 const EVENTS_PER_NODE = 5;
 
@@ -47,7 +48,7 @@ export class EventLog {
   readonly #max: number;
   readonly #ofNodes: NodeEvents<Row>;
   #rows: Row[] = [];
-  /** Events of earlier runs, oldest first. */
+  /** The events from before the console's last restart, oldest first. */
   #past: readonly Row[] = [];
   #nextId = 1;
 
@@ -124,8 +125,8 @@ export class EventLog {
   }
 
   /**
-   * Returns a node's events, oldest first. Events that the main log has already dropped come from the node's separate
-   * list in `#ofNodes`.
+   * Returns a node's events, oldest first. Most come from `#rows`, the log of all nodes' events. Events that this log
+   * has already dropped come from `#ofNodes`, which keeps the last few events of each node.
    */
   #rowsOf(name: string): readonly Row[] {
     const oldestId = this.#rows[0]?.id ?? 0;
@@ -143,8 +144,9 @@ function isAbout({ node, by }: Row, name: string): boolean {
 }
 
 /**
- * Keeps the last `PER_NODE` events of each node, even if busier nodes have filled the main log. `EventLog` owns this
- * object. If it holds more than `maxNodes` nodes, it evicts the node that has gone longest without an event.
+ * Keeps the last `PER_NODE` events of each node, even if events of busier nodes have pushed them out of the console's
+ * event log. `EventLog` owns this object. If more than `maxNodes` nodes have events here, the node that has gone
+ * longest without an event is evicted.
  */
 const PER_NODE = 10;
 

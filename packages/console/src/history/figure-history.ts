@@ -16,7 +16,9 @@ const MAX_NODES = 256;
  * not reach the console.
  */
 const GAP_MS = 180_000;
-/** The minimum time between two points. A report that arrives sooner is skipped. */
+/**
+ * The minimum time between two points in a node's charts. If the node's next report arrives sooner, it adds no point.
+ */
 const LEAST_APART_MS = 45_000;
 
 /** A node's totals since it started, and its current use of CPU and memory. */
@@ -134,7 +136,10 @@ export class NodeMarks {
     return this.#marks.length;
   }
 
-  /** `atMs` is wall-clock time. */
+  /**
+   * Adds a chart annotation if the entry describes a death, a restart, a suspicion or an injected fault. `atMs` is
+   * wall-clock time.
+   */
   add({ mark }: PastEntry, atMs: number): void {
     if (mark === undefined || !MARKED.test(mark.kind)) return;
     this.#marks.push({ ...mark, id: ++this.#lastId, atMs });

@@ -1,15 +1,15 @@
 /**
- * Records the last 24 hours as a list of changes to members and gossip links. The list also holds the timeline's
- * annotations, called marks. To rebuild the state at a past moment, the changes up to that moment are applied to a base
- * state.
+ * Records the last 24 hours as a list of changes to members and to their gossip connections. The list also holds the
+ * annotations of the dashboard's timeline (`HistoryMark`). A base state describes the meshes before the oldest change.
+ * To rebuild the state at a past moment, the changes up to that moment are applied to the base state.
  *
- * Timestamps never jump, because they add the elapsed monotonic time to the wall-clock time of the console's start.
- * Nodes report their links only while a client watches the console. For all other times, the history uses the
- * neighbours listed in the nodes' records.
+ * Timestamps never jump, because each is the wall-clock time of the console's start plus the elapsed monotonic time.
+ * Nodes report their gossip connections only while a client watches the console. For all other times, the history uses
+ * the neighbours listed in the nodes' records.
  *
  * `ConsoleModel` owns the history. The oldest entry is removed after `WINDOW_MS`, or earlier if the history exceeds
- * `maxEntries` or `maxBytes`. The entry's change is then applied to the base state, which is no larger than the live
- * state was at that time.
+ * `maxEntries` or `maxBytes`. The entry's change is then applied to the base state. The base state does not grow with
+ * the history, because it describes only one moment.
  */
 
 import type { ConsoleClock } from "../ports/clock.js";
@@ -20,8 +20,8 @@ import { type Change, type Link, type Member, PastState } from "./past-state.js"
 
 export const WINDOW_MS = 86_400_000;
 /**
- * A member is written to the history again after this time, even if it has not changed. The journal holds only 24
- * hours, so the member's only entry would otherwise be deleted.
+ * A member is written to the history again after this time, even if it has not changed. The history on disk holds only
+ * 24 hours, so the member's only entry would otherwise be deleted.
  */
 export const RECORDED_AGAIN_MS = 12 * 3_600_000;
 export const HISTORY_LIMITS: HistoryLimits = { maxEntries: 20_000, maxBytes: 8 * 1024 * 1024 };
@@ -56,7 +56,10 @@ export interface HistoryLimits {
 export interface PastEntry {
   readonly mark: Omit<Mark, "id"> | undefined;
   readonly change: Change | undefined;
-  /** Names of the nodes that reported the event. Missing in journals of earlier versions. */
+  /**
+   * The names of the nodes that reported what this entry describes. Entries that an earlier version of the console
+   * saved on disk lack this field.
+   */
   readonly by?: readonly string[];
 }
 
@@ -67,7 +70,7 @@ export class History {
   readonly #versions: VersionClock;
   readonly #limits: HistoryLimits;
   readonly #originMs: number;
-  /** The members and gossip links as they were before the oldest entry. */
+  /** The members and their gossip connections as they were before the history's oldest entry. */
   readonly #base = new PastState();
   readonly #now = new PastState();
   #entries: Entry[] = [];
@@ -80,7 +83,7 @@ export class History {
   #evicted = 0;
   #nextMarkId = 1;
   #reachesMs: number;
-  /** Called with each new entry, so that the journal can store it. */
+  /** Called with each new entry of the history, so that the console can save the entry to disk. */
   onAdded: (entry: PastEntry) => void = () => {};
 
   constructor(versions: VersionClock, clock: ConsoleClock, limits: HistoryLimits = HISTORY_LIMITS) {
@@ -99,7 +102,10 @@ export class History {
     return this.#originMs + this.#clock.nowMs();
   }
 
-  /** Adds an annotation to the timeline for an event that changes neither members nor gossip links. */
+  /**
+   * Adds an entry of the console's event log to the timeline as an annotation. The recorded members and gossip
+   * connections stay unchanged.
+   */
   event({ kind, severity, node, mesh, message, by }: EventInput): void {
     this.#add({ kind, severity, node, mesh, peer: null, message }, undefined, by);
   }
@@ -117,7 +123,7 @@ export class History {
     if (ids !== undefined) this.#add(undefined, { kind: "neighbors", key, ids });
   }
 
-  /** Records that every member whose key is not in `listed` is gone. */
+  /** Records the departure of every member that `listed` no longer contains. */
   onlyMembers(listed: { readonly size: number; has(key: string): boolean }): void {
     if (listed.size === this.#now.members.size) return;
     for (const key of this.#now.members.keys())
@@ -125,8 +131,8 @@ export class History {
   }
 
   /**
-   * Stores the neighbours that are listed in a member's record. Nodes report their gossip links only while a client
-   * watches the console. For all other periods, the history derives the links from these neighbours.
+   * Stores the neighbours that are listed in a member's record. Nodes report their gossip connections only while a
+   * client watches the console. For all other periods, the history derives the connections from these neighbours.
    */
   neighbors(key: string, ids: readonly string[]): void {
     const held = this.#now.neighbors.get(key);
@@ -138,7 +144,7 @@ export class History {
     else this.#add(undefined, change);
   }
 
-  /** Records which of a gossip link's two nodes currently report that link. */
+  /** Records which of the two nodes of a gossip connection currently report that connection. */
   link(link: Link, nameOf: NameOf): void {
     const held = this.#now.links.get(link.key);
     if (held?.aReports === link.aReports && held.bReports === link.bReports) return;
@@ -150,7 +156,10 @@ export class History {
     if (held !== undefined) this.#add(linkMark("down", held, nameOf), { kind: "link-gone", key });
   }
 
-  /** Records whether a client is watching the console. Nodes report their gossip links only during that time. */
+  /**
+   * Records whether a client is watching the console. Nodes report their gossip connections only while a client
+   * watches.
+   */
   watched(on: boolean): void {
     if (on !== this.#now.watched) this.#add(undefined, { kind: "watched", on });
   }
@@ -162,8 +171,8 @@ export class History {
   }
 
   /**
-   * Call this after all entries of the console's earlier run have been restored. It removes the gossip links of that
-   * run, because no node has reported them in the current run.
+   * Call this after all entries of the console's earlier run have been restored. It records that the gossip connections
+   * of that run have ended, because no node has reported them in the current run.
    */
   restored(): void {
     for (const key of [...this.#now.links.keys()]) this.#add(undefined, { kind: "link-gone", key });
@@ -234,8 +243,8 @@ export class History {
   }
 
   /**
-   * Returns the members and gossip links as they were at `momentMs`, or undefined if the history does not reach back
-   * that far. A future moment means now.
+   * Returns the members and their gossip connections as they were at `momentMs`, or undefined if the history does not
+   * reach back that far. For a moment in the future, it returns the present state.
    */
   at(momentMs: number): HistoryState | undefined {
     this.sweep();

@@ -1,13 +1,16 @@
 /**
- * Holds the members and gossip links at one moment, and applies changes to them. `History` owns each `PastState`, which
- * has one entry for each member and link that the console listed at that moment.
+ * Holds the members and their gossip connections at one moment, and applies changes to them. `History` owns each
+ * `PastState`, which has one entry for each member and connection that the console listed at that moment.
  */
 import type { HistoryState, LinkView, NodeView } from "../schemas/api-types.js";
 import { isDeparted } from "../schemas/node-states.js";
 
 export type Member = Pick<NodeView, "key" | "id" | "name" | "mesh" | "type" | "state"> & {
   readonly sinceMs: number;
-  /** When the member was last written to the history. Journals of earlier versions lack this field. */
+  /**
+   * When the member was last written to the history. Entries that an earlier version of the console saved on disk lack
+   * this field.
+   */
   readonly recordedMs?: number;
 };
 export type Link = Pick<LinkView, "key" | "mesh" | "a" | "b" | "aReports" | "bReports">;
@@ -23,8 +26,8 @@ export type Change =
 export class PastState {
   readonly members = new Map<string, Member>();
   /**
-   * Maps a member's key to the neighbours that are listed in the member's record. A record lists only neighbours in the
-   * member's own mesh.
+   * For each entry of `members`, holds the neighbours that the member's record lists. A record lists only neighbours in
+   * the member's own mesh.
    */
   readonly neighbors = new Map<string, readonly string[]>();
   readonly links = new Map<string, Link>();
@@ -63,7 +66,7 @@ export class PastState {
     return copy;
   }
 
-  /** Returns the state in the API's format, with ages relative to `atMs`. */
+  /** Returns the members and their gossip connections in the API's format, with ages relative to `atMs`. */
   view(atMs: number): Pick<HistoryState, "members" | "links" | "linksFrom"> {
     return {
       members: [...this.members.values()].map(({ sinceMs, recordedMs: _, ...member }) => ({
@@ -77,9 +80,9 @@ export class PastState {
   }
 
   /**
-   * Returns the gossip links between current members, according to the neighbours in their records. Each link says for
-   * both nodes whether the node lists the other as a neighbour. For an observer, that value is unknown (null), because
-   * a record lists only neighbours in its node's own mesh.
+   * Returns the gossip connections of the current members, according to the neighbours in their records. Each entry
+   * says for both of its nodes whether the node lists the other as a neighbour. For an observer, that value is unknown
+   * (null), because a node's record lists only the neighbours in its own mesh.
    */
   #namedLinks(): Link[] {
     const links = new Map<string, Link>();

@@ -46,7 +46,8 @@ test("a compressed stream delivers each event at once", async () => {
   await response.body?.cancel();
   const stream = await openStream(harness);
   expect((await stream.next())?.event).toBe("snapshot");
-  // The event must arrive although no further data follows to flush the compressor.
+  // A compressor may hold data back until more data follows. The stream's next event must arrive although nothing
+  // follows it.
   await harness.sendSpans([]);
   expect((await stream.next())?.event).toMatch(/delta|ping/);
   stream.close();

@@ -1,8 +1,9 @@
 /**
- * Compresses a live stream synchronously, so that a message is sent in the event-loop turn in which it is written.
- * `zlib.createGzip()` needs several turns, which can take hundreds of milliseconds on a busy console.
+ * Compresses a streaming HTTP response synchronously, so that a message is sent in the event-loop turn in which it is
+ * written. `zlib.createGzip()` needs several turns, which can take hundreds of milliseconds on a busy console.
  *
- * Each message becomes separate deflate blocks (RFC 1951), which may refer to the last 32 KiB of earlier messages.
+ * Each message is compressed into deflate blocks of its own (RFC 1951). The last 32 KiB of earlier messages serve as
+ * the compression dictionary.
  */
 
 import type { IncomingMessage, ServerResponse } from "node:http";

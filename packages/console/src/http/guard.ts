@@ -36,9 +36,10 @@ export function createGuard(options: ConsoleTokens & { port: number; hosts?: rea
     for (const host of hostsOf(url)) hosts.add(host);
   }
   /**
-   * If the user opens the dashboard through a tunnel, the origin has the tunnel's local port. Accept a loopback origin
-   * if it equals the request's Host header. A page of another local program fails this check, because its origin has a
-   * different port.
+   * If the user opens the console's page through a forwarded port, as with `ssh -L`, the page's origin has that port
+   * instead of the console's port. Therefore accept any loopback origin that equals the request's Host header. A page
+   * of another local program fails this check, because its origin has a different port from the one that it sends the
+   * request to.
    */
   const isForwarded = (origin: string, host = "") => isLoopbackHost(host) && origin === `http://${host}`;
   return {

@@ -1,8 +1,9 @@
 /**
  * Receives OTLP/HTTP telemetry at `POST /v1/traces` and `/v1/metrics`, as protobuf or JSON, with or without gzip.
  *
- * This intake bypasses the router, which nearly halves the time to read a body (82 instead of 141 µs for 130 KB). It
- * records no spans of its own, because exporting those spans would cause new spans without end.
+ * These requests bypass the console's HTTP router. Without the router, reading a body takes little more than half the
+ * time (82 instead of 141 µs for 130 KB). This module records no spans of its own, because exporting those spans to the
+ * console would cause new spans without end.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { promisify } from "node:util";
@@ -23,12 +24,12 @@ export interface IntakeOptions {
   readonly store: TraceStore;
   /** Receives the metric points of a protobuf request, and returns how many it rejected. */
   readonly onPoints: (points: readonly IntakePoint[]) => number;
-  /** Limit of a body, both compressed and decompressed. */
+  /** The maximum size of a request body. The limit applies both before and after decompression. */
   readonly maxBytes: number;
   readonly bodyTimeoutMs: number;
   /**
-   * The maximum total size of the bodies that are being read at once. Above this size, the intake answers
-   * MESH_E_INTAKE_FULL.
+   * The maximum total size of the request bodies that are being read at once. Above this size, the console refuses
+   * telemetry with MESH_E_INTAKE_FULL.
    */
   readonly maxBytesUnderWay: number;
 }
@@ -51,8 +52,8 @@ export class Intake {
     if (!json && type !== "application/x-protobuf") throw this.#refused("MESH_E_BAD_CONTENT_TYPE", type);
     const encoding = (request.headers["content-encoding"] ?? "identity").toLowerCase();
     if (encoding !== "identity" && encoding !== "gzip") throw this.#refused("MESH_E_BAD_CONTENT_TYPE", encoding);
-    // Count the body towards `maxBytesUnderWay` before reading it. Otherwise many bodies that arrive slowly could
-    // exceed that limit together.
+    // `maxBytesUnderWay` limits the total size of all request bodies that are being read. Reserve this body's size
+    // before reading it. Otherwise many bodies that arrive slowly could exceed the limit together.
     const { maxBytes, maxBytesUnderWay, bodyTimeoutMs } = this.#options;
     const declared = Number(request.headers["content-length"]);
     const reserved = encoding === "gzip" || !Number.isFinite(declared) ? maxBytes : Math.min(declared, maxBytes);
@@ -154,8 +155,8 @@ function textOf(bytes: Buffer): string {
 const FIELD = { traces: "rejectedSpans", metrics: "rejectedDataPoints" } as const;
 
 /**
- * Counts the spans or points that the intake rejected in an otherwise accepted request. OTLP/HTTP calls this a partial
- * success. The response states the count, and has status 200 so that the exporter does not retry.
+ * Counts the spans or metric points that the console rejected in an otherwise accepted request. OTLP/HTTP calls this a
+ * partial success. The response states the count, and has status 200 so that the sender does not retry.
  */
 class PartialSuccess {
   rejected = 0;
@@ -178,8 +179,8 @@ class PartialSuccess {
 }
 
 /**
- * Counts the metric points of an OTLP/JSON request. The console stores only points that arrive as protobuf, which is
- * the format that nodes send. Throws if `text` is not an OTLP/JSON request.
+ * Counts the metric points of an OTLP/JSON request without decoding them. Counting is enough, because the console
+ * stores only points that arrive as protobuf, the format that nodes send. Throws if `text` is not an OTLP/JSON request.
  */
 function countPointsJson(text: string): number {
   let points = 0;

@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import { startHarness } from "../../test/harness.js";
 import { RateLimit } from "./rate-limit.js";
 
-/** Counts how many requests pass before the first refusal, and checks that the next one is refused too. */
+/**
+ * Counts how many requests the rate limit allows before it refuses one. Also checks that a further request is refused
+ * too.
+ */
 function passing(
   limit: RateLimit,
   address: string,

@@ -37,7 +37,10 @@ export class RateLimit {
     this.#perSecond = perSecond;
   }
 
-  /** The number of tracked clients, for the kind of request that has the most. */
+  /**
+   * Clients are tracked separately for each kind of request. Returns the highest number of clients that is tracked for
+   * any one kind.
+   */
   get size(): number {
     return Math.max(0, ...[...this.#byKind.values()].map((buckets) => buckets.size));
   }

@@ -1,7 +1,8 @@
 /**
- * The console's HTTP server, which `startConsole` owns. It applies the limits and the access checks of guard.ts. It
- * then dispatches the request to the static files, the live stream, the telemetry intake or the API's router. It uses
- * node:http directly in order to control the socket's timeouts and back-pressure.
+ * The console's HTTP server, which `startConsole` owns. It checks each request against the server's limits
+ * (`HttpLimits`), and checks its host, origin and token (guard.ts). It then passes the request to the handler for
+ * static files, for live updates, for incoming telemetry or for the API. It uses node:http directly in order to control
+ * the sockets' timeouts and back-pressure.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
@@ -165,7 +166,8 @@ export function createHttpServer(options: HttpServerOptions): Server {
   const server = createServer(
     {
       headersTimeout,
-      // This timeout covers routes that read no body. `readBody` has its own, shorter timeout.
+      // This timeout limits how long a whole request may take to arrive. It matters only for routes that do not read
+      // the body. The other routes use `readBody`, which has its own, shorter timeout.
       requestTimeout: headersTimeout + bodyTimeoutMs,
       connectionsCheckingInterval: Math.min(1_000, Math.ceil(headersTimeout / 4)),
       // Nodes export their telemetry every 10 s. Idle connections stay open longer than that, so that the nodes can
@@ -214,8 +216,9 @@ function countWhenDone(http: ConsoleMetrics["http"], request: IncomingMessage, r
 type RawHandler = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
 
 /**
- * Maps paths to the handlers of the telemetry intake, the live stream and the metrics. These endpoints bypass the
- * router, because they need the raw request or socket. api/document.ts adds them to the OpenAPI document.
+ * Maps paths to the handlers that receive telemetry, stream live updates to the page, and serve Prometheus metrics.
+ * These endpoints bypass the API's router, because they need the raw request or socket. api/document.ts adds them to
+ * the OpenAPI document.
  */
 export function rawRoutes({ hub, intake, metrics }: HttpServerOptions) {
   return new Map<string, readonly ["GET" | "POST", RawHandler]>([
@@ -259,7 +262,8 @@ function refuse(request: IncomingMessage, response: ServerResponse, error: unkno
   if (status === 503 || status === 429) headers["retry-after"] = 1;
   if (error instanceof MethodError) headers.allow = error.allow;
   if (!request.complete) {
-    // The rest of the body is discarded, so this connection cannot carry another request.
+    // The request's body has not arrived completely, and the rest of it is discarded. Close the connection after this
+    // error response, instead of reusing it for another request.
     headers.connection = "close";
     request.resume();
     const { socket } = request;

@@ -103,8 +103,8 @@ async function load(dir: string | undefined): Promise<Map<string, StaticFile>> {
 }
 
 /**
- * Compresses a file with gzip and with Brotli. Browsers accept Brotli over HTTPS and from loopback addresses. It uses
- * quality 9, because the highest quality would delay the first page by more than a second.
+ * Compresses a file with gzip and with Brotli. Browsers accept Brotli only over HTTPS and from loopback addresses.
+ * Brotli runs at quality 9, because its highest quality would delay the first page load by more than a second.
  */
 async function pack(bytes: Buffer): Promise<ReadonlyMap<string, Buffer>> {
   const params = { [constants.BROTLI_PARAM_QUALITY]: 9 };

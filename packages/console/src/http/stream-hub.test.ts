@@ -145,14 +145,15 @@ test("an event is sent at once, but many events do not cause more deltas than th
   };
   event(20);
   expect(response.events).toEqual(["snapshot", "delta"]);
-  // The next periodic delta is due 250 ms after the delta that was just sent, so nothing is sent within 240 ms.
+  // The console has just sent an update (a delta). Its next periodic update is due 250 ms later, so nothing is sent
+  // within 240 ms.
   version += 1;
   nowMs += 240;
   vi.advanceTimersByTime(240);
   expect(response.events).toHaveLength(2);
   for (let i = 0; i < 1_000; i += 1) event(10);
-  // The loop above simulates ten seconds. In that time, the console may send four deltas a second, plus one burst of
-  // seven.
+  // The loop above simulates ten seconds. In that time, the console may send four updates a second, plus one burst of
+  // seven updates.
   expect(response.events.length - 2).toBeLessThanOrEqual(10 * 4 + 7 + 1);
   expect(response.events.length - 2).toBeGreaterThanOrEqual(10 * 4 - 1);
 });

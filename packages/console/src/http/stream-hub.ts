@@ -1,11 +1,13 @@
 /**
- * Serves the console's live stream. Each client first receives a snapshot, and then on average at most four deltas
- * (updates) a second. After 2 s without changes, it receives a ping. A new console event triggers an early delta at
- * once, up to eight times in a row. Each early delta postpones the next regular delta.
+ * Streams the console's data to its clients. Each client first receives a snapshot, and then on average at most four
+ * deltas (updates) a second. After 2 s without changes, it receives a ping. When the console logs an event, such as a
+ * node joining, the next delta is sent early. That can happen up to eight times in a row. Each early delta postpones
+ * the next regular delta.
  *
  * If a client's socket buffer is full, nothing is sent until the buffer drains. The client then receives one delta with
- * everything that it missed. Deltas are computed from the current state (version-clock.ts), so the console holds at
- * most one message per client. A client is disconnected if its buffer does not drain for 60 s.
+ * everything that it missed. Deltas are not queued, but computed from the console's current data (see
+ * version-clock.ts), so the console holds at most one message per client. A client is disconnected if its buffer does
+ * not drain for 60 s.
  *
  * `startConsole` owns the `StreamHub`. A client is removed when its connection closes, or when `close()` is called.
  */
@@ -18,15 +20,21 @@ import { ConsoleError } from "../schemas/errors.js";
 import { liveOutput } from "./compression.js";
 
 const TICK_MS = 250;
-/** Only every fourth delta includes the cluster summary and the service graph, which change with each span. */
+/**
+ * Only every fourth update to a client includes the cluster summary and the graph of calls between services. Both
+ * change with every span that the console receives.
+ */
 const SLOW_TICKS = 4;
-/** After a console event, the stream waits this long for further events, and then sends all of them in one update. */
+/**
+ * When the console logs an event, such as a node joining, it waits this long for further events. It then sends all of
+ * them to its clients in one update.
+ */
 const GATHER_MS = 20;
 const MAX_URGENT = 8;
 /**
- * A new console event makes the stream send its next update early. A token bucket limits these early updates, and this
- * is the time in which it regains one token. Each early update postpones the next regular update by `TICK_MS`, so the
- * average rate does not rise.
+ * When the console logs an event, such as a node joining, it sends the next update to its clients early. A token bucket
+ * limits these early updates, and regains one token in this time. Each early update postpones the next regular update
+ * by `TICK_MS`, so the average rate does not rise.
  */
 const URGENT_REFILL_MS = TICK_MS;
 const PING_MS = 2_000;
@@ -52,7 +60,7 @@ interface Client {
 export interface StreamHubOptions {
   readonly model: ConsoleModel;
   readonly maxClients: number;
-  /** The time between two updates (deltas) of the live stream. Default 250. */
+  /** The time between two updates that the console streams to its clients. Default 250. */
   readonly tickMs?: number | undefined;
 }
 
@@ -67,7 +75,10 @@ export class StreamHub {
   readonly #options: StreamHubOptions;
   readonly #tickMs: number;
   readonly #clients = new Set<Client>();
-  /** Distinguishes this run's sequence numbers from those of an earlier console. */
+  /**
+   * A random id for this start of the console. The updates that clients receive are numbered, and this id tells their
+   * numbers apart from those before a restart.
+   */
   readonly run = randomBytes(6).toString("hex");
   #timer: NodeJS.Timeout | undefined;
   #gathering: NodeJS.Timeout | undefined;
@@ -178,7 +189,7 @@ export class StreamHub {
     const { model } = this.#options;
     model.live.syncIfDue();
     const nowMs = model.clock.nowMs();
-    // Cache the serialised deltas, because all clients that are up to date need the same delta.
+    // Cache each serialised update, because all clients that have received the previous update need the same one now.
     const made = new Map<string, string | undefined>();
     for (const client of [...this.#clients]) {
       if (client.draining) {

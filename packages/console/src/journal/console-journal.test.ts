@@ -22,8 +22,8 @@ let directory: string;
 let wallMs: number;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "meshwork-journal-"));
-  // The journal compares this clock with the real modification times of its files. The clock is set to the past, so
-  // that advancing it never makes a file old enough to be deleted.
+  // The journal deletes old files, and finds their age by comparing this fake clock with their real modification times.
+  // The clock starts far in the past, so that a test can advance it without making any file seem old.
   wallMs = 1_700_000_000_000;
 });
 afterEach(() => {

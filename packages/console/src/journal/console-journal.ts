@@ -1,9 +1,9 @@
 /**
  * The console stores three journals on disk. The first holds spans. It is the largest, and fills up within hours under
- * traffic. The second holds the timeline and the nodes' figures of the last day. The third holds the alerts of the last
- * week.
+ * traffic. The second holds the last day's timeline and node metrics. The third holds the alerts of the last week.
  *
- * `startConsole` opens and closes the journals. `SHARES` divides `maxBytes` among them.
+ * `startConsole` opens and closes the journals. The option `maxBytes` limits their total size, and `SHARES` gives each
+ * journal's fraction of it.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,9 @@ import { RECORDED_AGAIN_MS, WINDOW_MS } from "../history/history.js";
 import { Journal, type JournalEntry, type JournalOptions } from "./journal.js";
 
 const MAX_BYTES = 200_000_000;
-/** How many bytes of spans are read back after a restart. The in-memory stores have no room for more. */
+/**
+ * How many bytes of spans the console reads back from disk after a restart. It has no room in memory for more spans.
+ */
 const RESTORED_SPAN_BYTES = 48 * 1024 * 1024;
 const SHARES = { spans: 0.5, history: 0.45, alerts: 0.05 };
 const ALERTS_KEPT_MS = 7 * 86_400_000;
@@ -68,11 +70,12 @@ export class ConsoleJournal {
   }
 
   /**
-   * Yields the timeline and the figures of the last day, and then the alerts of the last week. Each kind comes oldest
-   * first.
+   * Yields the last day's timeline entries and node metrics, and then the alerts of the last week. Within each of these
+   * two parts, the oldest entry comes first.
    */
   *history(): Generator<JournalEntry> {
-    // `#history` can yield alerts too, because earlier versions of meshwork stored alerts in that journal.
+    // The journal `#history` can contain alerts too, because earlier versions of meshwork had no separate journal for
+    // alerts.
     yield* this.#history.read();
     yield* this.#alerts.read();
   }
@@ -82,7 +85,10 @@ export class ConsoleJournal {
   }
 }
 
-/** Migrates the single journal of earlier versions by copying everything except spans. Does nothing if `to` exists. */
+/**
+ * Earlier versions of the console stored everything in one journal, in the directory `from`. This function copies all
+ * its entries except spans to the directory `to`. It does nothing if `to` exists.
+ */
 function copyOldHistory(from: string, to: string): void {
   if (existsSync(to) || !existsSync(from)) return;
   const unfinished = `${to}.new`;

@@ -1,6 +1,6 @@
 /**
- * Reports the admission rules of the console's meshes, and lists the nodes that hold a pass. All of this data is read
- * from the console's own node.
+ * Reports the admission settings of the console's meshes, and lists the nodes that hold a pass. All of this data is
+ * read from the console's own node.
  */
 import type { MeshNode } from "@meshwork/node";
 import type { AuthorityFiles } from "../ports/supervisor-client.js";
@@ -10,7 +10,10 @@ import type { NodeRow } from "./node-row.js";
 
 type NameOf = (id: string) => string | null;
 
-/** Returns the admission rules of each mesh that has an authority. */
+/**
+ * Returns the admission settings of each mesh that has an authority: its mode, its links, and whether the console can
+ * invite and revoke nodes.
+ */
 export function rulesOf(node: MeshNode, files: AuthorityFiles | undefined): MeshRules[] {
   return meshesOf(node)
     .filter((mesh) => node.admission.charterOf(mesh) !== undefined || node.admission.modeOf(mesh) !== "open")

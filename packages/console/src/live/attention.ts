@@ -20,7 +20,7 @@ export class Attention {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Records an API request, which counts as watching for the next 10 s. */
+  /** Records an API request. Its client counts as watching the console for the next 10 s. */
   touch(): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
@@ -31,7 +31,10 @@ export class Attention {
     this.#update();
   }
 
-  /** Records an open stream, which counts as watching until the returned function is called. */
+  /**
+   * Records that a client has opened a stream. The client counts as watching the console until the returned function is
+   * called.
+   */
   hold(): () => void {
     let held = true;
     this.#holders += 1;

@@ -1,6 +1,7 @@
 /**
- * Tracks the gossip links that nodes report in their active views. Each pair of neighbours has one row per mesh, which
- * exists as long as either node reports the link. The table accepts at most `MAX_REPORTED` links per node and mesh.
+ * Tracks which nodes are gossip neighbours, based on the active views that the nodes report. Each pair of neighbours
+ * has one row per mesh, which exists as long as either node reports the other. The table accepts at most `MAX_REPORTED`
+ * neighbours per node and mesh.
  */
 import type { NodeStats } from "@meshwork/node";
 import type { History } from "../history/history.js";
@@ -8,8 +9,8 @@ import type { LinkView, PathView } from "../schemas/api-types.js";
 import { Removals, type VersionClock } from "../store/version-clock.js";
 
 /**
- * The maximum number of links that the table accepts per node and mesh. A healthy node has up to five neighbours plus
- * its observers, so only a broken or hostile node exceeds this limit.
+ * The maximum number of gossip peers that the console accepts from one node's report, per mesh. A healthy node has up
+ * to five neighbours plus its observers, so only a broken or hostile node exceeds this limit.
  */
 const MAX_REPORTED = 64;
 const MAX_MESHES = 16;
@@ -51,7 +52,7 @@ export class LinkTable {
     return this.#rows.size;
   }
 
-  /** Replaces a node's links with those in its newest stats. */
+  /** Replaces the stored neighbours of a node with the neighbours in its newest stats. */
   report(id: string, { activeViews, relayedLinks }: NodeStats, nowMs: number): void {
     const peers = new Map<string, ReadonlySet<string>>();
     for (const [mesh, ids] of Object.entries(activeViews).slice(0, MAX_MESHES))
@@ -72,7 +73,7 @@ export class LinkTable {
       if (changed.includes(row.a === id ? row.b : row.b === id ? row.a : "")) this.#renewed(row);
   }
 
-  /** Removes the links that a departed node reported. */
+  /** Forgets which neighbours a departed node reported. */
   forget(id: string): void {
     const before = this.#reports.get(id);
     this.#reports.delete(id);
@@ -84,8 +85,9 @@ export class LinkTable {
       for (const peer of peers) if (!before?.get(mesh)?.has(peer)) this.#changed(mesh, id, peer, nowMs);
     for (const [mesh, peers] of before ?? [])
       for (const peer of peers) if (!after.get(mesh)?.has(peer)) this.#changed(mesh, id, peer, nowMs);
-    // A link's row shows whether each end lists the other end as a neighbour, or "unknown" for an end that has no
-    // report. So all rows of the node `id` change when its first report arrives or its report is removed.
+    // Each row describes two nodes, and shows whether each lists the other as a neighbour. The row shows "unknown" for
+    // a node that has not reported its neighbours. So all rows of the node `id` change when its first report arrives or
+    // its report is removed.
     if (before === undefined || !this.#reports.has(id))
       for (const row of this.#rows.values()) if (row.a === id || row.b === id) this.#renewed(row);
   }

@@ -1,7 +1,8 @@
 /**
  * Collects the current state of the mesh for the dashboard. The sources are the directory, the supervisor's processes,
- * boot traces, and other nodes' reports about members. While a client watches, the nodes' stats are collected too. No
- * figure is estimated. Each console has one `LiveState`, whose `close()` ends all subscriptions and timers.
+ * boot traces, and other nodes' reports about members. While a client watches the console, the nodes' stats are
+ * collected too. All figures come from these sources, and a missing figure is never replaced by an estimate. Each
+ * console has one `LiveState`, whose `close()` ends all subscriptions and timers.
  */
 import type { DirectoryChange, MeshNode, NodeStats, RemoteDirectoryEntry } from "@meshwork/node";
 import type { ManagedNode } from "@meshwork/supervisor";
@@ -119,14 +120,14 @@ export class LiveState {
     if (this.attention.on) this.#watch.sync(this.#othersLive());
   }
 
-  /** Runs a scheduled sync now, so that the caller sees the latest directory changes. */
+  /** If a reread of the directory is scheduled, does it now, so that the caller sees the latest changes. */
   #syncPending(): void {
     if (this.#syncTimer !== undefined) this.sync();
   }
 
   /**
-   * Rereads the directory if a change is pending or the last read is a second old. The stream that sends updates to
-   * dashboards calls this four times a second.
+   * Rereads the directory if it has announced a change since the last read, or if that read is a second old. The code
+   * that streams updates to dashboards calls this method four times a second.
    */
   syncIfDue(): void {
     const isQuiet = this.#options.clock.nowMs() - this.#syncedAtMs < QUIET_SYNC_GAP_MS;
@@ -162,7 +163,8 @@ export class LiveState {
   }
 
   #onChange(change: DirectoryChange): void {
-    // Update the rows first, because the event about a death needs the names of the members that signed the obituary.
+    // Update the console's table of nodes before logging a death. The log entry names the members that signed the
+    // obituary, and takes their names from that table.
     if (change.kind === "dead") this.#syncPending();
     this.#memberEvents.changed(change);
     this.observers.changed(change);
@@ -202,8 +204,9 @@ export class LiveState {
     clearInterval(this.#timer);
     this.#timer = undefined;
     if (!on || this.#closed) {
-      // While no client watches, the console's history takes each node's neighbours from that node's record. Reread the
-      // directory now, so that the history starts with current records.
+      // The last client has stopped watching, so the console stops receiving the nodes' stats. The console's history of
+      // the mesh must now take each node's neighbours from that node's record instead. Reread the directory, so that
+      // these records are current.
       this.sync();
       this.#options.history.watched(false);
       this.#watch.close();
@@ -315,7 +318,10 @@ export class LiveState {
     return { nowMs: clock.nowMs(), nameOf, selfId: node.id, watched: node, ...views };
   }
 
-  /** Finds a row by name, id or row key, or by a prefix that fits exactly one row. `ambiguous` lists the rows if several fit. */
+  /**
+   * Finds a node's row in the console's table of nodes. `ref` is the node's name or id, a prefix of either, or the
+   * row's key. If a prefix matches several nodes, `ambiguous` lists their names instead.
+   */
   find(ref: string): { readonly row?: NodeRow; readonly ambiguous?: readonly string[] } {
     this.#syncPending();
     let fits: NodeRow[] = [];
@@ -350,8 +356,9 @@ export class LiveState {
   }
 
   /**
-   * The oldest version of the console's state from which a client can catch up by receiving only the changes. The
-   * console has forgotten which nodes and links were removed before this version.
+   * The oldest version of the console's state from which a client can catch up by receiving only the changes. A client
+   * with an older version cannot, because the console has forgotten which nodes and gossip connections were removed
+   * back then.
    */
   get horizon(): number {
     return Math.max(this.table.removals.horizon, this.#links.removals.horizon);

@@ -22,7 +22,10 @@ export class MemberEvents {
   readonly #selfName: string;
   readonly #rowOf: (id: string) => NodeRow | undefined;
 
-  /** `rowOf` returns a member's row as it was before the change. */
+  /**
+   * `rowOf` returns a member's entry in the console's list of nodes. When a change of the member is being logged, it
+   * must return the entry from before that change.
+   */
   constructor(events: EventLog, selfName: string, rowOf: (id: string) => NodeRow | undefined) {
     this.#events = events;
     this.#selfName = selfName;
@@ -95,8 +98,8 @@ const suspicion = (name: string, observer: string) => `${name} is suspected by $
 const refutation = (name: string, observer: string) => `${name} is no longer suspected by ${observer}`;
 
 /**
- * Describes how a member's record has changed. It covers the fields for which a directory reports an update
- * (record-changes.ts of the protocol).
+ * Describes how a member's record has changed. It names changes of the load, version, addresses, relay and status. If
+ * none of these has changed, it returns "its record".
  */
 function differences(before: DirectoryEntry["record"], after: DirectoryEntry["record"]): string {
   const parts: string[] = [];

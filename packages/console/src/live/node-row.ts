@@ -54,7 +54,10 @@ export interface NodeRow {
   /** True if the supervisor no longer lists the node's process. The mesh may still consider the node alive. */
   processGone: boolean;
   boot: BootTrace | undefined;
-  /** The boot time of the console's own node, which the supervisor does not list. */
+  /**
+   * How long the console's own node took to boot. For other nodes the supervisor reports this time, but the supervisor
+   * does not list the console's node.
+   */
   ownBootMs?: number;
   version: number;
 }
@@ -64,8 +67,8 @@ export interface ViewContext {
   readonly nowMs: number;
   readonly nameOf: (id: string) => string | null;
   /**
-   * The id of the console's own node. The state `suspected` in a `NodeRow` always means that the console's own node
-   * suspects the member.
+   * The id of the console's own node. If a member's row has the state `suspected`, it is always this node that suspects
+   * the member.
    */
   readonly selfId: string;
   readonly watched: Watched;
@@ -79,9 +82,10 @@ export interface ViewContext {
 export type Watched = Pick<MeshNode, "mesh" | "observes">;
 
 /**
- * Returns the state that the API shows for a node. If the console does not watch the node's mesh, the directory does
- * not list the node, so the state is derived from its process. That node is shown as `alive` once it has booted, but is
- * not counted among the live nodes.
+ * Returns the state that the API shows for a node. Normally the state comes from the console's directory. If the
+ * console is neither a member nor an observer of the node's mesh, the directory does not list the node, so the state is
+ * derived from the node's process. Such a node is shown as `alive` once it has booted, but is not counted among the
+ * live nodes.
  */
 export function shownStateOf({ state, mesh, process }: NodeRow, watched: Watched): NodeState {
   if (state !== "starting" || mesh === watched.mesh || watched.observes.includes(mesh)) return state;

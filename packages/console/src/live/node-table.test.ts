@@ -26,7 +26,8 @@ test("a departed node stays for a day, and its figures for a minute", () => {
   expect(table.get(broker.id)).toMatchObject({ state: "dead", stats: undefined });
   sync(24 * HOUR_MS);
   expect(table.size).toBe(1);
-  // The directory still lists the departure, but the row must not come back.
+  // The first sync below removes the dead broker's row, because 24 hours have passed. The directory still lists the
+  // broker as departed, but the second sync must not add the row again.
   sync(24 * HOUR_MS + 1_000);
   sync(24 * HOUR_MS + 1_001);
   expect(table.size).toBe(0);

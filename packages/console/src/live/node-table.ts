@@ -47,8 +47,8 @@ export class NodeTable {
   readonly #rows = new Map<string, NodeRow>();
   readonly removals: Removals;
   /**
-   * The newest departure time among the rows that have been removed. The directory may still list departures up to this
-   * time, and they must not create rows again.
+   * The newest departure time among the rows that have been removed. The directory may still list the departed nodes of
+   * those rows. To keep the rows from coming back, the table creates no row for a departure at or before this time.
    */
   #sweptSinceMs = Number.NEGATIVE_INFINITY;
 
@@ -125,7 +125,8 @@ export class NodeTable {
     if (entry.id === selfId) return;
     const known = this.#rows.get(entry.id);
     if (known === undefined && sinceMs <= this.#sweptSinceMs) return;
-    // Ignore the old departure if the node's process has been restarted and has not rejoined the mesh yet.
+    // If the node has been restarted and has not rejoined the mesh yet, this departure concerns its previous process.
+    // Ignore it.
     if (known?.state === "starting") return;
     const row = known ?? this.#ensure(entry.id, entry.id, entry.mesh, entry.type, state, sinceMs);
     row.name = entry.name;
@@ -289,8 +290,8 @@ export class NodeTable {
   }
 
   /**
-   * Removes a row 24 hours after its node departed, or a minute after its process exited without joining the mesh. The
-   * row of an exited process stays as long as the supervisor lists the process.
+   * Removes a row 24 hours after its node departed, or a minute after its process exited without joining the mesh.
+   * However, a row stays beyond these times for as long as the supervisor still lists the row's process.
    */
   sweep(nowMs: number): void {
     const gone = [...this.#rows.values()].filter((row) => !isLive(row.state) && row.state !== "starting");

@@ -38,7 +38,8 @@ test("a view that differs from the console's stays, and one that agrees leaves a
   expect(views.sweep(60_000)).toEqual([]);
   expect(views.sweep(60_001)).toEqual(["m"]);
   expect(observersOf("m")).toEqual(["a"]);
-  // The console starts and then stops suspecting the member. Node `a` still suspects it, so its observation must stay.
+  // The console starts and then stops suspecting the member. Node `a` still suspects the member, so the console must
+  // keep what `a` has reported.
   states.set("m", "suspected");
   expect(views.sweep(3_600_000)).toEqual([]);
   states.set("m", "alive");

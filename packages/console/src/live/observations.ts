@@ -1,12 +1,13 @@
 /**
- * Stores the state in which other nodes (here called observers) see each member. The states come from the observers'
- * spans and directories, and are shown beside the state that the console sees. They never change a member's state or
- * the node counts.
+ * Stores the state in which other nodes (here called observers) see each member. The console learns these states from
+ * the observers' trace spans and directories, and shows them beside the state that it sees itself. They never change
+ * the console's own view of a member, or its counts of nodes.
  *
  * `LiveState` owns this store, which has one entry per member and observer. An entry is removed when the observer
- * changes its view or falls silent, or when the member is no longer listed. An entry that agrees with the console is
- * removed after a minute. If a member has more than `MAX_OBSERVERS` entries, an agreeing entry is evicted, or else the
- * oldest entry. Members beyond the first `MAX_MEMBERS` are ignored.
+ * changes its view or falls silent, or when the console no longer lists the member. An entry that agrees with the
+ * console is removed after a minute. If a member has more than `MAX_OBSERVERS` entries, an agreeing entry is evicted,
+ * or the oldest entry if none agrees. Once the store covers `MAX_MEMBERS` members, it ignores reports about further
+ * members.
  */
 import type { NodeState } from "../schemas/api-types.js";
 import { isDeparted } from "../schemas/node-states.js";
@@ -36,7 +37,10 @@ export interface NodeLookup {
 
 export class Observations {
   readonly #nodes: NodeLookup;
-  /** The observations by member and then by observer, in order of arrival. */
+  /**
+   * The states that nodes have reported for other members, in order of arrival. The outer key is the member's id, and
+   * the inner key is the id of the reporting node.
+   */
   readonly #byMember = new Map<string, Map<string, Observation>>();
 
   constructor(known: NodeLookup) {
@@ -49,7 +53,7 @@ export class Observations {
     return size;
   }
 
-  /** Returns the observations of a member, in order of arrival. */
+  /** Returns the states that other nodes have reported for this member, in order of arrival. */
   of(memberId: string): readonly Observation[] {
     return [...(this.#byMember.get(memberId)?.values() ?? [])];
   }
@@ -67,8 +71,8 @@ export class Observations {
   }
 
   /**
-   * Stores the state in which another node sees a member, and returns whether that state is new. If it is unchanged,
-   * the observation keeps its `sinceMs`.
+   * Stores the state in which another node sees a member. Returns whether it differs from the state that this reporter
+   * gave before. If it is the same, `sinceMs` keeps the earlier time at which the state began.
    */
   store(memberId: string, told: Observation): boolean {
     let views = this.#byMember.get(memberId);
@@ -95,8 +99,8 @@ export class Observations {
   }
 
   /**
-   * Removes those observations of the node `observerId` for which `fits` returns true. Returns the ids of the affected
-   * members.
+   * Forgets the states that the node `observerId` has reported for other members. Only reports for which `fits` returns
+   * true are removed. Returns the ids of the affected members.
    */
   withdraw(observerId: string, fits: (memberId: string, state: string) => boolean = () => true): readonly string[] {
     const changed: string[] = [];
@@ -109,7 +113,10 @@ export class Observations {
     return changed;
   }
 
-  /** Removes outdated observations, and returns the ids of the members that they were about. */
+  /**
+   * Removes outdated reports of how one node sees another member. Returns the ids of the members that these reports
+   * were about.
+   */
   sweep(nowMs: number): readonly string[] {
     const changed: string[] = [];
     for (const [memberId, views] of this.#byMember) {
@@ -125,9 +132,9 @@ export class Observations {
   }
 
   /**
-   * Whether another node sees the member in the same state as the console does. If so, that node's observation is
-   * dropped after a minute. As an exception, this returns false if both suspect the member. That observation must be
-   * kept, because the other node may suspect the member for longer than the console does.
+   * Whether `state`, which another node has reported for a member, matches the state that the console sees. Matching
+   * reports are dropped after a minute. A report of `suspected` never counts as matching. It must be kept, because the
+   * other node may go on suspecting the member after the console has stopped doing so.
    */
   #agreesWithConsole(memberId: string, state: string): boolean {
     const own = this.#nodes.stateOf(memberId);

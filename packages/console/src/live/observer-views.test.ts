@@ -69,8 +69,8 @@ test("a view that differs stays while its observer reports, and ends when the ob
   says(a, "refuted", c);
   expect(viewsOf(c)).toEqual([`suspected for ${b.name}`]);
   expect(doubted()).toEqual([]);
-  // Node `b` no longer suspects `c`, but the span that said so was lost. The console learns of the change from the next
-  // report of `b`, which counts 0 suspected members.
+  // Node `b` no longer suspects `c`. It normally tells the console so in a trace span, but here that span is lost. The
+  // console learns of the change from the next periodic report of `b`, which counts 0 suspected members.
   await pass(1, [b], 0);
   expect(viewsOf(c)).toEqual([]);
   expect(asked).toEqual([]);
@@ -113,8 +113,9 @@ test("while a client watches, observers that disagree are asked again, one at a 
   const leave = model.live.attention.hold();
   await pass(1, [a, b]);
   expect(asked).toEqual([a.id, b.id, a.id, b.id]);
-  // Node `a` no longer suspects anyone, but the span that said so was lost. The console learns of the change by
-  // querying `a`. Node `b` does not answer the query, so its suspicion stays listed.
+  // Node `a` no longer suspects anyone. It normally tells the console so in a trace span, but here that span is lost.
+  // The console learns of the change by querying the directory of `a`. Node `b` does not answer the same query, so its
+  // suspicion stays listed.
   node.directories.set(a.id, list("alive"));
   await pass(1, [a, b]);
   expect([viewsOf(c), viewsOf(d)]).toEqual([[], [`suspected for ${b.name}`]]);

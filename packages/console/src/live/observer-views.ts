@@ -1,12 +1,13 @@
 /**
- * Collects the states in which other nodes see the members, mainly from telemetry. A node sends a span when it sees a
- * member change state, and reports once a minute how many members it suspects. Spans can be lost. While a client
- * watches, the console therefore requests the directories of the nodes that disagree with it, one node at a time.
+ * Collects each node's view of which members are alive, suspected or dead, mainly from telemetry. A node sends a span
+ * when it sees a member change state, and reports once a minute how many members it suspects. Spans can be lost, so a
+ * collected view may be out of date. The console therefore requests the directories of the nodes that seem to disagree
+ * with it. It asks one node at a time, and only while a client watches the console.
  *
  * Telemetry is used even if the console considers its sender dead, because the sender may be on the other side of a
  * network split.
  *
- * `LiveState` owns this object. observations.ts explains when an observation is removed.
+ * `LiveState` owns this object. observations.ts explains when a node's view of a member is forgotten.
  */
 import type { DirectoryChange, MeshNode, RemoteDirectoryEntry } from "@meshwork/node";
 import type { IntakeSpan } from "@meshwork/telemetry";
@@ -25,8 +26,8 @@ import { type Observation, Observations } from "./observations.js";
 const SILENT_MS = 150_000;
 const ASK_AGAIN_MS = 30_000;
 /**
- * The minimum time between two queries. Each answer is a whole directory, which is 250 kB in a mesh of a thousand
- * nodes.
+ * The minimum time between two requests for a node's directory. Requests must be rare, because a directory has 250 kB
+ * in a mesh of a thousand nodes.
  */
 const ASK_GAP_MS = 5_000;
 const ASK_TIMEOUT_MS = 1_500;
@@ -37,7 +38,10 @@ export class ObserverViews {
   readonly #nodes: NodeTable;
   readonly #events: MemberEvents;
   readonly #observations: Observations;
-  /** When each node was last asked. An entry is removed when its node no longer disagrees. */
+  /**
+   * When each node was last asked for its directory. An entry is removed when its node agrees with the console about
+   * all members again.
+   */
   readonly #askedMs = new Map<string, number>();
   #lastAskedMs = Number.NEGATIVE_INFINITY;
   #isAsking = false;
@@ -90,7 +94,8 @@ export class ObserverViews {
     const nowMs = this.#clock.nowMs();
     const before = this.#observations.of(memberId).find((view) => view.observerId === observerId)?.state;
     const isNews = this.#store(observerId, memberId, state, nowMs, nowMs);
-    // Log no event when a dead member returns, because the console's own directory reports that.
+    // Log no event if a node reports that a dead member has returned. The console learns of the return from its own
+    // directory.
     if (isNews && (state !== "alive" || before === "suspected")) this.#events.observed(observerId, memberId, state);
   }
 
@@ -110,8 +115,9 @@ export class ObserverViews {
   }
 
   /**
-   * Requests the directory of one node that disagrees with the console about a member, if a request is due. Called
-   * every second while a client watches.
+   * Picks one node that disagrees with the console about a member's state, and requests that node's directory. Does
+   * nothing if the previous request is unfinished or too recent. Called every second while a client watches the
+   * console.
    */
   askDissenters(): void {
     const nowMs = this.#clock.nowMs();
@@ -134,8 +140,8 @@ export class ObserverViews {
     try {
       this.receiveDirectory(id, await this.#node.directoryOf(id, { timeoutMs: ASK_TIMEOUT_MS }));
     } catch {
-      // Ignore the failure. The member states that the queried node reported earlier stay valid as long as that node
-      // still sends metrics.
+      // Ignore the failed request. The console keeps using the queried node's earlier reports about other members, for
+      // as long as that node still sends metrics.
     } finally {
       this.#isAsking = false;
     }

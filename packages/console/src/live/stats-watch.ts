@@ -25,12 +25,13 @@ export class StatsWatch {
   }
 
   /**
-   * Subscribes to the stats of the nodes in `ids`, and unsubscribes from all other nodes. The stats interval depends on
-   * the number of nodes. Running subscriptions are restarted with a new interval only if it has doubled or halved.
+   * Subscribes to the stats of the nodes in `ids`, and unsubscribes from all other nodes. The interval at which the
+   * nodes send their stats depends on the number of nodes. Running subscriptions are restarted only if the new interval
+   * is at least twice or at most half the current interval.
    */
   sync(ids: ReadonlySet<string>): void {
-    // The interval is 1 s for up to 50 nodes. It grows to at most 10 s, to keep the stats at about 50 messages a
-    // second.
+    // With up to 50 nodes, each node sends its stats once a second. With more nodes the interval grows, so that the
+    // console receives about 50 messages a second in total. The longest interval is 10 s.
     const intervalMs = Math.min(10_000, Math.max(1_000, Math.ceil(ids.size / 50) * 1_000));
     if (intervalMs >= this.intervalMs * 2 || intervalMs * 2 <= this.intervalMs) this.close();
     if (this.#watchers.size === 0) this.intervalMs = intervalMs;

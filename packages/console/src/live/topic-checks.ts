@@ -22,8 +22,8 @@ import type { LiveState } from "./live-state.js";
 const OFTEN_MS = 60_000;
 const WATCHED_MS = 15_000;
 /**
- * A request for the cluster summary queries each keeper again, unless that keeper was queried within this time. The
- * request also waits at most this long for the answers.
+ * When the console is asked for its summary of the cluster, it queries each keeper about its topics, unless it has
+ * queried that keeper within this time. The console also waits at most this long for the keepers' answers.
  */
 const FRESH_MS = 1_000;
 const RARELY_MS = 600_000;
@@ -37,7 +37,10 @@ const FIRST_ANSWER_MS = FRESH_MS;
 /** A node that has not answered is asked again after this time. */
 const AGAIN_MS = 15_000;
 const MAX_ASKING = 16;
-/** The timeout of a query. A keeper on a slow uplink may need this long. */
+/**
+ * How long the console waits for a node to answer a query about its topics. A keeper on a slow uplink may need this
+ * long.
+ */
 const TIMEOUT_MS = 10_000;
 
 export interface CheckedNode {
@@ -101,7 +104,10 @@ export class TopicChecks {
     return this.#checks.size;
   }
 
-  /** Queries the nodes whose topic figures are due, keepers first. Call this every few seconds. */
+  /**
+   * Asks each node for its topic figures if that node's next query is due. Keepers are asked first. Call this every few
+   * seconds.
+   */
   askDue({ isWatched = false, needsFresh = false } = {}): void {
     const dueAtMs = (check: Check) =>
       needsFresh && check.node.keeps ? check.askedAtMs + FRESH_MS : dueAtMsOf(check, isWatched);
@@ -126,8 +132,8 @@ export class TopicChecks {
   }
 
   /**
-   * Stores a node's topic figures. This is also called with the figures that were queried for the dashboard, so that
-   * the alerts agree with what the dashboard shows.
+   * Stores a node's topic figures for the alert rules. The console also calls this method whenever it has fetched such
+   * figures for the dashboard, so that the alerts agree with what the dashboard shows.
    */
   take(id: string, topics: readonly TopicFigures[]): void {
     const check = this.#checks.get(id);
@@ -147,7 +153,7 @@ export class TopicChecks {
     await this.judged();
   }
 
-  /** Returns undefined if the node has not answered lately. */
+  /** Returns a node's latest answer about its topics, or undefined if the node has not answered lately. */
   answerOf(id: string): TopicAnswer | undefined {
     const check = this.#checks.get(id);
     if (check?.answer === undefined) return undefined;

@@ -4,7 +4,8 @@
  * only for counters, and `_cores` for CPU cores as in Kubernetes.
  *
  * To limit cardinality, families with a `node` label are exported for at most `maxNodes` nodes (console-metrics.ts).
- * The numbers of meshes, types, kinds and reasons are limited by the code that receives these values.
+ * The labels for meshes, types, kinds and reasons need no limit here, because the console already limits their distinct
+ * values when it receives them.
  */
 export interface MetricFamily {
   readonly type: "gauge" | "counter" | "histogram" | "summary";

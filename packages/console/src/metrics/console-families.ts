@@ -1,4 +1,7 @@
-/** Metrics of the console itself: HTTP, intake, trace store, supervisor, collections, process. */
+/**
+ * Writes the Prometheus metrics about the console itself: its HTTP clients, the telemetry that it receives, its stored
+ * traces, the supervisor's nodes, the sizes of its collections, and its process.
+ */
 import type { ConsoleModel } from "../model/model.js";
 import { SITE_STATES, stateOf } from "../sites/site-views.js";
 import type { Exposition, Labels } from "./exposition.js";
@@ -30,8 +33,8 @@ export function writeConsole(out: Exposition, model: ConsoleModel, counts: Conso
 }
 
 /**
- * Writes the number of unresolved alerts per set of labels. The number can exceed 1, because the labels do not
- * distinguish alerts about different operations.
+ * Writes the number of unresolved alerts for each set of Prometheus labels. The number can exceed 1, because alerts
+ * that differ only in the operation that they concern have the same labels.
  */
 function writeAlerts(out: Exposition, model: ConsoleModel): void {
   const counts = new Map<string, { readonly labels: Labels; count: number }>();

@@ -22,16 +22,19 @@ export interface ConsoleMetricsOptions {
   /** The paths of all endpoints in the OpenAPI document. HTTP requests are counted per path. */
   readonly routes: readonly string[];
   readonly version: string;
-  /** Requests to the telemetry intake, by result. Read at each scrape. */
+  /**
+   * Counts the requests that have sent telemetry to the console, by result. The counts are read at each Prometheus
+   * scrape.
+   */
   readonly intakeCounts: Readonly<Record<string, number>>;
-  /** How many nodes get their own series. Default 250. Each node has about 60 series. */
+  /** How many nodes get their own Prometheus series. Default 250. Each node has about 60 series. */
   readonly maxNodes: number | undefined;
 }
 
 const DEFAULT_MAX_NODES = 250;
 /**
- * How long the series of a departed node are still exported. The console keeps the node's last report for the same
- * time.
+ * How long the Prometheus series of a departed node are still exported. The console keeps the node's last metrics for
+ * the same time.
  */
 const GONE_SHOWN_MS = 600_000;
 /**
@@ -70,7 +73,7 @@ export class ConsoleMetrics {
     return refusedPoints;
   }
 
-  /** The newest report of each node, by node id. */
+  /** The newest metrics that each node has sent, by node id. */
   get reports(): ReadonlyMap<string, AgedReport> {
     return this.#reports.byId;
   }
@@ -157,7 +160,8 @@ export class ConsoleMetrics {
   }
 
   /**
-   * Writes the series of the first `maxNodes` nodes. A node that already has series keeps them when other nodes join.
+   * Writes the Prometheus series of the first `maxNodes` nodes. A node that joins later does not displace a node that
+   * is already exported.
    */
   #writeNodes(out: Exposition, nodes: readonly KnownNode[]): void {
     const names = new Set<string>();
@@ -196,7 +200,7 @@ function knownOf(row: NodeRow, id: string, live: boolean, report: AgedReport | u
   };
 }
 
-/** Describes a node that sends reports although the directory does not list it. */
+/** Describes a node that sends metrics to the console although the console's directory does not list it. */
 function reportingOnly({ report, atMs }: AgedReport, nowMs: number): KnownNode {
   const { id, mesh, type } = report;
   const aged = { value: report, ageMs: since(nowMs, atMs) };
@@ -218,8 +222,8 @@ function uniqueName({ id, mesh, type }: KnownNode, taken: ReadonlySet<string>): 
 const since = (nowMs: number, thenMs: number) => Math.max(0, nowMs - thenMs);
 
 /**
- * A node counts as reporting if its last report is at most this old. By default, a node sends three reports in this
- * time.
+ * A node counts as reporting if the console received its metrics at most this long ago. By default, a node sends its
+ * metrics three times in this period.
  */
 const REPORTING_MS = 180_000;
 
@@ -249,7 +253,10 @@ class DirectoryChanges {
     this.#unsubscribe();
   }
 
-  /** Creates the counters of a mesh. They are exported from now on, even if the mesh has no members left. */
+  /**
+   * Creates the counters of a mesh's directory changes. They are exported from now on, even if the mesh has no members
+   * left.
+   */
   seen(mesh: string): void {
     if (!this.#byMesh.has(mesh) && this.#byMesh.size < MAX_MESHES)
       this.#byMesh.set(mesh, new Map(KINDS.map((kind) => [kind, 0])));

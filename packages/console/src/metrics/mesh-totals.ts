@@ -29,7 +29,7 @@ interface Series {
 }
 
 export class MeshTotals {
-  /** The series by mesh, and then by metric and labels. */
+  /** The totals of the counters, keyed by mesh, and then by the metric's name and Prometheus labels. */
   readonly #byMesh = new Map<string, Map<string, Series>>();
 
   get size(): number {

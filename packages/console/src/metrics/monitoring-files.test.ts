@@ -35,7 +35,10 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(workspace, { recursive: true, force: true }));
 
-/** All selectors of a query: the metric's name and the labels that it matches. */
+/**
+ * Returns the metrics that a Prometheus query selects. Each entry has a metric's name, and the names of the labels by
+ * which the query filters that metric.
+ */
 function selectorsOf(query: string): { readonly name: string; readonly labels: readonly string[] }[] {
   const withoutStrings = query.replace(/"(?:[^"\\]|\\.)*"/g, '""');
   const withoutGrouping = withoutStrings.replace(/\b(by|on|without|ignoring)\s*\([^)]*\)/g, " ");
@@ -48,7 +51,10 @@ function selectorsOf(query: string): { readonly name: string; readonly labels: r
     .filter(({ name }) => !labelsOfAll().has(name));
 }
 
-/** Returns all label names. They also appear in queries as plain words, and must not be mistaken for metrics. */
+/**
+ * Returns the label names of all Prometheus metrics. In a query, a label name can look like a metric name, and this set
+ * tells the two apart.
+ */
 function labelsOfAll(): ReadonlySet<string> {
   const names = new Set<string>();
   for (const { samples } of families.values())

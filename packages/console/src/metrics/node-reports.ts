@@ -30,8 +30,8 @@ export class NodeReports {
   readonly byId: ReadonlyMap<string, AgedReport> = this.#byId;
 
   /**
-   * Builds the nodes' reports from the metric points, stores the reports, and returns them. Also counts the points that
-   * belong to no node.
+   * Combines metric data points into one report per node, stores the reports, and returns them. Also counts the points
+   * that belong to no node.
    */
   take(
     points: readonly IntakePoint[],

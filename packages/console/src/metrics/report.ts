@@ -1,10 +1,10 @@
 /**
- * Converts the points of an OTLP metrics request into one report per node. `GET /metrics` serves the figures of these
- * reports. If this console is a node's telemetry collector, the node pushes a report once a minute
- * (OTEL_METRIC_EXPORT_INTERVAL), whether or not anybody scrapes.
+ * Converts the data points of an OTLP metrics request into one report per node. `GET /metrics` serves the figures of
+ * these reports. If this console is a node's telemetry collector, the node pushes a report once a minute
+ * (OTEL_METRIC_EXPORT_INTERVAL), whether or not anybody calls `GET /metrics`.
  *
- * Anyone with the token can send a report. This file therefore limits the number and length of labels, and validates
- * the sender's id and names. Points with unknown names are ignored.
+ * Anyone with the console's telemetry token can send a report. This file therefore limits the number and length of the
+ * points' attribute values, and validates the sender's id and names. Points of unknown metrics are ignored.
  */
 
 import type { NodeStats } from "@meshwork/node";
@@ -79,7 +79,10 @@ export interface NodeReport extends NodeFigures {
   readonly topics: Map<string, TopicReport>;
 }
 
-/** The most distinct values that one label may have in a report. Nodes of this version send at most 15. */
+/**
+ * The maximum number of distinct values that one attribute of a metric may have in a node's report. Nodes of this
+ * version send at most 15.
+ */
 const MAX_LABEL_VALUES = 32;
 const MAX_LABEL_CHARS = 64;
 const MAX_BUCKETS = 64;
@@ -163,8 +166,8 @@ const COLLECTIONS = [
 type Taker = (report: NodeReport, value: number, point: IntakePoint) => void;
 
 /**
- * The functions that store a point in a report, by metric name. This is a Map because names are untrusted, and a plain
- * object would also match `constructor`.
+ * For each metric name, the function that stores a data point of that metric in a node's report. This is a Map because
+ * metric names are untrusted: in a plain object, the name `constructor` would find an inherited property.
  */
 const TAKERS: ReadonlyMap<string, Taker> = new Map<string, Taker>(
   Object.entries({
@@ -266,7 +269,10 @@ function changeTopic(report: NodeReport, point: IntakePoint, change: (topic: Top
   report.topics.set(name, { ...known, ...change(known) });
 }
 
-/** Returns a function that sums a counter's points over all their labels. */
+/**
+ * Returns a function that adds the value of a counter's data point to `report[figure]`. The figure thus becomes the sum
+ * of all the counter's points, whatever their attributes.
+ */
 function add(figure: keyof NodeFigures): Taker {
   return (report, value) => {
     report[figure] = (report[figure] ?? 0) + value;

@@ -6,12 +6,15 @@ import type { MeshNode, RemoteDirectoryEntry } from "@meshwork/node";
 import { compareListing, forEachLimited, type Lister } from "@meshwork/protocol";
 import type { Convergence } from "../schemas/api-types.js";
 
-/** How many nodes are asked at the same time. */
+/** How many nodes are asked for their directories at the same time. */
 const CONCURRENCY = 16;
 
 type Member = Pick<MeshNode, "id" | "mesh" | "type" | "name">;
 
-/** Describes which meshes a member should list, assuming that only consoles observe other meshes. */
+/**
+ * Describes which meshes should appear in a member's directory. It assumes that consoles observe all meshes, and that
+ * other members list only their own mesh.
+ */
 const listerOf = ({ mesh, type }: Member): Lister => ({ mesh, observes: type === "console" ? "all" : [] });
 
 /**

@@ -1,7 +1,7 @@
 /**
- * `ConsoleModel` holds all data of the console: live state, traces, messages, events, service graph, history and
- * alerts. From this data it builds the cluster summary, and the snapshots and deltas of the live stream. `startConsole`
- * owns the model.
+ * `ConsoleModel` holds all data of the console: the nodes' current state, traces, messages, events, service graph,
+ * history and alerts. From this data it builds the cluster summary, and the snapshots and deltas that the console
+ * streams to its clients. `startConsole` owns the model.
  */
 import { availableParallelism, loadavg } from "node:os";
 import type { MeshNode } from "@meshwork/node";
@@ -70,11 +70,13 @@ export interface ModelOptions {
   /** Starts and stops the demo traffic. If absent, `/api/demo` answers MESH_E_NO_DEMO. */
   readonly demo?: DemoSwitch | undefined;
   /**
-   * The controller of chaos runs, which the console does not close. If absent, `/api/chaos/…` answers MESH_E_NO_CHAOS.
+   * The controller of chaos runs. The console does not close the controller. If it is absent, `/api/chaos/…` answers
+   * MESH_E_NO_CHAOS.
    */
   readonly chaos?: ChaosController | undefined;
   /**
-   * The controller of test runs, which the console does not close. If absent, `/api/tests/…` answers MESH_E_NO_CHAOS.
+   * The controller of test runs. The console does not close the controller. If it is absent, `/api/tests/…` answers
+   * MESH_E_NO_CHAOS.
    */
   readonly tests?: TestController | undefined;
   /**
@@ -84,7 +86,10 @@ export interface ModelOptions {
   readonly authorities?: AuthorityFiles | undefined;
   /** If absent, the repair endpoints answer MESH_E_NO_REPAIRS. */
   readonly repairs?: Repairs | undefined;
-  /** Address (http or https) of a Jaeger that gets the same traces. The dashboard links to it. */
+  /**
+   * The address (http or https) of a Jaeger server that receives the same traces as the console. The dashboard links to
+   * it.
+   */
   readonly jaegerUrl?: string | undefined;
   /** The webhook that receives each alert when it is raised and when it is resolved. Its URL is a secret. */
   readonly alertWebhook?: AlertWebhookOptions | undefined;
@@ -138,14 +143,17 @@ export class ConsoleModel {
   readonly topicQuestions: TopicQuestions = new TopicQuestions(this);
   readonly tables: OpenTables;
   readonly webhook: AlertWebhook | undefined;
-  /** Returns the number of clients of the live stream. `StreamHub` sets this function. */
+  /** Returns the number of clients that subscribe to the console's live updates. `StreamHub` sets this function. */
   streamClients: () => number = () => 0;
-  /** Called when an event is logged. `StreamHub` sets this function, so that it can send the event at once. */
+  /**
+   * Called when the console adds an entry to its event log. `StreamHub` sets this function, so that it can send the
+   * entry to the console's clients at once.
+   */
   onEvent: () => void = () => {};
   readonly #leaveChaos: (() => void) | undefined;
   /**
-   * True once the spans of earlier runs have been restored from the journal. Until then, spans add no events to the
-   * event log, because the earlier runs have already logged those events.
+   * True once the spans of the console's earlier runs have been restored from disk. A new span can add an entry to the
+   * console's event log. A restored span must not, because an earlier run has already logged that entry.
    */
   #isRestored = false;
   #clusterText = "";
@@ -171,7 +179,7 @@ export class ConsoleModel {
     this.alerts = new AlertTracker(this.versions, clock, (event) => this.events.add(event));
     this.webhook = options.alertWebhook && new AlertWebhook(options.alertWebhook);
     this.alerts.onNotice = (text, alert) => {
-      // M018 says that the webhook fails, so it is not sent to the webhook.
+      // The alert M018 says that the webhook fails, so do not send that alert to the webhook.
       if (alert.code !== "M018") this.webhook?.send(text, alert);
     };
     const pastRosters = this.#restoreHistory(journal);
@@ -181,7 +189,8 @@ export class ConsoleModel {
       nowMs: clock.nowMs,
       onMessage: (arrived, partner, agoMs) => {
         this.messages.add(arrived, clock.nowMs() - agoMs, clock.wallMs() - agoMs);
-        // Leave restored spans out of the service graph, whose rates cover only the last minute.
+        // `agoMs` is above 0 for spans that were restored from the console's previous run. Leave them out of the
+        // service graph, whose rates cover only the last minute.
         if (agoMs === 0) this.services.add(arrived, partner, clock.nowMs(), clock.wallMs());
       },
       onArrived: (spans) => journal?.append("spans", spans),
@@ -194,8 +203,8 @@ export class ConsoleModel {
     this.live.replay(options.past ?? []);
     this.topicChecks = topicChecksOf(node, this.live, clock);
     this.rosters = new Rosters(node, this.live, clock);
-    // Restore which meshes had a roster, unless a launcher runs this console. A launcher starts its meshes anew,
-    // perhaps without a roster.
+    // Remember which meshes had a roster during the console's previous run, unless a launcher runs this console. A
+    // launcher starts its meshes anew, perhaps without a roster.
     if (supervisor === undefined) for (const [mesh, agoMs] of pastRosters) this.rosters.remember(mesh, agoMs);
     this.rosters.onExists = (mesh) => journal?.append("roster", mesh);
     this.live.table.restoreDeaths(this.alerts.deaths());
@@ -207,8 +216,8 @@ export class ConsoleModel {
   }
 
   /**
-   * Restores the history of the console's previous run. Call this before anything new is recorded. The result maps each
-   * mesh that had a roster to the age of its last `roster` entry in the journal.
+   * Restores the history of the console's previous run from `journal`. Call this before anything new is recorded.
+   * Returns the meshes that had a roster, each with the time since the console last recorded that the roster existed.
    */
   #restoreHistory(journal: ConsoleJournal | undefined): Map<string, number> {
     const wallMs = this.clock.wallMs();
@@ -356,8 +365,8 @@ export class ConsoleModel {
   }
 
   /**
-   * Returns the cluster summary, and the version at which it last changed. Timestamps and ages are ignored in the
-   * comparison, because they change all the time.
+   * Returns the cluster summary, and the version of the model at which the summary last changed. A change of only
+   * timestamps and ages does not count, because they change all the time.
    */
   versionedCluster(): { readonly cluster: ClusterSummary; readonly version: number } {
     const cluster = this.cluster();
@@ -371,7 +380,10 @@ export class ConsoleModel {
     return { cluster, version: this.#clusterVersion };
   }
 
-  /** Builds the full state, which is the first message to a new client of the live stream. */
+  /**
+   * Builds a snapshot of the console's current data. It is the first message to a client that subscribes to live
+   * updates.
+   */
   snapshot(part: StreamPart): Snapshot | EventSnapshot | RuntimeSnapshot {
     // Build the cluster summary first. Doing so applies the model's pending changes, which the rest of the snapshot
     // must include.
@@ -382,7 +394,8 @@ export class ConsoleModel {
   }
 
   /**
-   * Returns the entries of this part of the live stream, such as nodes and alerts, that changed after version `from`.
+   * Returns the entries, such as nodes and alerts, that changed after version `from` of the model. `part` selects which
+   * kinds of entries to return.
    */
   #rows(part: StreamPart, from: number): Partial<Delta> {
     const nowMs = this.clock.nowMs();
@@ -434,8 +447,8 @@ export class ConsoleModel {
   }
 
   /**
-   * The oldest version from which a stream client can catch up with a delta. A client with an older version needs a new
-   * snapshot.
+   * The oldest version of the model for which the console can still send a client only the later changes. A client with
+   * an older version needs a new snapshot.
    */
   get horizon(): number {
     return Math.max(this.live.horizon, this.alerts.removals.horizon);
@@ -469,8 +482,9 @@ export class ConsoleModel {
   close(): void {
     this.webhook?.close();
     this.tables.close();
-    // Under a launcher, all nodes stop together with the console. Resolve the death alerts now, so that the next start
-    // does not restore them. Without a launcher, the meshes keep running and the alerts stay open.
+    // Under a launcher, all nodes stop together with the console. Resolve the alerts about dead nodes now, so that the
+    // console does not show these alerts again after its next start. Without a launcher, the meshes keep running and
+    // the alerts stay open.
     if (this.options.supervisor !== undefined) this.alerts.endDeaths();
     this.#leaveChaos?.();
     this.rosters.close();

@@ -15,7 +15,7 @@ export interface GroupRef extends TopicRef {
 }
 
 export interface RetainedMessage {
-  /** The MQTT topic. */
+  /** The MQTT topic name of the retained message. */
   readonly name: string;
   /** The first bytes of the payload. */
   readonly text: string;

@@ -58,7 +58,10 @@ export interface ChaosController extends RunController<ReportedRun> {
   /** Number of active faults. */
   running(): number;
   faults(): Promise<readonly z.infer<typeof chaos.ChaosFault>[]>;
-  /** Whether the selector `wanted` matches a node into which a fault could be injected. */
+  /**
+   * Whether `wanted` matches a node into which a fault could be injected. `wanted` is a node's name or id, a prefix of
+   * either, or a node type.
+   */
   hasTarget(wanted: string): Promise<boolean>;
   /** Starts a run, or returns undefined if another run is active. Throws MESH_E_NO_SUCH_FAULT, MESH_E_BAD_OPTION. */
   start(order: ChaosRequest): ReportedRun | undefined;

@@ -64,7 +64,10 @@ export function failureOf({ state, exit }: ManagedNode): string | null {
   return exit.signal === null ? `exited with code ${exit.code}` : `ended by ${exit.signal}`;
 }
 
-/** The timeout of a spawn. A spawn waits until all its nodes have booted, and some of them may have to queue first. */
+/**
+ * The timeout of a request to the supervisor to start nodes. The request lasts until all these nodes have booted, and
+ * some of them may have to wait for their turn first.
+ */
 const SPAWN_TIMEOUT_MS = 60_000;
 
 /**

@@ -22,7 +22,7 @@ export const MeshRules = z
      * - `open`: every node may join.
      */
     mode: z.enum(["open", "ask", "closed"]),
-    /** Whether this console can create invitations. */
+    /** Whether this console can create tickets for the mesh. */
     canInvite: z.boolean(),
     /** Whether this console can revoke nodes, which requires the authority's file. */
     canRevoke: z.boolean(),
@@ -32,7 +32,9 @@ export const MeshRules = z
         mesh: z.string(),
         /** The node types of this mesh that the linked mesh may call. */
         offers: z.array(z.string()),
-        /** Whether the link is for all meshes of a backbone. */
+        /**
+         * Whether the linked mesh is a backbone. The link then applies to all meshes for which the backbone vouches.
+         */
         isBackbone: z.boolean(),
       }),
     ),
@@ -47,7 +49,7 @@ const MeshAdmission = MeshRules.extend({
   authority: unknownOr(z.string()),
   /** The nodes that may issue passes. */
   issuers: z.array(z.object({ id: z.string(), name: unknownOr(z.string()) })),
-  /** Number of removed nodes. */
+  /** The number of revoked nodes. */
   revoked: count,
 }).openapi("MeshAdmission");
 
@@ -96,7 +98,7 @@ export const Invitation = z
 
 export const RevocationRequest = z
   .strictObject({
-    /** A node that the console lists, or the full id of any other node. */
+    /** The node to revoke. If the console does not list that node, this must be its full id. */
     node: NodeRef,
   })
   .openapi("RevocationRequest");
@@ -105,7 +107,7 @@ export const Revocation = z
   .object({
     id: z.string(),
     name: unknownOr(z.string()),
-    /** The meshes that no longer admit the node. */
+    /** The meshes that no longer admit the revoked node. */
     meshes: z.array(z.string()),
     /** The other nodes that the console admitted with the same ticket as the revoked node. They stay in the mesh. */
     sameTicket: z.array(z.string()),

@@ -1,4 +1,7 @@
-/** Schemas and endpoints of alerts. The console raises them by the rules in alerts/catalogue.ts, which have stable codes. */
+/**
+ * Schemas and endpoints of alerts. alerts/catalogue.ts defines when the console raises each kind of alert, and gives
+ * each kind a stable code.
+ */
 import { z } from "@hono/zod-openapi";
 import { fails, get, idParams, post } from "./endpoint-parts.js";
 import { ageMs, count, unknownOr } from "./schema-parts.js";
@@ -10,7 +13,7 @@ export const AlertView = z
   .object({
     /** The alert's id. Alerts are numbered consecutively. */
     id: count,
-    /** The rule's stable code. */
+    /** A stable code that identifies the kind of alert. */
     code: z.string(),
     title: z.string(),
     severity: z.enum(["warn", "error"]),
@@ -45,8 +48,8 @@ export const AlertView = z
     acknowledgedAgeMs: unknownOr(ageMs),
     resolvedAgeMs: unknownOr(ageMs),
     /**
-     * Why the alert was resolved: its condition has `cleared`, or its subject is `gone`. Null if the alert is
-     * unresolved, or if a user dismissed it.
+     * Why the alert was resolved. `cleared` means that the problem is over. `gone` means that what the alert was about,
+     * such as a node or a topic, no longer exists. Null if the alert is unresolved, or if a user dismissed it.
      */
     resolution: unknownOr(z.enum(["cleared", "gone"])),
     /** True if a user has closed the alert, although its condition may still hold. */
@@ -65,7 +68,9 @@ export const AlertCounts = z
     acknowledged: count,
     /** Alerts that were resolved within the last hour, at most 128. */
     resolved: count,
-    /** The number of rule checks that had no result, because their figures are missing or too old. */
+    /**
+     * The number of alert checks that had no result, because the measurements that they need are missing or too old.
+     */
     unknown: count,
     /** Alerts that were not raised because too many are open. */
     leftOut: count,
@@ -85,8 +90,8 @@ export const AlertRuleView = AlertView.pick({
     raiseAfterMs: ageMs,
     clearAfterMs: ageMs,
     /**
-     * `judged` counts the subjects (such as nodes or topics) for which the rule has a current measurement. `unknown`
-     * counts the subjects without a current measurement.
+     * `judged` counts the subjects (such as nodes or topics) for which this alert rule has a current measurement.
+     * `unknown` counts the subjects without a current measurement.
      */
     judged: count,
     unknown: count,

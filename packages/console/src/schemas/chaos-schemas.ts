@@ -46,7 +46,7 @@ export const ChaosSpec = z
   .strictObject({
     /**
      * Selects the target node by its name, its id, a prefix of either, or its type. By default, the target is chosen at
-     * random with the run's seed.
+     * random, using the random seed of the chaos run.
      */
     selector: z
       .string()
@@ -164,11 +164,13 @@ export const ChaosRun = z
         rounds: count,
         phase: z.enum(["preparing", "injecting", "watching", "holding", "reverting", "healing", "checking", "waiting"]),
         targets: z.array(z.string()).readonly(),
-        /** Time since the injection. */
+        /** The time since the fault was injected. */
         elapsedMs: unknownOr(ageMs),
         withinMs: unknownOr(ageMs),
         witnesses: count,
-        /** Nodes that have detected the fault or missed the deadline so far. */
+        /**
+         * The nodes whose result is already known: each has either detected the fault, or failed to detect it in time.
+         */
         known: z.array(witness).readonly(),
       }),
     ),

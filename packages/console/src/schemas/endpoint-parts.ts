@@ -24,11 +24,14 @@ export const post = endpointOf("post", 200);
 export const create = endpointOf("post", 201);
 export const del = endpointOf("delete", 200);
 
-/** The field in which a route's definition lists its error codes. The OpenAPI document makes responses from it. */
+/**
+ * The field in which a route's definition lists its error codes. The route's error responses in the OpenAPI document
+ * are generated from this list.
+ */
 export const ERROR_CODES = "x-error-codes";
 /**
- * A wildcard for error codes of other components, because these codes cannot all be listed. The API returns such errors
- * with status 409.
+ * In a route's list of error codes, this wildcard stands for any further code from a node or from the supervisor. These
+ * codes cannot all be listed. The API returns such errors with status 409.
  */
 export const ANY_CONFLICT = "*";
 

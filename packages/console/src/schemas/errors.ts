@@ -283,7 +283,7 @@ const STATUS_OF_FOREIGN_CODE: Readonly<Record<string, number>> = {
   MESH_E_PROTOCOL: 502,
 };
 
-/** HTTP status of a code of the console, the node or the supervisor. */
+/** Returns the HTTP status for an error code from the console, a node or the supervisor. */
 export function statusOf(code: string): number {
   const own = CONSOLE_ERRORS[code as ConsoleErrorCode] as { readonly status: number } | undefined;
   return own?.status ?? STATUS_OF_FOREIGN_CODE[code] ?? 409;
@@ -295,8 +295,8 @@ export interface ErrorAnswer {
 }
 
 /**
- * Builds the HTTP response for an error. It never contains a stack trace or a path. If the error has no code, its
- * message is hidden too.
+ * Builds the HTTP response for an error. The response never contains a stack trace or a file path. If the error has no
+ * code, its message is hidden too.
  */
 export function answerOf(error: unknown): ErrorAnswer {
   if (error instanceof ConsoleError)

@@ -1,6 +1,6 @@
 /**
- * The schemas and endpoints of the history. Its `…AtMs` timestamps never jump, because they add the elapsed monotonic
- * time to the wall-clock time of the console's start.
+ * The API schemas and endpoints for the console's history of the mesh. The `…AtMs` timestamps do not jump when the
+ * system clock is set. Each is the wall-clock time of the console's start, plus the monotonic time since then.
  */
 import { z } from "@hono/zod-openapi";
 import { fails, get, NODE_NAME_CODES, REQUIRED } from "./endpoint-parts.js";
@@ -12,13 +12,14 @@ const moment = z.number().nonnegative();
 /** An annotation on the timeline: a console event, or a gossip link that came up or went down. */
 export const HistoryMark = z
   .object({
-    /** The id increases by one with each annotation. */
+    /** The id increases by one with each annotation that is added to the timeline. */
     id: count,
     atMs: moment,
     ageMs,
     /**
-     * For a console event, this is the event's kind. For a gossip link, it is `link.up` (one end reports the link) or
-     * `link.down` (no end reports it any more).
+     * If this timeline annotation shows an entry of the console's event log, this is that entry's kind. If it is about
+     * a connection between two gossip neighbours, the kind is `link.up` (one neighbour reports the connection) or
+     * `link.down` (neither reports it any more).
      */
     kind: z.string(),
     severity: z.enum(["info", "warn", "error"]),
@@ -68,8 +69,8 @@ export const HistoryState = z
     atMs: moment,
     ageMs,
     /**
-     * The members at that moment. `stateAgeMs` is how long a member had been in its state then. If the console does not
-     * know when the state began, the age counts from when it learned of the state.
+     * The members at the time `atMs`. `stateAgeMs` is how long a member had been in its state then. If the console does
+     * not know when the state began, the age counts from when the console learned of the state.
      */
     members: z.array(
       NodeView.pick({ key: true, id: true, name: true, mesh: true, type: true, state: true, stateAgeMs: true }),

@@ -143,13 +143,16 @@ const Stats = z.object({
   sizes,
 });
 
-/** Returns the topics whose figures are valid, or undefined if the answer is not a list. */
+/**
+ * Validates a node's answer that lists statistics for each of its topics. Returns the valid entries, or undefined if
+ * the answer is not a list.
+ */
 export function topicFiguresOf(answer: unknown): readonly TopicFigures[] | undefined {
   if (!Array.isArray(answer)) return undefined;
   return answer.slice(0, MAX_TOPICS).filter((topic): topic is TopicFigures => Topic.safeParse(topic).success);
 }
 
-/** Returns undefined if the answer is invalid. */
+/** Validates a node's answer about a topic's activity. Returns undefined if the answer is invalid. */
 export function topicActivityOf(answer: unknown): TopicActivity | undefined {
   return Activity.safeParse(answer).success ? (answer as TopicActivity) : undefined;
 }

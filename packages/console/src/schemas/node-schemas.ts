@@ -71,7 +71,10 @@ export const BootView = z
      */
     durationMs: unknownOr(z.number().nonnegative()),
     traceId: unknownOr(z.string()),
-    /** The stalled or failed step, or the last step of a running boot, e.g. `mesh.boot.gossip_started`. */
+    /**
+     * The boot step that has stalled or failed, e.g. `mesh.boot.gossip_started`. If the boot is still in progress, this
+     * is its latest step.
+     */
     step: unknownOr(z.string()),
     message: unknownOr(z.string()),
   })
@@ -108,8 +111,8 @@ export const ObserverView = z
 export const NodeView = z
   .object({
     /**
-     * Identifies this entry in the list of nodes. It is the node's id. Until the console knows the id, it is the key
-     * under which the supervisor lists the node's process.
+     * Identifies this entry in the list of nodes. The value is normally the node's id. Until the console knows that id,
+     * the value is the supervisor's own identifier for the node.
      */
     key: z.string(),
     id: unknownOr(z.string()),

@@ -18,7 +18,10 @@ export const ProfileRequest = z
 const ThreadShare = z
   .object({
     name: z.string(),
-    /** `main` runs the profiled JavaScript. `profiler` is the sampler's thread, which exists only while it samples. */
+    /**
+     * The `main` thread runs the profiled JavaScript. The `profiler` thread takes the samples, and exists only during
+     * sampling.
+     */
     role: z.enum(["main", "profiler", "other"]),
     cpuMs: amount,
     /** Voluntary context switches: how often the thread slept and was woken. */
@@ -67,7 +70,10 @@ const CpuProfile = z
   })
   .openapi("CpuProfile");
 
-/** Wall-clock times of the main thread. `functions` has at most 20 entries, highest self time first. */
+/**
+ * Shows how the main thread spent its wall-clock time. `functions` lists at most 20 functions, starting with the one
+ * that spent the most time in its own code.
+ */
 const ProfileSummary = z
   .object({
     durationMs: amount,
@@ -93,17 +99,18 @@ export const ProfileResult = z
     process: z.object({ pid: count, shared: z.boolean() }),
     samplingIntervalUs: count,
     /**
-     * The baseline, which is measured before the sampler starts. Use these figures to assess a node's load, because the
-     * sampler itself needs more CPU than an idle node.
+     * The node's resource use before the CPU profiler starts. Use these figures to assess a node's load, because the
+     * profiler itself needs more CPU than an idle node.
      */
     quiet: ProfileWindow,
-    /** The figures that were measured while the sampler ran. */
+    /** The node's resource use while the CPU profiler was sampling. */
     sampled: ProfileWindow,
     summary: ProfileSummary,
     /**
-     * The share of the process's CPU time that was spent outside JavaScript and garbage collection, so the profile
-     * cannot explain it. The total CPU time is taken from the baseline (`quiet`). This assumes that the process did the
-     * same work during the baseline and the sampling. Null if the process used no CPU.
+     * The fraction of the process's CPU time that the profile cannot explain, because it was spent neither in
+     * JavaScript nor in garbage collection. The total CPU time comes from `quiet`, which is measured before sampling
+     * starts. The calculation assumes that the process did the same work before and during sampling. Null if the
+     * process used no CPU.
      */
     unseenCpuShare: unknownOr(z.number().min(0).max(1)),
     profile: CpuProfile,

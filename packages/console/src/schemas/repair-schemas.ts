@@ -9,7 +9,7 @@ export const FailedJobs = z
   .object({
     /** The number of the group's failed events that were neither retried nor discarded. */
     failed: count,
-    /** The number of failed events that match `contains`. */
+    /** The number of failed events that match the search text in the request's parameter `contains`. */
     matching: count,
     /** The five most frequent errors. */
     errors: z.array(z.object({ error: z.string(), events: count })).readonly(),
@@ -34,7 +34,7 @@ export const FailedJobs = z
 export const RetainedMessages = z
   .object({
     retained: count,
-    /** The number of retained messages that match `contains`. */
+    /** The number of retained messages that match the search text in the request's parameter `contains`. */
     matching: count,
     /** Up to 50 messages, in the order of their MQTT topics. `text` is cut after 200 bytes. */
     messages: z.array(z.object({ name: z.string(), text: z.string(), bytes: count, atMs: z.number() })).readonly(),
@@ -80,7 +80,10 @@ export const NewClient = z
 
 const group = { ...topic, group: z.string().refine(isGroupName, "this is not the name of a group") };
 const page = { contains: contains.optional(), offset: offset.optional() };
-/** Without `event`, the request is about all failed events of the group. */
+/**
+ * The body of a request to retry or discard failed events. `event` selects one event. Without it, the request applies
+ * to all failed events of the group.
+ */
 const settlement = { body: body(z.strictObject({ ...group, event: z.string().min(1).max(200).optional() })) };
 const Settled = z.object({ events: count }).openapi("SettledJobs");
 /** The result `already` means that there was nothing to do. */

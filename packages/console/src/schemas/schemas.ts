@@ -23,17 +23,23 @@ export { ErrorBody, NodeRef, PathView } from "./schema-parts.js";
 
 export const Health = z.object({ status: z.literal("ok") }).openapi("Health");
 
-/** A gossip link between two neighbours. It is listed once per mesh, and `a` is the smaller of the two node ids. */
+/**
+ * A gossip connection between the neighbours `a` and `b`, where `a` is the smaller node id. A pair of nodes is listed
+ * once for each mesh in which they are neighbours.
+ */
 export const LinkView = z
   .object({
-    /** Identifies the gossip link, in the form `<mesh>|<a>|<b>`. */
+    /** Identifies the gossip connection, in the form `<mesh>|<a>|<b>`. */
     key: z.string(),
     mesh: z.string(),
     a: z.string(),
     b: z.string(),
     aName: unknownOr(z.string()),
     bName: unknownOr(z.string()),
-    /** Whether `a` lists `b` as its neighbour, and vice versa. Null if the console has no stats from that node. */
+    /**
+     * `aReports` says whether `a` lists `b` as its neighbour, and is null if the console has no stats from `a`.
+     * `bReports` says the same for the opposite direction.
+     */
     aReports: unknownOr(z.boolean()),
     bReports: unknownOr(z.boolean()),
     /**
@@ -41,20 +47,24 @@ export const LinkView = z
      * then shown as `relay`. Null if neither node reports a path, for example because both run older versions.
      */
     path: unknownOr(PathView),
-    /** The time since one of the two nodes first reported the link. */
+    /** The time since one of the two neighbours first reported this gossip connection. */
     sinceMs: ageMs,
     /**
-     * The time since either node last reported this gossip link. `/api/stream` resends a link only when the link
-     * changes, so this field goes out of date there. Stream clients should use `statsAgeMs` of the two nodes instead.
+     * The time since either neighbour last reported this gossip connection. `/api/stream` resends a connection only
+     * when the connection changes, so this field goes out of date there. Clients of that stream should use the two
+     * nodes' field `statsAgeMs` instead, which is the age of a node's last report.
      */
     ageMs: ageMs,
   })
   .openapi("Link");
 
-/** A request or one-way message, made from its spans. Bytes and outcome come from the sender's span if it has arrived. */
+/**
+ * A request or one-way message, as reconstructed from its trace spans. The fields `bytes` and `outcome` come from the
+ * sender's span, if the console has received that span.
+ */
 export const MessageView = z
   .object({
-    /** `<trace id>-<span id>` of the client span. */
+    /** `<trace id>-<span id>` of the sender's span. */
     key: z.string(),
     traceId: z.string(),
     /** When the message was sent, by the sender's clock. */
@@ -126,8 +136,8 @@ export const SlowReason = z
      */
     node: unknownOr(z.string()),
     /**
-     * The span that caused the delay, possibly in another trace. Its `slow` field continues the explanation. Null if
-     * this reason is the root cause.
+     * The span that caused the delay, possibly in another trace. That span's field `slow` says why it was slow in turn.
+     * Null if this reason is the root cause.
      */
     next: unknownOr(z.object({ traceId: z.string(), spanId: z.string() })),
   })
@@ -203,8 +213,9 @@ const callsPerMinute = unknownOr(z.number().nonnegative());
 const failedPerMinute = callsPerMinute;
 
 /**
- * Calls between two services since the console started. A call counts once, when both its client span and its server span have arrived. The client
- * span is enough if the call failed, or if the called mesh sends no spans to this console.
+ * Calls between two services since the console started. A service is all nodes of one type in one mesh. A call counts
+ * once, when the console has received both the caller's span and the handler's span. The caller's span is enough if the
+ * call failed, or if the called mesh sends no spans to this console.
  */
 export const ServiceEdge = z
   .object({
@@ -255,7 +266,7 @@ export const ServiceGraph = z
     edges: z.array(ServiceEdge),
     /** The same calls as in `edges`, grouped by node instead of by service. */
     nodeEdges: z.array(NodeEdge),
-    /** Client spans whose server span has not arrived. */
+    /** The number of calls for which the console has received the caller's span, but not the handler's span. */
     unpaired: count,
     /** The number of calls that are missing from `edges` because the graph had reached its maximum number of edges. */
     uncounted: count,
@@ -344,7 +355,7 @@ export const ClusterHealth = z
     /** The names of the nodes or of the mesh that the field `text` is about. */
     names: z.array(z.string()),
     forMs: unknownOr(ageMs),
-    /** What to do next. Null if all is well. */
+    /** What the operator should do about the cluster's problem. Null if all is well. */
     advice: unknownOr(z.string()),
     /** The labels of the nodes in `names`, by name. Absent if none of these nodes has a label. */
     labels: z.record(z.string(), z.string()).optional(),
@@ -395,8 +406,8 @@ export const ClusterSummary = z
     /** `changes` grows whenever a test run changes. Null if test runs are disabled. */
     tests: unknownOr(z.object({ changes: count })),
     /**
-     * The console's subscriptions to the nodes' stats. `watched` counts the open subscriptions, and `fresh` counts the
-     * nodes that sent stats within the last three intervals.
+     * The console's subscriptions to the nodes' stats. `watched` counts the open subscriptions. Each node should send
+     * its stats every `intervalMs`, and `fresh` counts the nodes that did so within the last three intervals.
      */
     stats: z.object({ watched: count, fresh: count, intervalMs: count }),
     /** How many nodes use each QUIC library (`native` or `npm`). Only nodes with fresh stats are counted. */
@@ -407,8 +418,8 @@ export const ClusterSummary = z
     /** The site counts, added up over the rosters of all meshes. Null if no mesh has a roster. */
     sites: unknownOr(SiteTotals),
     /**
-     * Totals over all topics that have a keeper. They are computed from the topic figures that each live node has last
-     * returned.
+     * Totals over all topics that have a keeper. The console computes them from each live node's latest report about
+     * its topics.
      */
     topics: z.object({
       /** The rate over the last five minutes. Null if no keeper knows the rate yet. */
@@ -512,7 +523,10 @@ export const Delta = z
   })
   .openapi("Delta");
 
-/** Sent after 2 s without another message. A stream that is silent for more than 5 s is stale. */
+/**
+ * The console sends a ping on its stream after 2 s without another message. A client that receives nothing for more
+ * than 5 s should treat its data as stale.
+ */
 export const Ping = z.object({ seq: count, atMs: z.number() }).openapi("Ping");
 
 // Each list is wrapped in an object, so that fields can be added to the response later.

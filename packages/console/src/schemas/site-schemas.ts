@@ -16,8 +16,8 @@ export const SiteView = z
     version: unknownOr(z.string()),
     /**
      * `silent` means that the site has been out of contact for longer than `expectMs`. `unknown` means that no keeper
-     * of the roster answers. An overdue site is also `unknown` just after the keeper has started, because the site may
-     * not have found the keeper yet.
+     * of the roster answers. If the answering keeper has only just started, a site is also shown as `unknown` instead
+     * of `silent`, because the site may not have found that keeper yet.
      */
     state: z.enum(["silent", "unknown", "away", "stopped", "invited", "present", "retired"]),
     /** The times of the first and the last contact are Unix times, by the clock of a keeper. */
@@ -52,7 +52,7 @@ export const RosterView = z
     state: z.enum(["known", "unknown", "none"]),
     /** If `state` is `unknown`, this says why the console could not get the roster. */
     why: unknownOr(z.string()),
-    /** The keeper that has answered last, and the age of its answer. */
+    /** The keeper that most recently answered the console's request for the roster, and the age of that answer. */
     keeper: unknownOr(z.string()),
     ageMs: unknownOr(ageMs),
     /** False if the roster may lack recent changes, because one of its other keepers did not answer in time. */

@@ -46,11 +46,17 @@ const TopicGroup = z
      */
     failed: count,
     failedTopic: unknownOr(z.string()),
-    /** The number of programs that are in the group now. It is 0 for a named reader. */
+    /**
+     * The number of workers that are in the group now. It is 0 if this entry describes a named reader instead of a
+     * group.
+     */
     programs: count,
     /** How long the oldest unfinished event has waited. Null if all events are done. */
     oldestMs: unknownOr(count),
-    /** The time since the group last finished an event, or since a program last joined or left the group. */
+    /**
+     * The time since the group's last activity. Finishing an event counts as activity, and so does a worker joining or
+     * leaving.
+     */
     idleMs: count,
     /** How long events have been waiting without the group finishing any. It is 0 for a named reader. */
     standstillMs: count,
@@ -111,8 +117,8 @@ export const TopicView = z
     /** The writers that have events which have not reached a keeper yet. */
     waiting: z.array(z.object({ name: z.string(), events: count, forMs: count })).readonly(),
     /**
-     * The nodes that have read within the last week, with the largest backlog first. A read is not listed if it has the
-     * option `looks`, which tells keepers not to track it.
+     * The readers that have read this topic within the last week, with the largest backlog first. A reader is not
+     * listed if it set the read option `looks`, which tells keepers not to track the read.
      */
     readers: z
       .array(
@@ -157,8 +163,8 @@ export const TopicView = z
         /** The number of persistent sessions whose client is not connected. */
         away: count,
         /**
-         * Each node lists up to 20 clients. Clients that are behind come first, followed by clients with lost or
-         * unconfirmed messages.
+         * Each hub lists up to 20 clients. Clients with a backlog of messages come first, followed by clients with
+         * dropped or unacknowledged messages.
          */
         clients: z.array(MqttClient).readonly(),
       }),
@@ -177,11 +183,14 @@ export const TopicList = z
      */
     cutAt: z.array(z.string()).readonly().optional(),
     /**
-     * The number of live nodes that were not asked. The console asks at most 200 nodes, keepers first. Absent if it has
-     * asked all nodes.
+     * The number of live nodes that the console did not ask for their topics. It asks at most 200 nodes, keepers first.
+     * Absent if it has asked all nodes.
      */
     unasked: count.optional(),
-    /** The nodes that did not answer the query. Nodes whose version is too old to support the query are not listed. */
+    /**
+     * The nodes that did not answer when the console asked for their topics. Nodes whose version is too old to support
+     * this request are not listed.
+     */
     silent: z.array(z.string()).readonly(),
   })
   .openapi("TopicList");
@@ -220,7 +229,7 @@ const TopicEvent = z
     /** Null if the event was appended without a key. */
     key: unknownOr(z.string()),
     n: count,
-    /** The number of this writer's earlier events that are missing. */
+    /** The number of this writer's events that are missing directly before this event. */
     missed: count,
     bytes: count,
     /** The event's body as text, truncated to 2,000 characters. */
@@ -259,7 +268,10 @@ export const TopicTable = z
     matching: count,
     /** Up to `limit` rows, in the order of their keys. `text` is JSON, and is cut after 2,000 characters. */
     rows: z.array(z.object({ key: z.string(), text: z.string(), isCut: z.boolean().optional() })).readonly(),
-    /** False if the console's node has not caught up with a keeper, so that the values may be old. */
+    /**
+     * True if the console's copy of the table has caught up with a keeper. Otherwise the table's values may be out of
+     * date.
+     */
     isCurrent: z.boolean(),
     /** True if a keeper's retention deleted events before the table had read them. */
     hasMissedEvents: z.boolean(),

@@ -20,8 +20,8 @@ const GAP_MS_PER_SITE = 5;
 /** While nothing changes, the minimum time between two queries is multiplied by this factor. */
 const QUIET_GAPS = 4;
 /**
- * For this long after a member has changed, the console queries the roster more often. One query is not enough, because
- * the roster's keeper may learn of the change later than the console.
+ * For this long after the mesh's list of members has changed, the console queries the roster more often. One query is
+ * not enough, because the roster's keeper may learn of the change later than the console.
  */
 const SPREAD_MS = 5_000;
 /** If a roster has had no keeper for this long, the console assumes that the mesh no longer has a roster. */
@@ -40,7 +40,7 @@ export class RosterCopy {
   why: string | undefined = "no keeper has answered yet";
   /** The time since which the console has had no current copy of the roster. */
   unknownSinceMs: number;
-  /** The last time at which the mesh is known to have had a roster. */
+  /** The last time at which the console had evidence that the mesh has a roster. */
   existedAtMs = Number.NEGATIVE_INFINITY;
   membersChangedAtMs = Number.NEGATIVE_INFINITY;
   #askedAtMs = Number.NEGATIVE_INFINITY;
@@ -67,8 +67,9 @@ export class RosterCopy {
   }
 
   /**
-   * Returns how long ago the site's last contact was. It adds the age of the keeper's answer to the contact's age in
-   * that answer. This works even if the clocks of the keeper and the console differ.
+   * Returns how long ago the site's last contact was. The result is the sum of two durations: from the contact until a
+   * keeper sent the roster, and from the roster's arrival until now. The keeper's clock is never compared with the
+   * console's clock, so the two may differ.
    */
   contactAgeMs({ lastContactMs }: Site, nowMs: number): number {
     const { list, atMs } = this.answer!;

@@ -24,7 +24,10 @@ export interface RosterFacts {
   readonly isFull: boolean;
   /** The sites that have been out of contact for too long, starting with the site that has been silent longest. */
   readonly silent: readonly OverdueSite[];
-  /** The overdue sites that do not count as silent yet, because the roster's keeper has only just started. */
+  /**
+   * The sites that have been out of contact for too long but do not count as silent yet, because the roster's keeper
+   * has only just started.
+   */
   readonly unchecked: readonly OverdueSite[];
   /** The labels or names of the leaves whose disks are nearly full. */
   readonly lowDisks: readonly string[];

@@ -1,4 +1,6 @@
-/** Pure functions that turn the copies of the rosters into the API's views. */
+/**
+ * Pure functions that turn the console's copy of each mesh's roster into the objects that the console's API returns.
+ */
 import type { Site } from "@meshwork/node";
 import type { RosterView, SiteView } from "../schemas/api-types.js";
 import { SiteView as SiteSchema } from "../schemas/site-schemas.js";

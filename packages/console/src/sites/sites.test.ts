@@ -38,7 +38,10 @@ async function start(sites: readonly Site[] | undefined, options: Partial<Consol
     health: async () => (await cluster()).health,
     alerts: async () => (await harness.get<AlertList>("/api/alerts")).alerts,
     list: () => harness.get<SiteList>("/api/sites"),
-    /** Sets the keeper's answer, and advances the clock until the console's next query is due. */
+    /**
+     * Sets the roster with which the fake keeper answers the console, and advances the clock until the console's next
+     * query is due.
+     */
     answer(roster: Parameters<typeof node.rosters.set>[1]) {
       node.rosters.set("mesh1", roster);
       skippedMs += 60_000;

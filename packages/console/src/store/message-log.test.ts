@@ -5,7 +5,10 @@ import { TraceStore } from "./trace-store.js";
 
 const [from, to] = ["mesh1.shop.aaaaaa", "mesh1.payment.bbbbbb"];
 
-/** Stores one call per millisecond. The failed calls have short durations. */
+/**
+ * Returns a store with `ok` successful calls followed by `failed` failed calls, stored one millisecond apart. The
+ * failed calls took less time than the successful calls.
+ */
 function stored(ok: number, failed: number): TraceStore {
   let nowMs = 0;
   const store = new TraceStore({ nowMs: () => nowMs, onMessage: () => {} });

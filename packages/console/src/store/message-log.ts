@@ -136,7 +136,7 @@ export class MessageLog {
 }
 
 interface CallFilter {
-  /** `from` selects the caller, and `to` selects the receiver. Each is a node's name or `<mesh>.<service>`. */
+  /** `from` selects the caller, and `to` selects the receiver. Each is a node's name or `<mesh>.<type>`. */
   readonly from?: string | undefined;
   readonly to?: string | undefined;
   readonly operation?: string | undefined;
@@ -164,7 +164,8 @@ export function slowCalls(
   const failed = found.filter(({ error }) => error !== undefined).sort((a, b) => a.ageMs - b.ageMs);
   const others = found.filter(({ error }) => error === undefined);
   others.sort((a, b) => (b.durationMs ?? 0) - (a.durationMs ?? 0));
-  // Failed calls and slow calls each get half of the limit, plus any slots that the other kind leaves free.
+  // Of the `limit` calls that are returned, half are the newest failed calls and half are the slowest successful calls.
+  // If one kind has too few, the other kind fills the rest.
   const places = Math.max(Math.ceil(limit / 2), limit - others.length);
   return [...failed.slice(0, places), ...others].slice(0, limit);
 }

@@ -1,8 +1,7 @@
 /**
  * Stores the newest calls between two services, for the alert rules. The rules examine single calls instead of a
  * failure rate per minute. That rate would be meaningless for a rare operation, and would stay high for a minute after
- * a repair. Each pair of a calling and a called service (an edge of the service graph) owns one list of at most 100
- * calls.
+ * the failures have stopped. Each pair of a calling and a called service has one list of at most 100 calls.
  */
 export interface RecentCall {
   /** When the call ended, by the console's clock. */
@@ -42,7 +41,7 @@ export class RecentCalls {
   }
 }
 
-/** Computes percentiles over the durations of the newest calls on one edge of the service graph. */
+/** Computes percentiles over the durations of the newest calls from one caller to one callee. */
 export class RecentDurations {
   readonly #most: number;
   readonly #newest: number[] = [];
@@ -104,14 +103,15 @@ export class RateWindow {
   /** Returns null if counting began less than ten seconds ago. */
   perMinute(nowMs: number, countingSinceMs: number): number | null {
     this.#moveTo(nowMs);
-    // The window consists of twelve whole slots and the elapsed part of the current slot.
+    // Calls are counted in time slots of 5 s. The rate covers twelve whole slots and the elapsed part of the current
+    // slot.
     const windowMs = Math.min(nowMs - (this.#slot - SLOTS) * SLOT_MS, nowMs - countingSinceMs);
     if (windowMs < MIN_SPAN_MS) return null;
     const calls = this.#counts.reduce((sum, count) => sum + count, 0);
     return (calls * MINUTE_MS) / windowMs;
   }
 
-  /** Clears the slots that have passed. */
+  /** Advances to the time slot of `nowMs`, and resets the counts of the slots that are now more than a minute old. */
   #moveTo(nowMs: number): void {
     const slot = slotOf(nowMs);
     const steps = Math.min(slot - this.#slot, this.#counts.length);

@@ -1,14 +1,14 @@
 /**
- * Counts the calls between services. `ConsoleModel` owns this counter.
+ * Counts the calls between services. A service is all nodes of one type in one mesh. `ConsoleModel` owns this counter.
  *
  * A call is normally counted when the spans of the caller and the handler have both arrived. The caller's span is
  * enough for a failed call, which may not have reached a handler. It is also enough if no node of the called mesh sends
  * its spans to this console.
  *
  * An edge counts the calls from one service to another, or from one node to another. Both kinds of edge are limited in
- * number. At the limit, no edge between services is added, and calls without an edge are counted in `uncounted`. A new
- * edge between nodes instead evicts the least recently used edge, because such edges go out of use whenever a node is
- * replaced.
+ * number. When the edges between services reach their limit, no more are added, and a call that would need a new edge
+ * only increments the counter `uncounted`. When the edges between nodes reach their limit, a new edge evicts the least
+ * recently used one, because such edges go out of use whenever a node is replaced.
  */
 import { parseName, setNewest } from "@meshwork/protocol";
 import type { IntakeSpan } from "@meshwork/telemetry";
@@ -94,7 +94,7 @@ const endOf = (span: IntakeSpan): ServiceRef => ({ mesh: meshOf(span) ?? "?", se
 
 /**
  * Returns the service (mesh and node type) that a call was addressed to. The service is normally taken from the called
- * node's name. If the caller's selector matched no node, the service is taken from the selector.
+ * node's name. If the caller found no node to call, the result is the mesh and type that the caller asked for.
  */
 function calledBy(sent: IntakeSpan): ServiceRef | null {
   const chosen = parseName(peerNameOf(sent) ?? "");
@@ -109,7 +109,7 @@ export class ServiceGraphCounter {
   readonly #nodeEdges = new Map<string, Row<string>>();
   /** The meshes whose handlers have sent spans. */
   readonly #reporting = new Set<string>();
-  /** Client spans that were counted without their server span. */
+  /** The callers' spans of those calls that were counted before the handler's span had arrived. */
   readonly #countedAlone = new WeakSet<IntakeSpan>();
   readonly #maxEdges: number;
   readonly #maxNodeEdges: number;

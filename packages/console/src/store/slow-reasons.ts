@@ -118,8 +118,9 @@ function reasonOfWork(span: IntakeSpan, below: readonly IntakeSpan[]): SlowReaso
 
 /**
  * Returns a function that finds the handler that blocked a node's event loop during an interval. The function searches
- * all stored traces, up to 20,000 spans. Among the handlers that ran for most of the interval, it picks the one during
- * which the event loop was busiest. The other handlers were presumably blocked by that handler.
+ * all stored traces, which hold up to 20,000 spans. It considers the handlers that ran for most of the interval, and
+ * picks the handler that had a busy event loop for the largest fraction of its run. The other handlers were presumably
+ * blocked by that handler.
  */
 export function busyIn(store: { newestFirst(): readonly StoredTrace[] }): FindBusy {
   return (node, fromMs, toMs) => {

@@ -11,8 +11,8 @@ const nowMs = () => 0;
 
 test("whole traces are evicted, oldest first, and nothing counts as dropped because of that", () => {
   const store = new TraceStore({ maxSpans: 40, nowMs });
-  // A quarter of the store is reserved for boot traces. That leaves room for 30 spans, or ten traces of three spans
-  // each.
+  // The store holds 40 spans, and reserves a quarter of that room for boot traces. That leaves room for 30 spans, or
+  // ten traces of three spans each.
   const traces = Array.from({ length: 12 }, (_, i) => {
     const traceId = i.toString(16).padStart(32, "0");
     return [spanOf({ traceId }), spanOf({ traceId }), spanOf({ traceId })];
@@ -213,9 +213,9 @@ test("a call counts once when its client span and server span have arrived, in e
   const { graph, messages, store } = counters();
   const [from, to] = ["mesh1.gateway.aaaaaa", "mesh2.broker.bbbbbb"];
   const inOrder = callOf(from, to);
-  // The graph waits for a call's server span only if the called mesh is known to export spans to this console. The
-  // first span here shows that the mesh does. The second span's call therefore stays unpaired instead of being counted
-  // at once.
+  // The service graph normally counts a call as soon as its client span arrives. It waits for the server span only if
+  // this console has already received spans from the called mesh. The first span here comes from that mesh, so the call
+  // of the second span waits as `unpaired`.
   store.add([callOf(to, to)[1], inOrder[0]]);
   expect(graph.view(0)).toMatchObject({ edges: [], unpaired: 1 });
   store.add([inOrder[1]]);

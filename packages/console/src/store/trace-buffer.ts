@@ -8,12 +8,12 @@ import type { TraceSummary } from "../schemas/api-types.js";
 
 export interface StoredTrace {
   readonly traceId: string;
-  /** The cached summary, which is built on demand and discarded when a span is added. */
+  /** The trace's cached summary, which is built on demand and discarded when a span is added. */
   summary?: TraceSummary | undefined;
   readonly spans: Map<string, IntakeSpan>;
   /**
    * Pairs the two ends of each call. It maps the id of the sender's span to the receiver's span, or to the first such
-   * span if there are several. The map is created when the trace gets its first span of a call.
+   * span if there are several. The map is undefined until the trace has a span that belongs to a call.
    */
   receivedOf?: Map<string, IntakeSpan>;
   bytes: number;
@@ -31,13 +31,14 @@ export interface TraceBufferLimits {
 }
 
 /**
- * The heap size of a decoded span without its strings. It includes the object, its ids, its array slots, and a part of
- * the OpenTelemetry resource that several spans share. It was measured in a console under load.
+ * The heap size of a decoded span without its strings, as measured in a console under load. The size includes the
+ * span's object, its ids and its array slots. It also includes a fraction of the OpenTelemetry resource object, which
+ * several spans share.
  */
 const SPAN_BASE_BYTES = 550;
 /**
- * The heap size of a trace without its spans: two maps and their tables. Measured in a console under load, where most
- * traces have one or two spans.
+ * The heap size of a trace without its spans. It covers the trace's two `Map` objects with their hash tables. It was
+ * measured in a console under load, where most traces have one or two spans.
  */
 const TRACE_BASE_BYTES = 240;
 

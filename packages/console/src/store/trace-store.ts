@@ -26,7 +26,10 @@ export interface TraceStoreOptions {
   /** The maximum number of spans in one trace. Default 2,000. */
   readonly maxSpansPerTrace?: number;
   readonly nowMs: () => number;
-  /** Called for each message span. `partner` is the span of the other end, if it has arrived. */
+  /**
+   * Called for each span that records the sending or receiving of a message. `partner` is the matching span from the
+   * receiver or sender, if that span has arrived.
+   */
   readonly onMessage?: (arrived: IntakeSpan, partner: IntakeSpan | undefined, agoMs: number) => void;
   /** Called with all newly arrived spans, but not with spans that are reloaded from the console's disk. */
   readonly onArrived?: (spans: readonly IntakeSpan[]) => void;
@@ -46,8 +49,8 @@ function isBoot(span: IntakeSpan): boolean {
 }
 
 /**
- * Returns the span at the other end of a message. A client span is paired with its first server span. Further server
- * spans of the same client span have no partner, so that a call is paired only once.
+ * Given the sender's span of a call, returns the receiver's span, and vice versa. If several receiver spans belong to
+ * one sender span, only the first of them has a partner, so that a call is paired only once.
  */
 function partnerOf(span: IntakeSpan, trace: StoredTrace): IntakeSpan | undefined {
   trace.receivedOf ??= new Map();
@@ -137,8 +140,9 @@ export class TraceStore {
   }
 
   /**
-   * Returns a trace. `#boots` is searched first, because `#traffic` can hold a fragment of the same boot trace. That
-   * happens if a peer's span arrives before the first span of the booting node.
+   * Returns a trace. Boot traces are stored in `#boots`, and all other traces in `#traffic`. If a peer's span of a boot
+   * trace arrives before any span of the booting node, the peer's span ends up in `#traffic`. `#boots` is therefore
+   * searched first.
    */
   get(traceId: string): StoredTrace | undefined {
     return this.#boots.get(traceId) ?? this.#traffic.get(traceId);

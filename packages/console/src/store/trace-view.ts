@@ -1,4 +1,4 @@
-/** Pure functions that turn stored traces into the API's views. */
+/** Pure functions that convert stored traces to the form in which the console's API returns them. */
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { BootTrace, SlowReason, SpanView, TraceSummary, TraceView } from "../schemas/api-types.js";
 import { childrenOf, type FindBusy, slowReasons } from "./slow-reasons.js";

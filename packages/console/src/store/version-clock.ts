@@ -1,7 +1,7 @@
 /**
- * One version counter for all data of the live stream. Each row stores the version of its last change, and an update
- * for a client contains all rows above that client's version. A slow client therefore costs no memory: it receives the
- * current state instead of the messages that it missed.
+ * One version counter for all rows of data that the console streams to its clients. Each row stores the version of its
+ * last change. An update for a client contains all rows that have changed since the last version sent to that client. A
+ * slow client therefore costs no memory: it receives the current rows instead of every change that it missed.
  */
 export class VersionClock {
   value = 0;
@@ -15,17 +15,17 @@ export class VersionClock {
 const MAX_REMOVALS = 1_024;
 
 /**
- * Remembers the keys of removed rows, so that updates of the live stream can list them. Beyond `MAX_REMOVALS`, the
- * oldest removals are forgotten. A client whose version is below `horizon` may have missed a forgotten removal, so it
- * receives a new snapshot.
+ * Remembers the keys of removed rows, so that the console can list them in the updates that it streams to its clients.
+ * Beyond `MAX_REMOVALS`, the oldest removals are forgotten. A client that may have missed a forgotten removal receives
+ * a full snapshot instead of an update.
  */
 export class Removals {
   readonly #versions: VersionClock;
   readonly #present: ReadonlyMap<string, unknown>;
   #rows: { key: string; version: number }[] = [];
   /**
-   * The oldest version from which a stream client can catch up with a delta. Removals before this version are
-   * forgotten.
+   * Removals up to this version have been forgotten. A client whose data is older than this version needs a full
+   * snapshot instead of only the changes.
    */
   horizon = 0;
 

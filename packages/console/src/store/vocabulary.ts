@@ -45,8 +45,8 @@ function number(value: AttributeValue | undefined): number | null {
 }
 
 /**
- * Returns the name of the node that made the span. Before the node has loaded its identity, the name may be in the
- * span's attributes instead of its resource.
+ * Returns the name of the node that made the span. The name is normally in `span.resource`. If the node had not loaded
+ * its identity yet, the name may be in `span.attributes` instead.
  */
 export const nodeOf = (span: IntakeSpan) =>
   valid(span.resource["mesh.node.name"], isName) ?? valid(span.attributes["mesh.node.name"], isName);
@@ -54,8 +54,8 @@ export const nodeIdOf = (span: IntakeSpan) => valid(span.resource["mesh.node.id"
 export const meshOf = (span: IntakeSpan) =>
   valid(span.resource["mesh.id"], isMeshName) ?? valid(span.attributes["mesh.id"], isMeshName);
 /**
- * Returns the node's type, or the service name if the sender is not a node. The type is preferred because several types
- * can share one `OTEL_SERVICE_NAME`.
+ * Returns the type of the node that made the span. If the span is not from a node, returns its OpenTelemetry service
+ * name. The type is preferred because several types can share one `OTEL_SERVICE_NAME`.
  */
 export const serviceOf = (span: IntakeSpan) =>
   valid(span.resource["mesh.node.type"], isMeshName) ?? valid(span.resource["service.name"], isService);
@@ -70,10 +70,12 @@ export const isStream = (span: IntakeSpan) => span.attributes["mesh.stream"] ===
 export const loopBusyMsOf = (span: IntakeSpan) => number(span.attributes["mesh.loop.busy_ms"]);
 /** How long a one-way message waited for a free handler slot. */
 export const queuedMsOf = (span: IntakeSpan) => number(span.attributes["mesh.queued_ms"]);
-/** Name of the other end, as the span's node knew it. */
+/** Returns the name of the peer with which the span's node communicated, as recorded in the span. */
 export const peerNameOf = (span: IntakeSpan) => valid(span.attributes["mesh.peer.name"], isName);
 
-/** Returns `<mesh>.<type>` if the caller used a selector instead of naming a node. */
+/**
+ * Returns `<mesh>.<type>` if the span is of a call that chose its target by mesh and type, instead of naming a node.
+ */
 export const selectorOf = (span: IntakeSpan) =>
   valid(span.attributes["mesh.selector"], (selector) => /^[a-z0-9-]+\.([a-z0-9-]+|\*)$/.test(selector));
 export const peerIdOf = (span: IntakeSpan) => valid(span.attributes["mesh.peer.id"], isId);
@@ -81,8 +83,8 @@ export const peerIdOf = (span: IntakeSpan) => valid(span.attributes["mesh.peer.i
 /** Whether the boot step, or the whole boot, had not finished after 5 s. */
 export const isStalled = (span: IntakeSpan) => span.attributes["mesh.boot.stalled"] === true;
 /**
- * Whether the span was recorded after its boot had already been reported as stalled. If a stalled boot ends after all,
- * it gets a second root span, which is marked as late too.
+ * Whether this span of a boot trace was recorded after the boot had already been reported as stalled. If a stalled boot
+ * eventually ends, its trace gets a second root span, for which this function also returns true.
  */
 export const isLate = (span: IntakeSpan) => span.attributes["mesh.boot.late"] === true;
 export const brokenStepOf = (span: IntakeSpan) =>

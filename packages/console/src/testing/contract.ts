@@ -17,7 +17,7 @@ export interface Operation {
   }[];
   readonly requestBody: { readonly required?: boolean; readonly content: Readonly<Record<string, Media>> } | undefined;
   readonly responses: Readonly<Record<string, { readonly content?: Readonly<Record<string, Media>> }>>;
-  /** Whether the operation needs the token. */
+  /** Whether this API operation needs the console's access token. */
   readonly secured: boolean;
 }
 

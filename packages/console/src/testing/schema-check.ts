@@ -10,7 +10,7 @@ const MAX_COMPLAINTS = 5;
 export class SchemaCheck {
   readonly #schemas: Readonly<Record<string, Schema>>;
 
-  /** `schemas` is `components.schemas` of the document. */
+  /** `schemas` is the field `components.schemas` of an OpenAPI document. */
   constructor(schemas: Readonly<Record<string, Schema>>) {
     this.#schemas = schemas;
   }
@@ -79,7 +79,10 @@ export class SchemaCheck {
     }
   }
 
-  /** Splits the schema into all parts of `allOf`, and the branch of `anyOf` that fits the value. */
+  /**
+   * Returns the subschemas that apply to the value: every part of an `allOf`, or the first branch of an `anyOf` that
+   * the value fits.
+   */
   #partsFor(schema: Schema, value: unknown): Schema[] {
     const own = this.resolve(schema);
     if (Array.isArray(own.allOf)) return (own.allOf as Schema[]).flatMap((part) => this.#partsFor(part, value));

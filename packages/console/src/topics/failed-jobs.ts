@@ -2,7 +2,7 @@
  * Builds one page of a group's failed events, and counts how often each error occurs.
  *
  * Each request creates its own `FailedJobsPage`, which holds at most `MAX_ERRORS` distinct errors and 2 × (offset +
- * `PAGE`) events.
+ * `PAGE`) events. The offset is the number of events on earlier pages, and `PAGE` is the page size.
  */
 import type { TopicEvent } from "@meshwork/node";
 import { FAILED_HEADER } from "@meshwork/protocol";

@@ -10,7 +10,10 @@ import { keepersOf } from "./topic-questions.js";
 
 const MAX_TABLES = 2;
 const IDLE_MS = 30_000;
-/** The timeout for opening a table. It is shorter than the API client's timeout. */
+/**
+ * The timeout for opening a table. It is shorter than the time for which a client of the console's API waits for an
+ * answer.
+ */
 const OPEN_MS = 5_000;
 
 export class OpenTables {

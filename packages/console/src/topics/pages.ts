@@ -11,7 +11,10 @@ export function matcherOf(contains = ""): (...texts: string[]) => boolean {
   return (...texts) => wanted === "" || texts.join(" ").toLowerCase().includes(wanted);
 }
 
-/** Filters rows, sorts them by key, and returns one page. Each row begins with its key and its text. */
+/**
+ * Selects the rows whose key or text contains the string `contains`, and sorts them by key. Returns up to `limit` of
+ * them, starting at `offset`.
+ */
 export function pageByKey<Row extends readonly [key: string, text: string, ...unknown[]]>(
   rows: Iterable<Row>,
   { contains, offset = 0 }: PageQuery,

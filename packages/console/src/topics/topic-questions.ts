@@ -28,7 +28,10 @@ import { topicTotals } from "./topic-totals.js";
 import type { TopicsOfNode } from "./topic-views.js";
 
 const SHARED_MS = 2_000;
-/** The most nodes that are queried in one round. Keepers are queried first. */
+/**
+ * Each time that the console asks the nodes about their topics, it asks at most this many nodes. Keepers are asked
+ * first.
+ */
 const MAX_ASKED = 200;
 const CONCURRENCY = 16;
 const TIMEOUT_MS = 1_500;
@@ -75,8 +78,8 @@ export class TopicQuestions {
   }
 
   /**
-   * Adds up the topic figures that each live node has last returned, without sending a query. The figures come from
-   * earlier queries for the list of topics or for the alert rules.
+   * Adds up the topic statistics that each live node has last reported, without asking the nodes again. The console
+   * received these statistics when it listed the topics or checked its alert rules.
    */
   totals(): api.ClusterSummary["topics"] {
     const { clock, live, topicChecks } = this.#model;
@@ -126,8 +129,8 @@ export function keepersOf({ directory }: MeshNode, mesh: string, topic: string):
 }
 
 /**
- * Queries the keepers of a topic for the history of its event counts, readers and writers. The event counts are taken
- * from the keeper whose history reaches back furthest.
+ * Asks the keepers of a topic how its event count, readers and writers have changed over time. The event counts are
+ * taken from the keeper whose figures reach back furthest.
  */
 export async function activityOf(
   { node, live, rosters }: ModelParts,

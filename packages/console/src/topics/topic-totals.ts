@@ -1,12 +1,12 @@
-/** A pure function that sums up the nodes' topic figures for the header of the page. */
+/** A pure function that sums up the nodes' topic statistics for the dashboard's header. */
 import type { ClusterSummary } from "../schemas/api-types.js";
 import { type TopicsOfNode, topicViews } from "./topic-views.js";
 
 /** An event counts as lacking a copy only after this time, because every event needs a moment to reach a keeper. */
 const ON_THE_WAY_MS = 5_000;
 /**
- * Matches the topics that the mesh writes itself. They do not count towards the rate, because they mostly refer to
- * events that are counted already.
+ * Matches the topics that the mesh writes itself. Their events do not count towards `eventsPerMinute`, because they
+ * mostly refer to events that are already counted in other topics.
  */
 const OF_MESH = /^mesh\.|\.(failed|retained|sessions)$/;
 

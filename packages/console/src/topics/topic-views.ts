@@ -42,9 +42,9 @@ export function topicViews(
   const views = [...byKey.values()].map((all): TopicView => {
     const keepers = all.filter(({ said }) => said.keeps);
     const writers = all.filter(({ said }) => said.waiting > 0);
-    // If the topic has no live keeper, there are two estimates of its size. One is the sum of the events that wait at
-    // the writers. The other is the largest count on any single node, such as a former keeper. Both may count the same
-    // events, so use the larger estimate instead of their sum.
+    // If the topic has no live keeper, there are two estimates of its number of events. One is the total number of
+    // unconfirmed events at the writers. The other is the largest count on any single node, such as a former keeper.
+    // Both may count the same events, so use the larger estimate instead of their sum.
     const [counted, alone] = keepers.length > 0 ? [keepers, []] : [all, writers];
     const waitingEvents = alone.reduce((sum, { said }) => sum + said.waiting, 0);
     const events = Math.max(waitingEvents, ...counted.map(({ said }) => said.events));

@@ -72,8 +72,8 @@ export const events = get("/api/events", EventList, "The last events, newest fir
       mesh: label.optional(),
       node: NodeRef.optional(),
       /**
-       * The maximum age of the events. If it is set, events from before the console's last restart are included, with
-       * an `id` of 0.
+       * Return only events up to this age. With this parameter, the answer also includes events from before the
+       * console's last restart. Those older events have an `id` of 0.
        */
       maxAgeMs: z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER).optional(),
     }),

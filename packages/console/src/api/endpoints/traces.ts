@@ -31,7 +31,7 @@ export const trace = get("/api/traces/{id}", TraceView, "One trace with its span
   ...fails("MESH_E_NO_SUCH_TRACE"),
 });
 
-/** A node's name, or a service as `<mesh>.<type>`. */
+/** The caller or the receiver of a call. It is either a node's name, or `<mesh>.<type>` for all nodes of that type. */
 const End = z.string().min(1).max(200);
 
 export const calls = get("/api/calls", MessageList, "The newest failed calls and the slowest ones, failed ones first", {
