@@ -48,8 +48,9 @@ export function App() {
   const { tab, item } = useRoute();
   const { phase, data, state } = useConnection();
   const View = VIEWS[tab];
-  // When the tab changes, remove the query parameters that belong to other views. Skip this on the first render: if the
-  // URL contains a login token, the view that it links to may not be selected yet, and would lose its parameters.
+  // When the tab changes, remove the query parameters that belong to other views. Skip this on the first render. If the
+  // page was opened by a link with a login token, the link's target view may not be selected yet, and would lose its
+  // parameters.
   const before = useRef(tab);
   useEffect(() => {
     if (before.current !== tab) replaceSearch(queryOf(tab, window.location.search));

@@ -1,4 +1,4 @@
-/** Starts the page: reads the token, opens the session and renders the app. */
+/** Starts the dashboard. It reads the console's access token, connects to the console and renders the app. */
 import { type FormEvent, StrictMode, useEffect, useMemo, useState } from "react";
 import { createRoot } from "react-dom/client";
 import { App } from "./app.js";

@@ -1,6 +1,6 @@
 /**
- * The summary strip above every view: totals, how many nodes they cover, and the age of the data. It also renders the action dialogs, because it is
- * always mounted.
+ * The summary strip above every view. It shows sums over the nodes, how many nodes each sum includes, and the age of
+ * the data. It also renders the dialogs for the user's actions, because the strip is always mounted.
  */
 
 import type { ClusterSummary } from "@meshwork/console/api-types";
@@ -145,14 +145,20 @@ function ofNodes(sum: Sum | undefined, live: number | undefined): string {
   return `Known for ${countText(sum?.known)} of ${countText(live)} live nodes. A process that several nodes share counts once`;
 }
 
-/** Says how many of the live nodes a total covers. Returns an empty string if it covers all of them. */
+/**
+ * Returns a note such as " (3/5 nodes)" for a sum that includes only some of the live nodes. Returns an empty string if
+ * the sum includes all of them.
+ */
 function partly(known: number | undefined, live: number | undefined): string {
   return known === undefined || known === live ? "" : ` (${known}/${countText(live)} nodes)`;
 }
 
 const ActionDialogs = lazyView(async () => (await import("./actions/action-dialogs.js")).ActionDialogs);
 
-/** Loads the dialogs when the first action is requested, so that the page starts faster. */
+/**
+ * Shows the dialogs of the actions that the user has requested. Their code is loaded on first use, so that the page
+ * starts faster.
+ */
 function ActionLayer() {
   const shown = useSyncExternalStore(actionController.subscribe, actionController.shown);
   const { data } = useLive();

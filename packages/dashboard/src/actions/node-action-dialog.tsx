@@ -21,7 +21,7 @@ export interface NodeActionDialogProps {
   readonly kind: NodeActionKind;
   readonly name: string;
   readonly node: NodeView | null;
-  /** How many live nodes got their pass from this node. */
+  /** How many live nodes got their pass from the node that this dialog acts on. */
   readonly guests: number;
   readonly onClose: () => void;
 }

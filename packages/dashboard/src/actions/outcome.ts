@@ -1,6 +1,7 @@
 /**
- * Pure functions that summarize the response of `GET /api/nodes/{name}/seen` after an action on a node. They count the
- * members that report the expected state, and compute how long those members needed.
+ * Pure functions that summarize the response of `GET /api/nodes/{name}/seen` after an action on a node. Each action
+ * should lead to a certain state, such as `dead` after a kill. The functions count the members that see the node in
+ * that state, and compute how long those members took to notice it.
  */
 
 import type { SeenView } from "@meshwork/console/api-types";
@@ -15,8 +16,8 @@ interface Expectation {
   readonly word: string;
   readonly states: readonly string[];
   /**
-   * If true, the state must have begun after the action. For example, a node is `alive` both before and after a
-   * restart, and only the new `alive` state confirms the restart.
+   * If true, the node must have entered the expected state after the user's action. For example, a node is `alive` both
+   * before and after a restart, and only the new `alive` state confirms the restart.
    */
   readonly since: boolean;
 }
@@ -31,8 +32,8 @@ const EXPECTED: Readonly<Record<NodeActionKind, Expectation>> = {
   thaw: { word: "alive", states: ["alive"], since: false },
 };
 /**
- * The tolerance when the page checks that a state began after an action. It allows for the request's latency and for
- * the difference between two clocks.
+ * The page checks that a node entered its new state after the user's action, and tolerates an error of this much. The
+ * tolerance allows for the request's latency, and for the two times being measured by different clocks.
  */
 const SLACK_MS = 250;
 

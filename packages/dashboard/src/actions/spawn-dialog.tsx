@@ -27,7 +27,10 @@ interface Spawned {
 interface Listed {
   readonly name: string;
   readonly by: number;
-  /** How many members were asked. Null if the console does not watch the mesh. */
+  /**
+   * How many members the console has asked whether they list the new node. Null if the console does not watch that
+   * node's mesh.
+   */
   readonly asked: number | null;
 }
 

@@ -23,8 +23,8 @@ export function AlertsTab({ data }: TabProps) {
   const { lastEventAtMs } = useLive();
   const [seen, setSeen] = useState(true);
   const { alerts: counts } = data.cluster.value;
-  // Repeat this request whenever the alert counts change. The response has older, resolved alerts, and says how many
-  // nodes each alert rule covers.
+  // Repeat this request whenever the alert counts change. The response includes resolved alerts that are too old to be
+  // in `data.alerts`. It also says how many nodes each alert rule covers.
   const rules = useApi(targetOf("GET /api/alerts"), JSON.stringify(counts));
   const all = [...data.alerts.values()];
   const active = all.filter(({ value }) => value.state !== "resolved").sort(worstFirst);
@@ -213,8 +213,8 @@ const RULE_HEADS = [
 ];
 
 /**
- * Lists all alert rules. Each row shows how many nodes or meshes the rule can check at the moment. A rule can check
- * only those that have recent metrics.
+ * Lists all alert rules. Each row shows how many nodes or meshes the rule can check at the moment. A rule can check a
+ * node or mesh only if the console has recent metrics for it.
  */
 function RuleTable({ rules }: { readonly rules: readonly AlertRuleView[] }) {
   return (

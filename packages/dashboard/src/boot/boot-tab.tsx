@@ -24,7 +24,7 @@ const BOOT_STEPS: ReadonlyMap<string, string> = new Map([
 ]);
 const LOADING = "var(--muted)";
 const BROKEN = "var(--bad)";
-/** The colour of steps that this page does not know, which nodes of other versions may report. */
+/** The colour of boot steps that this page does not know. Nodes of other versions may report such steps. */
 const OTHER = "var(--type-other)";
 const LEGEND = [
   ["starting the process", LOADING],
@@ -63,8 +63,8 @@ export function BootTab({ data, item }: TabProps) {
 }
 
 /**
- * Returns the duration of the boot that the node's row shows, including the start of its process. Returns 0 if there is
- * no trace.
+ * Returns the length of a node's bar in the chart, in milliseconds. For a finished boot, this includes the time that
+ * the process took to start. Returns 0 if the node has no boot trace.
  */
 function drawnMs({ bootMs, boot }: NodeView): number {
   if (boot?.durationMs == null) return 0;
@@ -81,8 +81,8 @@ function BootRow({ node, totalMs, open }: { node: NodeView; totalMs: number; ope
   const name = displayName(node);
   const { boot } = node;
   const ref = node.name ?? node.id;
-  // The live stream carries only a summary of the boot trace, so the trace is loaded separately. `version` changes
-  // whenever another step ends, which reloads the trace.
+  // The updates that the console pushes to this page carry only a summary of the boot trace, so the full trace is
+  // loaded separately. `version` changes whenever another boot step ends, and each change reloads the trace.
   const version = `${boot?.traceId} ${boot?.state} ${boot?.step} ${boot?.durationMs}`;
   const isKnown = ref !== null && boot?.traceId != null;
   const target = isKnown ? targetOf("GET /api/boot/{name}", { path: { name: ref } }) : null;
@@ -179,11 +179,12 @@ function absence(failed: boolean, boot: NodeView["boot"]): string {
 }
 
 /**
- * Returns how long the process loaded its code before the first boot step, or 0 if that is unknown.
+ * Returns how long the process took to load its code before the first boot step, or 0 if that is unknown.
  *
- * `bootMs` runs from the start of the process until the node is ready, and is the boot time that all views show. The
- * boot trace begins only with the first step. The difference between the two durations is therefore the loading time.
- * If several nodes share a process, `bootMs` begins with the node's own start instead.
+ * `bootMs` is the boot time that the dashboard shows everywhere. It runs from the start of the process until the node
+ * is ready. The boot trace begins only with the first step. The difference between the two durations is therefore the
+ * loading time. If several nodes share a process, `bootMs` runs from the start of the node instead, and includes no
+ * loading time.
  */
 export function loadingMs(bootMs: number | null, trace: BootTrace): number {
   return bootMs === null || trace.state !== "ready" ? 0 : Math.max(0, bootMs - trace.durationMs);

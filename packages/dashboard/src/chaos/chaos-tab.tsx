@@ -70,7 +70,7 @@ export function ChaosTab({ data }: TabProps) {
 
 interface FaultTableProps {
   readonly faults: readonly ChaosFault[];
-  /** True while a run is in progress, during which no other run can start. */
+  /** True while a chaos run is in progress. No other run can start during that time. */
   readonly busy: boolean;
   readonly onRun: (faults: readonly ChaosFault[]) => void;
 }

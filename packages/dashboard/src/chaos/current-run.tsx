@@ -113,7 +113,8 @@ function canRevert(phase: Phase): boolean {
 }
 
 /**
- * Draws a bar for each node's time to detect the fault, with the slowest node last. A full bar equals the time limit.
+ * Draws a bar for each node's time to detect the fault, with the slowest node last. A full bar stands for `withinMs`,
+ * the time within which nodes must detect the fault.
  */
 export function WaitList({ witnesses, withinMs }: { witnesses: ChaosVerdict["witnesses"]; withinMs: number | null }) {
   if (witnesses.length === 0) return null;

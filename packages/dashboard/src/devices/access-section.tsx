@@ -30,7 +30,7 @@ function rightsText(client: Client): string {
   return rights.map((right) => `${RIGHTS[right]} ${client[right].join(", ")}`).join("; ") || "do nothing";
 }
 
-/** The list is reloaded whenever `version` changes. */
+/** Shows the list of clients, and reloads it whenever `version` changes. */
 export function AccessSection({ version }: { readonly version: number }) {
   const { data, failure, refresh } = useApi(targetOf("GET /api/clients"), version);
   const { mayRepair, asked, ask, handlers, note } = useRepairs<Asked>(refresh);

@@ -1,4 +1,4 @@
-/** Adds a client to the console's node, and shows its token once. */
+/** A dialog that adds a client to the console's node. It shows the new client's token only this one time. */
 import { useRef, useState } from "react";
 import { CopyButton } from "../parts/copy-button.js";
 import { Modal } from "../parts/dialogs.js";

@@ -20,7 +20,7 @@ const HEADS = ["MQTT topic", "Payload", num("Size"), num("Published")];
 interface RetainedSectionProps {
   readonly title: string;
   readonly hubs: TopicRef;
-  /** The list is reloaded when this number changes. */
+  /** The list of retained messages is reloaded when this number changes. */
   readonly version: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Charts of a node's metrics over time, one below the other. Their cursors are synchronized. This module is loaded on
- * demand, together with the chart library.
+ * Charts of a node's metrics over time, one below the other. Pointing at a time in one chart marks the same time in the
+ * other charts. This module is loaded on demand, together with the chart library.
  */
 import type { FigurePoint, HistoryMark, NodeFigures } from "@meshwork/console/api-types";
 import { useEffect } from "react";

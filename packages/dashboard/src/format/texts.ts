@@ -38,8 +38,8 @@ export function coresText(value: Maybe): string {
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 
 /**
- * Formats bytes in powers of 1,024, with three significant digits: `512 B`, `73.8 MiB`, `2 GiB`. Memory budgets use the
- * same units.
+ * Formats bytes in powers of 1,024, with three significant digits: `512 B`, `73.8 MiB`, `2 GiB`. The nodes' memory
+ * budgets are given in the same units.
  */
 export function bytesText(value: Maybe): string {
   if (!known(value)) return UNKNOWN;
@@ -128,7 +128,8 @@ export function clockText(atMs: number): string {
 }
 
 /**
- * Formats a time as `2026-01-31 14:03` in the user's time zone. As with `clockText`, use the result only for display.
+ * Formats a time as `2026-01-31 14:03` in the user's time zone. Use the result only for display, because the time comes
+ * from another machine's clock.
  */
 export function minuteText(atMs: number): string {
   const at = new Date(atMs);

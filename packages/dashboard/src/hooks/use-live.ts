@@ -1,6 +1,6 @@
 /**
- * The session that main.tsx provides to all components. It holds the live data, the API client and the nodes' places on
- * the map.
+ * Defines the session, a React context that main.tsx provides to all components. It holds the data that the console
+ * streams, the API client, and where each node is drawn on the map of the mesh.
  */
 import type { Delta, Snapshot } from "@meshwork/console/api-types";
 import { createContext, useContext, useSyncExternalStore } from "react";
@@ -16,7 +16,10 @@ export interface ConsoleSession {
   readonly api: ApiClient;
   readonly slots: SlotAllocator;
   readonly cells: CellAllocator;
-  /** The options with which a view can open an additional stream. */
+  /**
+   * The options with which a part of the page can open its own stream of updates from the console, in addition to the
+   * page's main stream.
+   */
   readonly stream: StreamStoreOptions;
 }
 

@@ -23,11 +23,15 @@ export function useWindowRows(ref: RefObject<Element | null>, count: number, row
       window.removeEventListener("resize", look);
     };
   }, [ref, count, rowPx]);
-  // If the list has shrunk since the last measurement, the stored range reaches beyond its end, so compute a new range.
+  // If the list has shrunk since `shown` was computed, `shown` may reach beyond the list's last row. In that case,
+  // compute a new range of rows.
   return shown.to > count ? rowWindow(count, rowPx, 0, window.innerHeight) : shown;
 }
 
-/** Computes which rows of a long list to render: those in or near the window. Spacers replace all other rows. Short lists are rendered completely. */
+/**
+ * The rows of a long list that are rendered: those in or near the browser window. Spacers replace all other rows. Short
+ * lists are rendered completely.
+ */
 interface RowWindow {
   readonly from: number;
   /** The index after the last rendered row. */

@@ -31,7 +31,7 @@ export function HelpButton() {
  * Installs the global keyboard shortcuts, which are disabled in text fields and dialogs:
  * - `/` focuses the search field (the element with `data-search`).
  * - `?` opens the help.
- * - `w` opens the wall view.
+ * - `w` opens the wall view, a full-screen status display.
  * - An arrow key focuses a node of the map (`data-node`) or the map's canvas (`data-map`).
  * - Escape closes a node's details.
  */

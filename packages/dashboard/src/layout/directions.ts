@@ -1,6 +1,6 @@
 /**
- * Finds the node that an arrow key moves to, which is the nearest node in the key's direction. Sideways distance is
- * weighted by a factor of 2.5.
+ * Finds the node on the map that an arrow key selects, which is the nearest node in the key's direction. Distance to
+ * the side counts 2.5 times as much as distance in that direction.
  */
 import type { Point } from "./geometry.js";
 

@@ -43,20 +43,25 @@ const MOST_ROW_GAP = 40;
 const LANE_GAP = 22;
 const HEADER = 44;
 const EDGE = 12;
-/** Lanes that would be narrower than this are stacked instead of placed side by side. */
+/**
+ * A lane is the rectangle in which one mesh is drawn. Lanes that would be narrower than this are stacked instead of
+ * placed side by side.
+ */
 const MIN_LANE_WIDTH = 420;
 /** A card narrower than this would cut off its text. */
 const MIN_CARD_WIDTH = 136;
 const MAX_CARD_WIDTH = 210;
 /**
- * `MIDDLE` is the preferred width of the space for connection lines in the middle of a mesh's lane. If that space would
- * exceed `MOST_MIDDLE`, another column of cards is added.
+ * Each mesh is drawn as a rectangle, with node cards on both sides and space for connection lines in the middle.
+ * `MIDDLE` is the preferred width of that space. If the space would be wider than `MOST_MIDDLE`, each side gets another
+ * column of cards.
  */
 const MIDDLE = 120;
 const MOST_MIDDLE = 600;
 /**
- * The minimum gap between two columns of cards on one side of a mesh's rectangle. If there is room, each gap grows to
- * about a quarter of the width that the cards leave free, divided by the number of columns per side.
+ * `COLUMN_GAP` is the minimum gap between two columns of cards on one side of a mesh's rectangle. In a wide rectangle,
+ * the gap grows to `COLUMN_GAP_SHARE` × free width / columns per side. The free width is the part of the rectangle's
+ * width that no card covers.
  */
 const COLUMN_GAP = 56;
 const COLUMN_GAP_SHARE = 0.26;
@@ -66,8 +71,8 @@ export function laneColumns(meshes: number, width: number): number {
 }
 
 /**
- * Returns the side of a mesh's rectangle (lane) that faces the other meshes. In the left half of the map this is the
- * right side, and vice versa.
+ * Returns the side of a mesh's rectangle (lane) that faces the other meshes. A rectangle in the left half of the map
+ * faces right, and a rectangle in the right half faces left.
  */
 export function innerSide(index: number, columns: number): Side {
   return columns === 1 || (index % columns) * 2 < columns - 1 ? "right" : "left";

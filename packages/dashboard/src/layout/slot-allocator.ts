@@ -25,8 +25,8 @@ export interface SlotNode {
 export interface SlotLane {
   readonly mesh: string;
   /**
-   * The side of the lane that faces the other meshes on the map. Nodes fill this side first, in the order of their
-   * types. Gateways come first in that order, so their lines to other meshes stay short.
+   * The side of this mesh's rectangle that faces the other meshes on the map. Nodes are sorted by type, and fill this
+   * side first. Gateways are sorted first, so their lines to other meshes stay short.
    */
   readonly inner: Side;
   readonly nodes: readonly SlotNode[];
@@ -36,14 +36,14 @@ const MIN_ROWS = 4;
 
 export class SlotAllocator {
   readonly #places = new Map<string, Slot & { readonly mesh: string; readonly type: string }>();
-  /** Rows per side, equal for all lanes. */
+  /** The number of rows of node cards in each mesh's rectangle on the map. It is the same for all meshes. */
   rows = MIN_ROWS;
 
   get size(): number {
     return this.#places.size;
   }
 
-  /** Returns the slots of the given nodes, and frees the slots of all other nodes. */
+  /** Returns a slot on the map for the card of each node in `lanes`, and frees the slots of all other nodes. */
   arrange(lanes: readonly SlotLane[]): ReadonlyMap<string, Slot> {
     const listed = new Map(lanes.flatMap(({ mesh, nodes }) => nodes.map((node) => [node.key, mesh] as const)));
     for (const [key, { mesh }] of this.#places) if (listed.get(key) !== mesh) this.#places.delete(key);
@@ -81,8 +81,8 @@ export class SlotAllocator {
 }
 
 /**
- * Returns the distance in rows to the nearest node of the same type. Crossing to the other side of the lane adds two
- * rows.
+ * Returns the distance in rows from `slot` to the nearest slot in `kin`, which holds the slots of nodes of the same
+ * type. A slot on the other side of the mesh's rectangle counts as two rows further away.
  */
 function distance(slot: Slot, kin: readonly Slot[]): number {
   return Math.min(...kin.map(({ side, row }) => Math.abs(row - slot.row) + (side === slot.side ? 0 : 2)));

@@ -128,8 +128,8 @@ function Half({ title, span, missing }: { title: string; span: SpanView | null; 
 
 /**
  * Finds the two spans of a message in its trace. The sender records a client span, and the receiver records a server
- * span as its child. The message's key normally contains the client span's id. If the server span has no parent, the
- * key contains that span's own id.
+ * span as its child. `key` identifies the message, and normally contains the client span's id. If the server span has
+ * no parent, `key` contains the server span's id.
  */
 export function halvesOf({ key }: MessageView, spans: readonly SpanView[]) {
   const spanId = key.slice(key.indexOf("-") + 1);
@@ -147,8 +147,8 @@ const isReceived = ({ kind }: SpanView) => kind === "server" || kind === "consum
 
 /**
  * Returns how much of a request's duration was spent outside the receiver's handler. Clock skew does not matter,
- * because each of the two durations comes from a single clock. Returns null for a one-way message, whose sender does
- * not wait for the handler.
+ * because the sender and the receiver each measure a duration on their own clock. Returns null for a one-way message,
+ * whose sender does not wait for the handler.
  */
 export function transitOf(sent: SpanView | null, received: SpanView | null): number | null {
   if (sent === null || received === null || sent.kind === "producer") return null;

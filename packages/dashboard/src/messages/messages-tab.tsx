@@ -182,10 +182,10 @@ export function topicRows(nodes: readonly NodeView[]) {
 }
 
 /**
- * Lists each byte stream once, although both ends report it. Streams that nodes open internally, for example to a
- * keeper, are left out. The row uses the report of the node that opened the stream. If that node sends no reports, the
- * other end's report is used. `from` is null if the console does not list the node that opened the stream, such as the
- * node of `mesh cp`.
+ * Returns one row for each byte stream, although both ends report the stream. A row uses the report of the node that
+ * opened the stream. If that node sends no reports, the row uses the other end's report. Streams that nodes open
+ * internally, for example to a keeper, are left out. A row's field `from` names the node that opened the stream. It is
+ * null if the console does not list that node, such as the temporary node of `mesh cp`.
  */
 export function streamRows(nodes: readonly NodeView[]) {
   const reporting = nodes.filter(({ live, streams }) => live && streams !== null);

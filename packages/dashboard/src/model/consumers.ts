@@ -6,7 +6,7 @@ import type { NodeView } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
 
 export interface Consumers {
-  /** The row keys of the nodes that use the most CPU and the most memory. */
+  /** The nodes that use the most CPU and the most memory. Each is identified by the field `key` of its `NodeView`. */
   readonly topCpu: string | null;
   readonly topRam: string | null;
   /** Live nodes that report an empty active view although their mesh has other members. */
@@ -30,7 +30,10 @@ export function consumersOf(nodes: Iterable<NodeView>): Consumers {
   };
 }
 
-/** A node is `top` if it uses the most CPU or memory, `alone` if it has no peers, and `lonely` if both apply. */
+/**
+ * A node is `top` if it uses more CPU or more memory than any other node, `alone` if it has no gossip neighbours, and
+ * `lonely` if both apply.
+ */
 export type ConsumerRank = "lonely" | "alone" | "top";
 
 export function consumerRank({ topCpu, topRam, alone }: Consumers, key: string): ConsumerRank | null {

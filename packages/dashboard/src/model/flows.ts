@@ -11,15 +11,16 @@ import type { Received } from "../state/live-state.js";
  * same period.
  */
 const FLOWING_MS = 60_000;
-/** From this rate on, a flow's line has its full width. */
+/** The line that shows a flow of calls gets wider as the call rate grows. It reaches its maximum width at this rate. */
 const BROAD_PER_MINUTE = 1_000;
 
 export interface MeshFlow {
   readonly fromMesh: string;
   readonly toMesh: string;
   /**
-   * Calls per minute, or null until the console has counted for long enough. A sum is null if the rate of any part is
-   * unknown, because a partial sum would be misleading.
+   * Calls per minute, or null until the console has counted for long enough. The rate between two meshes is the sum of
+   * the rates between their nodes. It is null if any of those rates is unknown, because a partial sum would be
+   * misleading.
    */
   readonly perMinute: number | null;
 }

@@ -29,10 +29,10 @@ export function linkReport(link: LinkView): LinkReport {
 }
 
 /**
- * Returns the time since either end last reported a gossip connection. The connection's own `ageMs` goes stale, because
- * the live stream resends a connection only when it changes. A node's stats list its connections too, so this function
- * uses the age of the newest stats of a reporting end. It falls back to `ageMs` if there are no stats, as in the
- * timeline's view of the past.
+ * Returns the time since either of two neighbours last reported their gossip connection. The connection's own `ageMs`
+ * goes stale, because the console resends a connection to the page only when it changes. Nodes report connections in
+ * their stats, so this function uses the age of the newest stats that list the connection. It falls back to `ageMs` if
+ * there are no stats, as in the timeline's view of the past.
  */
 export function reportAgeMs(
   { value: { a, b, aReports, bReports, ageMs }, receivedAtMs }: Received<LinkView>,

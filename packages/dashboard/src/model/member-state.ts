@@ -13,14 +13,14 @@ import type { LiveData, Received } from "../state/live-state.js";
  */
 export const DEPARTED_SHOWN_MS = 900_000;
 /**
- * The map shows at most this many recently departed members per mesh, plus those with an unresolved death alert. Under
- * heavy churn, departed members would otherwise crowd out the live members.
+ * The map of nodes shows at most this many recently departed members per mesh, plus any member with an unresolved alert
+ * about its death. When many nodes come and go, departed members would otherwise crowd out the live members.
  */
 export const MAX_DEPARTED_DRAWN = 12;
 
 /**
- * The state that a node's ring shows. `doubted` means that the console considers the node alive, but another node
- * considers it suspected or dead.
+ * The web page draws a ring for each node, which shows one of these states. `doubted` means that the console considers
+ * the node alive, but another node considers it suspected or dead.
  */
 export type Ring = NodeState | "doubted" | "unknown";
 
@@ -102,9 +102,10 @@ export function opinionsOf(node: NodeView, consoleName: string): readonly Opinio
 }
 
 /**
- * Returns the names of the nodes that suspected the member or declared it dead. The page shows these names after the
- * member's state. For a suspected member, the only name is the console's. That name is omitted if other nodes disagree,
- * because the page then lists each node's opinion, including the console's.
+ * Returns the names of the nodes that suspected the member or declared it dead. The web page shows these names after
+ * the member's state. The state `suspected` is always the console's own opinion, so the console is then the only
+ * accuser. If other nodes disagree with that suspicion, the result is empty, because the web page then lists each
+ * node's opinion separately.
  */
 export function ownAccusers({ state, accusedBy, observers }: NodeView): readonly string[] {
   return state === "suspected" && observers.length > 0 ? [] : accusedBy;
@@ -114,7 +115,7 @@ export function opinionText(state: string): string {
   return state === "suspected" ? "suspected by" : `${state} according to`;
 }
 
-/** The views of other nodes that suspect the member or consider it dead. */
+/** Returns the opinions of those nodes, other than the console, that suspect the member or consider it dead. */
 export function doubtsOf({ observers }: NodeView): readonly ObserverView[] {
   return observers.filter(({ state }) => isDoubt(state));
 }

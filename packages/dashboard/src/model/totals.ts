@@ -1,10 +1,16 @@
-/** Totals over all nodes for the summary strip. Each total states how many nodes it covers. */
+/**
+ * Computes totals over all nodes, such as CPU and memory use, for the summary on the console's web page. Each total
+ * states how many nodes it covers.
+ */
 import type { NodeView } from "@meshwork/console/api-types";
 import { isGone } from "./member-state.js";
 
 export interface Sum {
   readonly value: number | null;
-  /** The number of live nodes that the sum covers, either individually or through their shared process. */
+  /**
+   * The number of live nodes that the sum covers. If several nodes share a process, that process's value covers all of
+   * them.
+   */
   readonly known: number;
 }
 

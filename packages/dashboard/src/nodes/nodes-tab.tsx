@@ -42,7 +42,8 @@ export function NodesTab({ data, item }: TabProps) {
   const order = useMemo(() => parseOrder(sort), [sort]);
   const known = useMemo(() => inOrder(nodes.values()), [nodes]);
   const byEnd = useMemo(() => {
-    // As on the map, show only connections between members of the mesh, and leave out connections to observers.
+    // Show only connections between members of the same mesh, as the Topology view does. Connections to observers are
+    // left out.
     const meshOf = (id: string) => nodes.get(id)?.value.mesh;
     const members = [...links.values()].filter(({ value }) => linkKind(value, meshOf) === "member");
     return linksByEnd(members.map(({ value }) => value));

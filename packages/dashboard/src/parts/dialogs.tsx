@@ -22,8 +22,9 @@ export function Modal({ title, onClose, children, testId }: ModalProps) {
       ref={ref}
       className="box modal"
       aria-labelledby="modal-title"
-      // The browser fires `close` asynchronously. If the action's progress report has replaced the dialog by then, the
-      // event must not close that report.
+      // The browser fires `close` asynchronously. By then, this dialog may have been replaced by the progress report of
+      // the action that the user has confirmed. Ignore the event in that case, because `onClose` would close the
+      // report.
       onClose={({ currentTarget }) => currentTarget.isConnected && onClose()}
       data-testid={testId}
     >
@@ -65,7 +66,7 @@ export function Report({ title, onClose, children, testId, hasSucceeded = false 
   }, [hasSucceeded, isPointedAt]);
   useEffect(() => {
     const onKey = ({ key }: KeyboardEvent) => {
-      // In a dialog, Escape closes only that dialog.
+      // Escape closes this progress report, unless a dialog is open. In that case, Escape closes only the dialog.
       if (key === "Escape" && document.querySelector("dialog[open]") === null) onClose();
     };
     window.addEventListener("keydown", onKey);

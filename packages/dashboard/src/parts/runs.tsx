@@ -11,7 +11,7 @@ import { Age } from "./texts.js";
 export interface RunHeadProps {
   readonly run: ChaosRun | TestRun;
   readonly receivedAtMs: number;
-  /** The options of the run. */
+  /** The text that describes the options with which the chaos run or test run was started. */
   readonly children: ReactNode;
 }
 

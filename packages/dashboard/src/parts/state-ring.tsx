@@ -10,8 +10,8 @@ import { typeStyle } from "../state/type-colours.js";
 const RADIUS = 11;
 const ROUND = 2 * Math.PI * RADIUS;
 /**
- * The minimum length of an arc, as a fraction of the ring. It keeps a state visible even if only one of many nodes
- * reports it.
+ * The ring around a node has one arc for each state that other nodes report for it. This is the minimum length of an
+ * arc, as a fraction of the ring. It keeps a state visible even if only one of many nodes reports it.
  */
 const LEAST_SHARE = 0.14;
 

@@ -46,7 +46,7 @@ function grown({ name, selfUs, children }: Growing): FlameNode {
 export interface FlameBox {
   readonly node: FlameNode;
   readonly depth: number;
-  /** `x` and `width` are shares of the graph's width, 0 to 1. */
+  /** `x` and `width` are fractions of the flame graph's width, from 0 to 1. */
   readonly x: number;
   readonly width: number;
   /** Names from the outermost function to this one. */
@@ -71,7 +71,10 @@ export function flameBoxes(root: FlameNode, minWidth: number): FlameBox[] {
   return boxes;
 }
 
-/** The node at the end of `path`, or the root if there is none. */
+/**
+ * Follows the function names in `path` through the call tree, and returns the entry at which they end. Returns the root
+ * if the tree has no such path.
+ */
 export function nodeAt(root: FlameNode, path: readonly string[]): FlameNode {
   let at: FlameNode | undefined = root;
   for (const name of path.slice(1)) at = at?.children.find((child) => child.name === name);
@@ -82,7 +85,10 @@ export function flameDepth(boxes: readonly FlameBox[]): number {
   return boxes.reduce((most, { depth }) => Math.max(most, depth + 1), 0);
 }
 
-/** The origin of a function, from its label `name file:line`. */
+/**
+ * Returns where a function is defined: in the JavaScript engine, in Node.js, in a library or in the program's own code.
+ * `label` has the form `name file:line`.
+ */
 export function frameKind(label: string): "all" | "engine" | "node" | "library" | "own" {
   if (label === "all") return "all";
   const location = / (\S+:\d+|node:\S+)$/.exec(label)?.[1];

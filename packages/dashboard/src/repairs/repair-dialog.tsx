@@ -10,8 +10,8 @@ import { FailureNote } from "../parts/section.js";
 import type { ApiClient } from "../state/api-client.js";
 
 /**
- * Call options with a long timeout. A keeper reads all failed events of a group before it answers, which may take two
- * minutes.
+ * Options for API calls that need a long timeout. To answer such a call, a keeper reads all failed events of a group,
+ * which may take two minutes.
  */
 export const PATIENT = { timeoutMs: 130_000 } as const;
 

@@ -5,7 +5,10 @@
 import { useState } from "react";
 import { type RepairHandlers, useMayRepair } from "./repair-dialog.js";
 
-/** `Asked` describes the open dialog. `refresh` loads the list again. */
+/**
+ * A value of the type `Asked` says which confirmation dialog is open. `refresh` reloads the displayed items after the
+ * user has changed one.
+ */
 export function useRepairs<Asked>(refresh: () => void) {
   const [asked, ask] = useState<Asked | null>(null);
   const [said, setSaid] = useState("");

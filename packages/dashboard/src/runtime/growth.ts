@@ -40,8 +40,9 @@ export function trendKindOf(collection: string, trend: Trend): TrendKind {
 }
 
 /**
- * Lists the growing collections. Suspected leaks come first, and ties are sorted by relative growth. The memory and
- * handles of a process are listed only if they are suspected leaks.
+ * Lists the nodes' internal collections, such as maps and queues, that are growing. Suspected leaks come first. Apart
+ * from that, the list is sorted by relative growth. A process's memory use and its number of handles are treated like
+ * collections, but are listed only if they are suspected leaks.
  */
 export function growing(rows: Iterable<RuntimeRow>): Growth[] {
   const found: Growth[] = [];
@@ -56,7 +57,10 @@ export function growing(rows: Iterable<RuntimeRow>): Growth[] {
   return found.sort((a, b) => leak(b) - leak(a) || share(b) - share(a) || b.trend.change - a.trend.change);
 }
 
-/** For each internal collection, adds up its sizes on all live nodes. The result is sorted by the collection's name. */
+/**
+ * Nodes report the sizes of their internal collections, such as maps and queues. This function adds up each
+ * collection's size over all live nodes. The result is sorted by collection name.
+ */
 export function collections(rows: readonly RuntimeRow[]) {
   const sizes = rows.flatMap((row) =>
     row.view.live ? [...row.trends].map(([collection, trend]) => ({ row, collection, trend })) : [],
@@ -72,7 +76,10 @@ export function collections(rows: readonly RuntimeRow[]) {
     });
 }
 
-/** The number of items in all collections of a node. Null if unknown. */
+/**
+ * The total number of items in a node's internal collections, such as maps and queues. Null if the node has not
+ * reported their sizes.
+ */
 export function itemsOf({ view }: RuntimeRow): number | null {
   if (view.sizes === null) return null;
   return Object.entries(view.sizes).reduce((sum, [name, size]) => (isBytes(name) ? sum : sum + size), 0);
@@ -82,7 +89,10 @@ function isBytes(collection: string): boolean {
   return collection === MEMORY || /bytes$/i.test(collection);
 }
 
-/** Formats a size, or its change, in the unit of its collection. */
+/**
+ * Formats a collection's size, or a change of that size. Depending on the collection, the value is shown as bytes or as
+ * a number of items.
+ */
 export function sizeText(collection: string, value: number): string {
   return isBytes(collection) ? bytesText(value) : countText(value);
 }

@@ -27,7 +27,10 @@ const HEADS = [
 ];
 /** An event-loop delay above this value is highlighted. */
 const LATE_MS = 50;
-/** Metrics count as outdated once they are older than both this age and three report intervals. */
+/**
+ * A node's metrics count as outdated after three times the interval at which nodes report them, but never before they
+ * reach this age.
+ */
 const OLD_MS = 6_000;
 
 export interface NodeRuntimeTableProps {

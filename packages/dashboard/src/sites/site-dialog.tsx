@@ -26,7 +26,10 @@ export function SiteDialog(props: SiteDialogProps) {
   return isRetiring ? <RetireForm {...props} /> : <EditForm {...props} onRetire={() => setRetiring(true)} />;
 }
 
-/** Runs a change, and closes the dialog if the change succeeds. */
+/**
+ * Provides the function `change`, which sends an API request that changes a site. The dialog closes if the request
+ * succeeds.
+ */
 function useChange({ onChanged, onClose }: SiteDialogProps) {
   const [{ phase, failure }, run] = useCall<void>();
   const change = (work: (api: ApiClient) => Promise<unknown>) =>

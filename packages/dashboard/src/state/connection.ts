@@ -16,11 +16,12 @@ export type StreamPhase =
   | { readonly phase: "refused"; readonly status: number; readonly message: string };
 
 /**
+ * The state of the page's live stream from the console.
  * - `connecting`: no data has arrived yet.
  * - `live`: the stream is open.
- * - `reconnecting`: the stream broke, but the data is younger than `STALE_AFTER_MS`.
- * - `stale`: the data is older than that, in any phase.
- * - `refused`: the console does not accept the token.
+ * - `reconnecting`: the stream broke, but the page's data is younger than `STALE_AFTER_MS`.
+ * - `stale`: the page's data is older than that, even if the stream is open.
+ * - `refused`: the console does not accept the page's token.
  */
 export type ConnectionState = "connecting" | "live" | "reconnecting" | "stale" | "refused";
 

@@ -1,8 +1,9 @@
 /**
- * Holds the data of the console's main stream as one immutable value, and applies snapshots and deltas to it.
+ * The console streams its state to the page as snapshots and deltas. This module applies them, and holds the result as
+ * one immutable value.
  *
- * Each row records when the page received it, by the page's monotonic clock. A row's current age is the age that the
- * console reported, plus the time since the row arrived.
+ * Each row, such as a node or an alert, records when the page received it, by the page's monotonic clock. A row's
+ * current age is the age that the console reported, plus the time since the row arrived.
  *
  * The page keeps only the newest `KEPT` messages, events and timeline markers. The numbers of nodes, connections and
  * alerts are limited by the console.
@@ -30,8 +31,8 @@ export interface Received<T> {
 export interface LiveData {
   readonly seq: number;
   /**
-   * When the page received its last snapshot. After a new snapshot, rows that the page loaded by other requests may be
-   * out of date.
+   * When the page last received a full snapshot of the console's data. After a new snapshot, data that the page loaded
+   * earlier with separate API requests may be out of date.
    */
   readonly snapshotAtMs: number;
   readonly cluster: Received<ClusterSummary>;
@@ -43,7 +44,10 @@ export interface LiveData {
   readonly events: readonly Received<EventView>[];
   readonly services: Received<ServiceGraph>;
   readonly alerts: ReadonlyMap<string, Received<AlertView>>;
-  /** The timeline's markers since the snapshot, newest first. `GET /api/history` returns earlier markers. */
+  /**
+   * The timeline markers that have arrived since the console last sent a full snapshot, newest first. `GET
+   * /api/history` returns earlier markers.
+   */
   readonly marks: readonly Received<HistoryMark>[];
 }
 
@@ -51,7 +55,10 @@ export const KEPT = 200;
 /** Above this number of nodes, events arrive constantly, so a new event no longer triggers an immediate rendering. */
 const MANY_NODES = 200;
 
-/** Describes how to read the console's main stream. Unless there are many nodes, a new event is rendered at once. */
+/**
+ * Describes how to read the stream on which the console sends its state to the page. With up to `MANY_NODES` nodes, the
+ * page renders at once when a new event arrives.
+ */
 export const LIVE_STREAM: StreamRules<LiveData, Snapshot, Delta> = {
   url: "/api/stream",
   fromSnapshot,
@@ -76,9 +83,9 @@ export function fromSnapshot(snapshot: Snapshot, receivedAtMs: number): LiveData
 }
 
 /**
- * Applies a delta. If the delta begins after the current sequence number, a message was lost. The function then returns
- * undefined, and the page must get a new snapshot. A delta may repeat changes that the page already has, because it can
- * come from another browser tab's stream.
+ * Applies a delta from the console to `data`. If the delta begins after the sequence number of `data`, an earlier delta
+ * was lost. The function then returns undefined, and the page must get a new snapshot. A delta may repeat changes that
+ * the page already has, because browser tabs forward deltas to each other.
  */
 export function withDelta(data: LiveData, delta: Delta, receivedAtMs: number): LiveData | undefined {
   if (delta.from > data.seq) return undefined;
@@ -114,8 +121,8 @@ function changed<T>(
 }
 
 /**
- * Merges `rows` into `held`. A row whose key is already in `held` replaces the old row in place. This happens, for
- * example, when a further tracing span of a message arrives. New rows go to the front.
+ * Merges `rows` into `held`. New rows go to the front. A row whose key is already in `held` replaces the old row in
+ * place. For example, the console sends a message's row again when it receives another span of that message's trace.
  */
 function newest<T>(
   held: readonly Received<T>[],

@@ -42,7 +42,10 @@ export class OtherTabs {
   }
 }
 
-/** Returns undefined if the browser blocks storage, because it then blocks broadcast channels too. */
+/**
+ * Opens a broadcast channel to the browser's other tabs. Returns undefined if the browser forbids this, as it does when
+ * the user blocks the site's storage.
+ */
 function openChannel(): BroadcastChannel | undefined {
   try {
     return new BroadcastChannel(CHANNEL);

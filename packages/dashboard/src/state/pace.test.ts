@@ -19,8 +19,8 @@ test("rendering that fits a frame never waits", () => {
 test("slower rendering waits for a multiple of its cost, at most half a second", () => {
   const pace = new Pace();
   pace.begin(1_000)(1_040);
-  // After a single rendering of 40 ms, the moving average of the rendering time is 20 ms. The next rendering is due 16
-  // × 20 ms after the first one began.
+  // The moving average of the rendering time starts at 0, and is 20 ms after one rendering of 40 ms. Renderings begin
+  // 16 times that average apart, so the next one is due at 1,320 ms.
   expect(pace.waitMs(1_040)).toBe(280);
   expect(pace.waitMs(1_320)).toBe(0);
   const endMs = shownIn(pace, 2_000, 400, 400, 400);

@@ -21,12 +21,15 @@ export const MAIN_TABS = [
 /** These views show the internals of the mesh. They share the tab "Internals". */
 export const INTERNAL_TABS = ["directory", "boot", "runtime", "profile", "chaos", "tests"] as const;
 export const TABS = [...MAIN_TABS, ...INTERNAL_TABS] as const;
-/** The wall view fills the screen and has no tab. */
+/** The view `wall` is a full-screen status display. It is not in `TABS`, because it has no tab. */
 export type Tab = (typeof TABS)[number] | "wall";
 
 export interface Route {
   readonly tab: Tab;
-  /** The chosen item: a node's name or key, a topic as `<mesh>/<topic>`, a trace id, a line of the traffic map, or a message key. */
+  /**
+   * Identifies the item that is selected in the view. The item is a node (by its name or `key`), a topic (as
+   * `<mesh>/<topic>`), a trace (by its id), a line of the traffic map, or a message (by its `key`).
+   */
   readonly item: string | null;
 }
 

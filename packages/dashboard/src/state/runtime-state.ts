@@ -55,8 +55,8 @@ export function runtimeWith(data: RuntimeData, delta: Delta, nowMs: number): Run
 }
 
 function rowOf(view: RuntimeView, before: RuntimeRow | undefined, nowMs: number): RuntimeRow {
-  // A row may arrive again with unchanged metrics. The sample therefore gets the time of the metrics, not the time of
-  // arrival.
+  // The console may send a node's row again with the same old metrics. So add the metrics to the trends with the time
+  // at which they were measured, not the time at which they arrived.
   const aged = view.statsAgeMs === null ? null : nowMs - view.statsAgeMs;
   if (aged === null) return { view, receivedAtMs: nowMs, trends: new Map() };
   const restarted = (before?.view.uptimeMs ?? 0) > (view.uptimeMs ?? 0);

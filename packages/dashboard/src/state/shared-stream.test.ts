@@ -42,7 +42,8 @@ function openTab(age: number, accept: (id: string) => boolean = () => true) {
     fetch: answer,
     nowMs: () => performance.now(),
     onPhase: () => {},
-    // A fixed value makes the order of the tabs deterministic.
+    // `SharedStream` adds this value to the tab's opening time. The tab thus seems `age` seconds old, so the test
+    // decides which tab is the oldest.
     random: () => -age * 1_000,
     onEvent: ({ id }) => {
       ids.push(id);

@@ -20,7 +20,10 @@ import { StreamClient, type StreamClientOptions } from "./stream-client.js";
 const SILENCE_MS = 3_000;
 
 interface Passed {
-  /** When the sending tab opened its first stream. */
+  /**
+   * Identifies the browser tab that forwarded `event`. The value is the time at which that tab first opened an event
+   * stream to the console.
+   */
   readonly since: number;
   readonly event: StreamEvent;
 }
@@ -29,16 +32,18 @@ export class SharedStream {
   readonly #options: StreamClientOptions;
   readonly #tabs: BroadcastChannel;
   /**
-   * When this tab opened its first stream. A random fraction distinguishes tabs that were opened in the same
-   * millisecond.
+   * When this browser tab first opened an event stream to the console. A random fraction of a millisecond is added, to
+   * distinguish tabs that were opened in the same millisecond.
    */
   readonly #since: number;
   /**
-   * Identifies the tab that supplies this tab's events. The value is the time at which the supplier opened its first
-   * stream. The supplier is the oldest tab that sends events, and may be this tab itself.
+   * Identifies the browser tab from which this tab gets the console's events. That is the oldest tab that forwards
+   * events, and may be this tab itself. A tab is identified by the time at which it first opened an event stream.
    */
   #source: number;
-  /** This tab's own stream. Undefined while another tab's events are used. */
+  /**
+   * This browser tab's own event stream from the console. Undefined while this tab gets its events from another tab.
+   */
   #client: StreamClient | undefined;
   #lastEventId = "";
   #silence: ReturnType<typeof setTimeout> | undefined;
@@ -47,13 +52,13 @@ export class SharedStream {
     this.#options = options;
     this.#since = Date.now() + options.random();
     this.#source = this.#since;
-    // The channel's name includes the token. A tab with a different token, which the console might refuse, thus
-    // receives no events.
+    // The channel's name includes this tab's token for the console, so only tabs with the same token share events.
+    // Otherwise a tab with an invalid token would get events from the other tabs.
     this.#tabs = new BroadcastChannel(`${options.url} ${options.token}`);
     this.#tabs.onmessage = ({ data }: MessageEvent<Passed>) => this.#hear(data);
   }
 
-  /** Opens this tab's own stream. */
+  /** Opens this browser tab's own event stream to the console. */
   readonly open = (): void => {
     this.#source = this.#since;
     this.#client = new StreamClient({

@@ -1,12 +1,14 @@
 /**
- * A store for one of the console's event streams. It holds the stream's data, the time of the last event, and the phase
- * of the connection. Components read the main stream through hooks/use-live.ts.
+ * A store for one of the streams through which the console updates its web page. It holds the data received so far, the
+ * time of the last update, and the state of the connection. There are two such streams: one for the Runtime tab, and
+ * the main stream, which components read through hooks/use-live.ts.
  *
  * If rendering takes longer than a frame, the store notifies components less often, so that the page stays responsive.
- * It still notifies them at once if the connection changes, or if `StreamRules.isUrgent` returns true.
+ * It still notifies them at once if the connection's state changes, or if `StreamRules.isUrgent` returns true for an
+ * update.
  *
- * main.tsx owns the main stream's store, and creates a new one for each token. The Runtime tab owns the runtime
- * stream's store. The owner must call `close()`.
+ * main.tsx owns the main stream's store, and creates a new store whenever the console's access token changes. The
+ * Runtime tab owns the other store. The owner must call `close()`.
  */
 import type { Ping } from "@meshwork/console/api-types";
 import type { StreamEvent } from "@meshwork/console/client";
@@ -21,12 +23,15 @@ export interface StreamView<D> {
   readonly data: D | null;
 }
 
-/** How the messages of a stream change its data. */
+/** Defines how the page builds and updates its data from the messages of one of the console's streams. */
 export interface StreamRules<D, Snapshot, Delta> {
   readonly url: string;
-  /** Builds the data from a snapshot. `before` is the data from before the stream was restarted. */
+  /**
+   * Builds the store's data from a full snapshot that the console has sent. If the console's stream was restarted,
+   * `before` is the data that the store held until then.
+   */
   readonly fromSnapshot: (snapshot: Snapshot, nowMs: number, before: D | null) => D;
-  /** Applies a delta. Returns undefined if an earlier message was lost. */
+  /** Applies an incremental update (delta) to `data`. Returns undefined if an earlier update was lost. */
   readonly withDelta: (data: D, delta: Delta, nowMs: number) => D | undefined;
   readonly isUrgent: (data: D, before: D | null) => boolean;
 }
@@ -49,7 +54,7 @@ export class StreamStore<D extends { readonly seq: number }, Snapshot, Delta> {
     this.#options = options;
   }
 
-  /** Opens the stream and closes the previous one. */
+  /** Opens the console's stream of updates. If this store already has a stream open, closes that stream first. */
   start(): void {
     this.#stream?.close();
     this.#stream = new SharedStream({
@@ -94,15 +99,16 @@ export class StreamStore<D extends { readonly seq: number }, Snapshot, Delta> {
   }
 
   /**
-   * Returns the data after an event, or undefined if the event cannot be applied. Unknown kinds of events are ignored,
-   * because they are meant for newer versions of the page.
+   * Applies one event of the console's live stream to `data`. Returns the new data, or undefined if the event cannot be
+   * applied. Unknown kinds of events are ignored, because they are meant for newer versions of this web page.
    */
   #next(data: D | null, { event, data: text }: StreamEvent, nowMs: number): D | null | undefined {
     if (event === "snapshot") return this.#rules.fromSnapshot(JSON.parse(text) as Snapshot, nowMs, data);
     if (event !== "delta" && event !== "ping") return data;
     if (data === null) return undefined;
     if (event === "delta") return this.#rules.withDelta(data, JSON.parse(text) as Delta, nowMs);
-    // A ping confirms that the data is unchanged up to the ping's sequence number.
+    // The console's ping carries a sequence number, and confirms that nothing has changed up to that number. So only
+    // `seq` advances.
     return { ...data, seq: Math.max(data.seq, (JSON.parse(text) as Ping).seq) };
   }
 
@@ -127,8 +133,9 @@ const SHARE = 16;
 const MAX_WAIT_MS = 500;
 
 /**
- * Limits how often the page renders, according to how long rendering takes. Fast rendering is never delayed. Slow
- * rendering gets a small share of the time. The class reads no clock, because the caller passes the times.
+ * Limits how often the page renders, according to how long rendering takes. Fast rendering is never delayed. If
+ * rendering is slow, the page pauses between renderings, so that it spends only a small part of its time on them. The
+ * class reads no clock, because the caller passes the current time.
  */
 export class Pace {
   #costMs = 0;

@@ -9,7 +9,10 @@ export interface TokenStorage {
 }
 
 const KEY = "meshwork.token";
-/** A token consists of printable ASCII characters, and has the same maximum length as in the console. */
+/**
+ * A token consists of printable ASCII characters. The maximum length matches the longest token that the console
+ * accepts.
+ */
 const TOKEN = /^[!-~]{1,512}$/;
 
 export interface TokenFromHash {

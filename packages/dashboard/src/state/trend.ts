@@ -13,7 +13,8 @@ const FIRST_SPACING_MS = 1_000;
 const LEAK = { spanMs: 60_000, factor: 1.5, by: 10, rising: 0.6, fallen: 0.1 } as const;
 
 /**
- * A size is a `leak` if it grows steadily and strongly (see `LEAK`). It `grows` if it is merely larger than at first.
+ * How a tracked size, such as that of a collection, has changed. `leak` means that it grows steadily and strongly (see
+ * `LEAK`). `grows` means that it is merely larger than at first.
  */
 export type TrendKind = "leak" | "grows" | "shrinks" | "steady";
 

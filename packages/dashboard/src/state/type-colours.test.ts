@@ -31,8 +31,8 @@ test("a type keeps its colour when others come and go, also after a reload", () 
   const after = new TypeColours(storage);
   after.know(new Set([...types.slice(1), "a", "b"]));
   expect(types.slice(1).map((each) => after.colourOf(each))).toEqual(shown.slice(1));
-  // The first type is absent after the reload, so one of the two new types reuses its colour, and all colours stay
-  // distinct.
+  // Only one colour was still free, and there are two new types. The first of the old types is absent after the reload,
+  // so one new type reuses that type's colour, and all colours stay distinct.
   expect(distinct(after, [...types.slice(1), "a", "b"]).size).toBe(COLOURS);
 });
 

@@ -3,8 +3,8 @@
  *
  * The assignment is stored in the browser, so a type keeps its colour across reloads. The type's name determines its
  * preferred colour, so most users see the same colours. If all colours are assigned, a new type reuses the colour of a
- * type that has not appeared since the page was loaded. If all stored types have appeared, two types share a colour.
- * The page has one assignment, for at most `MAX_TYPES` types.
+ * type that has not appeared since the page was loaded. If there is no such type, two types share a colour. All views
+ * of the page use the same assignment, which holds at most `MAX_TYPES` types.
  */
 import type { CSSProperties } from "react";
 import { byType } from "../format/texts.js";

@@ -1,5 +1,6 @@
 /**
- * Reads the page's CSS colours for use on a canvas. The colours of node types are named as in state/type-colours.ts.
+ * Reads the page's CSS colours for use on a canvas. The colours for node types are named `type-0`, `type-1` and so on,
+ * as in state/type-colours.ts.
  */
 
 import { useEffect, useState } from "react";

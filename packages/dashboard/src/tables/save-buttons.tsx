@@ -14,7 +14,7 @@ type ExportRow = Readonly<Record<string, Field>>;
 
 /**
  * Converts a row from the console for export, keeping all its fields at full precision. Ages become timestamps, because
- * an age is meaningless in a file. `agoMs` is how long ago the page received the value.
+ * an age is meaningless in a file. `value` is the row, and `agoMs` is how long ago the page received it.
  */
 export function exportRow(value: object, agoMs: number, wallMs: number): ExportRow {
   const fields = Object.entries(value as Record<string, Field>).flatMap(([key, field]): [string, Field][] => {

@@ -13,7 +13,7 @@ export interface MarkBin {
   readonly x: number;
   readonly count: number;
   readonly severity: HistoryMark["severity"];
-  /** The time of the newest event in the bin. */
+  /** The time of the newest of the events that the timeline combines into this one marker. */
   readonly atMs: number;
   readonly message: string;
 }

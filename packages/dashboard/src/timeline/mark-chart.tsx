@@ -29,7 +29,8 @@ export function MarkChart({ marks, fromMs, toMs, momentMs, onChoose, onSlide }: 
   const axis = { fromMs, toMs };
   const bins = width === 0 ? [] : markBins(marks, axis, Math.floor(width / COLUMN_PX));
   const height = Math.max(1, lanes.length) * LANE_HEIGHT + AXIS_HEIGHT;
-  // Clamp the position, because the time in the page's URL may lie before the start of the axis.
+  // Keep the slider within the time axis, because the selected time comes from the page's URL and may lie before the
+  // start of the axis.
   const at = momentMs === null ? 1 : Math.min(1, Math.max(0, (momentMs - fromMs) / Math.max(1, toMs - fromMs)));
   return (
     <div className="box mark-chart">

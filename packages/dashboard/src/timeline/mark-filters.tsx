@@ -78,7 +78,10 @@ export function useMarkFilter(): readonly [MarkFilter, (filter: MarkFilter) => v
 const AT_FIRST: ReadonlySet<LaneName> = new Set(LANES.filter((lane) => !HIDDEN_BY_DEFAULT.includes(lane)));
 const NONE = "none";
 
-/** Parses the timeline's lanes from the URL, as in `?lanes=joins-deaths`. An empty string means the default lanes. */
+/**
+ * Parses which of the timeline's rows (lanes) the URL selects, as in `?lanes=joins-deaths`. An empty string means the
+ * default lanes.
+ */
 export function parseLanes(text: string): ReadonlySet<LaneName> {
   if (text === "") return AT_FIRST;
   const named = text.split("-");

@@ -7,8 +7,9 @@ import type { HistoryState, LinkView, NodeView } from "@meshwork/console/api-typ
 import type { LiveData, Received } from "../state/live-state.js";
 
 /**
- * The `receivedAtMs` of past data. The page normally adds the time since `receivedAtMs` to each displayed age. With a
- * time in the future it adds nothing, so the ages stay as they were at the chosen moment.
+ * The time of arrival (`receivedAtMs`) that is given to data from the past. The page normally increases each displayed
+ * age by the time since its data arrived. If the time of arrival is in the future, the page adds nothing. The ages then
+ * stay as they were at the moment that the user has chosen on the timeline.
  */
 const STANDING_STILL = Number.POSITIVE_INFINITY;
 

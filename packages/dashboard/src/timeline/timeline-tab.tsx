@@ -21,8 +21,8 @@ import "../styles/timeline.css";
 import { momentText, parseMoment } from "../state/query.js";
 
 /**
- * When the user chooses an event, the map shows the state this long after the event. Without this offset the map could
- * miss the event's effect, which the console records up to 100 ms later.
+ * When the user chooses an event on the timeline, the map of nodes shows the mesh as it was this long after the event.
+ * Without this offset the map could miss the event's effect, which the console records up to 100 ms later.
  */
 const STATE_FOLLOWS_MS = 150;
 
@@ -34,7 +34,8 @@ export function TimelineTab({ data, item }: TabProps) {
   const chooseEvent = (atMs: number) => choose(atMs + STATE_FOLLOWS_MS);
   const target = momentMs === null ? null : targetOf("GET /api/history/state", { query: { at: momentMs } });
   const past = useApi(target);
-  // Keep the previous state while the next one loads, so that the map does not flicker while the slider moves.
+  // While the data for a newly chosen moment loads, keep showing the previous moment. Otherwise the map of nodes would
+  // flicker while the slider moves.
   const [held, setHeld] = useState<HistoryState | null>(null);
   if (past.data !== null && past.data !== held) setHeld(past.data);
   const shownPast = momentMs === null ? null : (past.data ?? (past.failure === null ? held : null));
@@ -139,7 +140,7 @@ function SpanButtons({ span, onChoose }: { readonly span: Span; readonly onChoos
 
 const MINUTE_MS = 60_000;
 
-/** The user chooses one of these lengths for the timeline. The address names it, as in `?span=day`. */
+/** The user chooses one of these time spans for the timeline. The page's URL records the choice, as in `?span=day`. */
 const SPANS = [
   { name: "", label: "30 min", ms: 30 * MINUTE_MS },
   { name: "hours", label: "4 h", ms: 240 * MINUTE_MS },
@@ -149,8 +150,8 @@ const SPANS = [
 type Span = (typeof SPANS)[number];
 
 /**
- * Returns the time span that the user chose. If the moment on the map is older than that span, returns a longer span
- * that contains the moment.
+ * Returns the time span that the user chose for the timeline. The user can also select a past moment, which was
+ * `momentAgeMs` ago. If the chosen span does not reach back to that moment, returns a longer span.
  */
 function spanOf(name: string, momentAgeMs: number): Span {
   const chosen = SPANS.find((span) => span.name === name) ?? SPANS[0];

@@ -49,7 +49,10 @@ export function useHistory(data: LiveData): {
   return { history, failure: asked.failure };
 }
 
-/** Returns the time from which the list of timeline events is complete. */
+/**
+ * Returns the time after which no timeline event is missing from `marks`. That is normally the start of the console's
+ * history. If the list was cut off at `MOST_MARKS` events, it is the time of the oldest listed event.
+ */
 function listedFrom({ marks, reachesAtMs }: HistoryView): number {
   return marks.length < MOST_MARKS ? reachesAtMs : Math.max(reachesAtMs, marks[0]!.atMs);
 }

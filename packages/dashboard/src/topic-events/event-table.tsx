@@ -95,8 +95,8 @@ export function EventTable({ mesh, topic, events, receivedAtMs }: EventTableProp
 const MAX_ROWS = 24;
 
 /**
- * Shows a whole event, so that the user can read and copy it. If the list has only the beginning of the event, the
- * whole event is loaded.
+ * Shows an event's whole body, so that the user can read and copy it. If `event.text` is truncated or the body is
+ * binary, the body is loaded from the console.
  */
 function EventDetail({ mesh, topic, event }: { mesh: string; topic: string; event: TopicEvents["events"][number] }) {
   const { id, atMs, bytes: size, text } = event;

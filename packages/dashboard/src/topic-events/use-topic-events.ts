@@ -9,9 +9,14 @@ import { useEffect, useRef } from "react";
 import { useApi } from "../hooks/use-api.js";
 import type { ApiFailure } from "../state/api-client.js";
 
-/** In follow mode, this is the delay between an answer and the next query. */
+/**
+ * While the user follows a topic live, the page polls the console. This is the delay between an answer and the next
+ * query.
+ */
 const FOLLOW_MS = 1_000;
-/** In follow mode, a filter scans this many of the latest events. */
+/**
+ * If the user follows a topic live and has set a filter, the search for matches covers this many of the latest events.
+ */
 const FOLLOWED_LAST = 1_000;
 const NONE: TopicEvents["events"] = [];
 
@@ -81,9 +86,9 @@ type Events = TopicEvents["events"];
 export const MAX_FOLLOWED = 500;
 
 /**
- * Appends a new poll result (`last`) to the events already shown (`held`). Both lists are in the order of arrival. If
- * they have no event in common, events between them may be missing, so only `last` is kept. This rule does not apply to
- * filtered lists (`isPart`), which need not overlap.
+ * Appends the result of the latest poll (`last`) to the events already shown (`held`). Both lists are in the order of
+ * arrival. If they have no event in common, events between them may be missing, so only `last` is kept. If the user has
+ * set a filter (`isPart`), it is normal that the lists have no event in common, and `held` is kept too.
  */
 export function followed(held: Events, last: Events, isPart: boolean): Events {
   const known = new Set(held.map(({ id }) => id));

@@ -21,7 +21,7 @@ interface ValueDialogProps extends RepairHandlers {
 }
 
 export function ValueDialog({ table, edited, ...handlers }: ValueDialogProps) {
-  // Load the whole value, because the list has only the beginning of a long value.
+  // Load the key's whole value, because the list of the table's keys has only the beginning of a long value.
   const query = edited === undefined ? undefined : { ...table, key: edited };
   const { data: before, failure } = useApi(query ? targetOf("GET /api/topics/table/value", { query }) : null);
   const [newKey, setNewKey] = useState("");

@@ -26,8 +26,8 @@ const HEADS = [
   "State",
 ];
 /**
- * A group without running jobs is shown as stalled after this time. Alert M025 waits longer, but a user who is watching
- * the page should see the problem early.
+ * A group without running jobs is shown as stalled if its waiting events have made no progress for this long. The alert
+ * for stalled groups (M025) waits longer, but a user who is watching the page should see the problem early.
  */
 const STILL_MS = 60_000;
 /** A group with running jobs is shown as stalled only after this time, because a handler may take ten minutes. */

@@ -195,8 +195,9 @@ export function lagOf(events: Counts, taken: Counts): LagPoint[] {
 type Reader = TopicView["readers"][number];
 
 /**
- * A reader that should keep up is shown as behind once its oldest unread event has waited this long. The console's
- * alert for this problem (M024) comes later, but a user who is watching the page should see the problem early.
+ * A reader that usually reads live is shown as behind once its oldest unread event has waited this long. The console
+ * waits longer before it raises an alert for this problem (M024), but a user who is watching the page should see the
+ * problem early.
  */
 const BEHIND_MS = 60_000;
 

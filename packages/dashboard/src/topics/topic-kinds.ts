@@ -8,7 +8,7 @@ export const sumOf = <T>(all: readonly T[], numberOf: (each: T) => number): numb
 export const storedBytes = ({ keepers }: TopicView): number => Math.max(0, ...keepers.map(({ bytes }) => bytes));
 
 /**
- * Whether the topic holds the mesh's own records: positions of groups, failed events, or the retained messages and
+ * Whether the topic holds meshwork's internal data: positions of groups, failed events, or the retained messages and
  * sessions of MQTT hubs.
  */
 export function isInternal({ mesh, topic }: Pick<TopicView, "mesh" | "topic">, all: readonly TopicView[]): boolean {

@@ -15,8 +15,8 @@ export function TopicPage({ item, topics }: { readonly item: string; readonly to
   const all = topics.data?.topics ?? [];
   const topic = all.find((each) => topicKey(each) === item);
   const query = topic && { mesh: topic.mesh, topic: topic.topic };
-  // The topic's history of appends and reads (its activity) is reloaded together with the topic list, so that both
-  // describe the same moment.
+  // Reload the topic's statistics on appends and reads whenever the list of topics is reloaded, so that both describe
+  // the same moment.
   const activity = useApi(query ? targetOf("GET /api/topics/activity", { query }) : null, topics.receivedAtMs);
   const waiting = sumOf(topic?.waiting ?? [], ({ events }) => events);
   useTopOfPage();

@@ -65,7 +65,10 @@ export function TopicsNotes({ topics: { data, failure } }: { readonly topics: To
   );
 }
 
-/** Shows a note that names the topics for which some groups may be missing from the list. */
+/**
+ * A keeper reports at most 50 groups and named readers per topic. This component warns that some may be missing from
+ * the page, and names the affected topics.
+ */
 export function GroupsCutNote({ topics }: { readonly topics: TopicList["topics"] }) {
   const names = topics.filter(({ areGroupsCut }) => areGroupsCut).map(({ topic }) => topic);
   if (names.length === 0) return null;

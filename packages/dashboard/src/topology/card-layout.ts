@@ -70,9 +70,9 @@ export function cardMap(map: MeshMap, slots: SlotAllocator, width: number, heigh
 }
 
 /**
- * Returns the SVG path of a connection within one mesh, between the inner sides of two cards. The path starts and ends
- * horizontally. Longer paths bend further towards the middle of the mesh's area, so that paths within one column stay
- * apart.
+ * Returns the SVG path of a connection between two node cards of the same mesh. It joins the sides of the cards that
+ * face the middle of the mesh's area. The path starts and ends horizontally. Longer paths bend further towards that
+ * middle, so that paths between cards of the same column stay apart.
  */
 export function linkWithin(a: CardPlace, b: CardPlace, centre: Point): string {
   const [from, to] = [a.inner, b.inner];

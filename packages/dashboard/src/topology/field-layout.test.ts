@@ -44,8 +44,8 @@ test("a pair of meshes has one curve with its total rate, however many nodes exc
     return [value.name!, to, value.mesh === "m1" ? 2 : null] as const;
   });
   const { flows, sent } = fieldOf([...edges, ["m2.broker.1", "m1.broker.0", 5]], []);
-  // 30 nodes of m1 each send 2 messages a minute to m2, and m2 sends 5 back, which makes 65. The other sums are null
-  // because each includes an unknown rate.
+  // 30 nodes of the mesh m1 each send 2 messages a minute to m2, and m2 sends 5 back, which makes 65. The totals of the
+  // other two pairs of meshes are null, because each includes an unknown rate.
   expect(flows.map(({ perMinute }) => perMinute)).toEqual([65, null, null]);
   expect(sent.map(({ fromMesh, toMesh }) => `${fromMesh} ${toMesh}`)).toEqual(["m1 m2", "m2 m1", "m2 m3", "m3 m1"]);
   expect(fieldOf([], []).flows).toEqual([]);

@@ -1,6 +1,6 @@
 /**
- * Lays out the canvas map, which is used for many nodes. Each node is a disc in its mesh's grid. Nodes with more
- * connections have larger discs.
+ * Lays out the topology map that the dashboard draws on a canvas when there are many nodes. Each mesh has a grid, in
+ * which each of its nodes is a disc. Nodes with more connections have larger discs.
  */
 
 import type { CellAllocator } from "../layout/cell-allocator.js";
@@ -10,7 +10,10 @@ import { type MeshFlow, meshFlows, pairFlows } from "../model/flows.js";
 import { isGone } from "../model/member-state.js";
 import type { MapLink, MapNode, MeshMap } from "./map-model.js";
 
-/** The smallest and largest radius of a node's disc, relative to the size of a cell. */
+/**
+ * The map draws each node as a disc in one cell of a grid. These are the smallest and largest radius of a disc, as
+ * fractions of the cell's size.
+ */
 const MIN_RADIUS = 0.18;
 export const MAX_RADIUS = 0.29;
 

@@ -1,10 +1,10 @@
 /**
- * Draws the canvas map. Shapes of equal style share a path, so a frame needs a few dozen drawing calls for a thousand
- * nodes. Names and rates appear only when zoomed in.
+ * Draws the map of nodes on a canvas. Shapes of equal style share one canvas path, so a thousand nodes need only a few
+ * dozen drawing calls. The nodes' names and traffic rates appear only when the user zooms in.
  *
- * The code is tuned to two measurements, both made without a GPU. A line that is exactly one screen pixel wide is drawn
- * seven times as fast as a line that is 1 % wider. Several paths with a few dozen lines each are drawn faster than one
- * path with thousands.
+ * The code relies on two findings, both measured without a GPU. First, a line that is exactly one screen pixel wide is
+ * drawn seven times as fast as a line that is 1 % wider. Second, several paths with a few dozen lines each are drawn
+ * faster than one path with thousands.
  */
 import { groupsOf } from "../format/groups.js";
 import { briefRateText, rateText } from "../format/texts.js";

@@ -118,7 +118,8 @@ interface TipProps {
 }
 
 /**
- * The tooltip of a node on the canvas map. It shows the same details as the node's card on the map for small meshes.
+ * The tooltip of a node on the canvas map, which is used for large meshes. The map for small meshes shows the same
+ * details on each node's card.
  */
 function Tip({ node: { name, ring, degree, role, node, receivedAtMs }, at, width, oldAfterMs }: TipProps) {
   const ageMs = ageNow(node?.statsAgeMs, receivedAtMs, performance.now());

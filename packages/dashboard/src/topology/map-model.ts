@@ -21,7 +21,10 @@ export interface MapNode {
   readonly type: string;
   readonly mesh: string;
   readonly node: NodeView | null;
-  /** When the page received the newest update about the node, by the page's clock. 0 for unknown nodes. */
+  /**
+   * When the page received the newest update about the node, by the page's clock. It is 0 for a node that is not in the
+   * console's directory.
+   */
   readonly receivedAtMs: number;
   readonly ring: Ring;
   /** The number of the node's gossip connections to members of its mesh, as reported by either end. */
@@ -33,11 +36,17 @@ export interface MapLink {
   readonly link: LinkView;
   readonly kind: LinkKind;
   readonly report: LinkReport;
-  /** The only end that reports the connection. Null if both ends do. */
+  /**
+   * If only one of the two nodes reports this connection to the console, this says which one. Null if both nodes report
+   * it.
+   */
   readonly oneEnd: "a" | "b" | null;
   /** True if the connection runs through a relay, because its ends have no direct path to each other. */
   readonly relayed: boolean;
-  /** True if neither end has reported the connection lately, so that it may no longer exist. */
+  /**
+   * True if neither of the two nodes has recently reported this connection to the console. The connection may then no
+   * longer exist.
+   */
   readonly old: boolean;
 }
 
@@ -129,8 +138,9 @@ export function usualDegree(degrees: Iterable<number>): number {
 }
 
 /**
- * Classifies a node by its number of connections (`degree`). `usual` is the median of all nodes. If the median is below
- * three, the mesh is too sparse for any node to stand out as a `hub` or a `leaf`.
+ * Classifies a node on the map by its number of connections (`degree`). `usual` is the median degree of all nodes.
+ * Here, `hub` means far more connections than usual, and `leaf` means only one. If the median is below three, the mesh
+ * is too sparse for either to stand out, so neither is returned.
  */
 export function roleOf(degree: number, usual: number): Role {
   if (usual < 3) return degree === 0 && usual > 0 ? "alone" : "usual";

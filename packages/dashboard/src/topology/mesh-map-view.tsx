@@ -1,6 +1,6 @@
 /**
- * Renders the card map in three layers: the meshes' backgrounds, then the connection curves, and the nodes' cards on
- * top. The map is never scaled, so text keeps its size.
+ * Renders the map that shows each node as a card. It has three layers: the meshes' backgrounds, then the connection
+ * curves, and the cards on top. The map is never scaled, so text keeps its size.
  */
 
 import type { MeshRules, ServiceGraph } from "@meshwork/console/api-types";
@@ -50,7 +50,10 @@ export function MeshMapView({ map, view }: { readonly map: CardMap; readonly vie
   );
 }
 
-/** The background and heading of a mesh on the card map, with its counts and its message rates to other meshes. */
+/**
+ * Draws a mesh's background and heading on the map of nodes. The heading shows the numbers of live nodes and gossip
+ * connections, and the rates of messages to other meshes.
+ */
 function LaneBox({ lane, map }: { readonly lane: Lane; readonly map: CardMap }) {
   const { mesh, x, y, width, height } = lane;
   const { data } = useLive();
@@ -131,9 +134,10 @@ const WORDS = {
 } as const;
 
 /**
- * Draws one gossip connection on the card map. The line is solid if both ends report the connection. If only one end
- * does, the half at that end is solid and the other half is dotted. A relayed connection has a dot in its middle.
- * Connections to observers have a colour of their own, and outdated connections are grey.
+ * Draws one gossip connection as a line between two nodes' cards. The line is solid if both nodes report the
+ * connection. If only one does, the half at that node is solid and the other half is dotted. A relayed connection has a
+ * dot in its middle. Connections to observers have a colour of their own. A connection that neither node has reported
+ * lately is grey.
  */
 const LinkLine = memo(function LinkLine({ drawn, lit }: { readonly drawn: DrawnLink; readonly lit: boolean }) {
   const { link, kind, report, oneEnd, relayed, old, path } = drawn;
@@ -161,7 +165,8 @@ const LinkLine = memo(function LinkLine({ drawn, lit }: { readonly drawn: DrawnL
         />
       )}
       {relayed && (
-        // The dot is drawn as a zero-length dash with round caps.
+        // A connection through a relay has a dot in the middle of its line. The dot is drawn as a zero-length dash with
+        // round caps.
         <path
           className={`link ${kind} relayed${old ? " old" : ""}${lit ? " lit" : ""}`}
           d={path}
@@ -175,8 +180,8 @@ const LinkLine = memo(function LinkLine({ drawn, lit }: { readonly drawn: DrawnL
 }, same);
 
 /**
- * Compares the props of two lines for `memo`. Each stream message rebuilds the map, but most lines are unchanged and
- * need not be rendered again.
+ * Tells React's `memo` whether a connection line's props are unchanged. Each update from the console rebuilds the whole
+ * map of nodes, but most lines stay the same and need not be rendered again.
  */
 function same(a: { drawn: DrawnLink; lit: boolean }, b: { drawn: DrawnLink; lit: boolean }): boolean {
   return (

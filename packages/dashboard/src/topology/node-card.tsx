@@ -40,8 +40,7 @@ export function NodeCard({ card, width, view }: { card: Card; width: number; vie
   const { tab, matching, oldAfterMs, onHover, onKill } = view;
   const { id, name, label, type, node, ring, role, degree, place } = card;
   const ageMs = ageNow(node?.statsAgeMs, card.receivedAtMs, useNow());
-  // Clear the hover when the card unmounts, for example while the window is collapsed. React fires no blur or leave
-  // event for a removed card.
+  // Clear the hover state when the card unmounts, because React fires no blur or leave event for a removed card.
   useEffect(() => () => onHover((held) => (held === id ? null : held)), [id, onHover]);
   const old = ageMs !== null && ageMs > oldAfterMs;
   const chosen = id === view.chosen;

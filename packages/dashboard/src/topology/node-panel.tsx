@@ -180,10 +180,14 @@ function PanelFiguresDay({ name }: { readonly name: string }) {
   );
 }
 
-/** Lists a node's gossip connections, and which ends report each connection. */
+/**
+ * Lists a node's gossip connections. For each connection, it shows whether both nodes report the connection or only one
+ * does.
+ */
 function PanelLinks({ looked, map, tab }: { readonly looked: MapNode; readonly map: MeshMap; readonly tab: Tab }) {
   const links = map.links.filter(({ link }) => link.a === looked.id || link.b === looked.id);
-  // As in the table of nodes, the main count includes only connections between members of the mesh.
+  // The heading counts connections between members separately from connections to observers. Its first number then
+  // matches the number in the table of nodes.
   const members = links.filter(({ kind }) => kind === "member");
   const observers = links.length - members.length;
   return (
@@ -293,16 +297,16 @@ function PanelRecent({ name, data, isAsked }: PanelRecentProps) {
 const STREAM_EVENTS = 100;
 
 /**
- * Returns a key that changes whenever a node's events must be reloaded, because the live stream may have skipped some.
- * The key changes when the stream restarts, and after every `STREAM_EVENTS` events.
+ * The console's live stream may skip events, so the panel reloads a node's events whenever this function's result
+ * changes. The result changes when the stream restarts, and after every `STREAM_EVENTS` events.
  */
 export function askedVersion({ snapshotAtMs, events }: LiveData): string {
   return `${snapshotAtMs} ${Math.floor((events[0]?.value.id ?? 0) / STREAM_EVENTS)}`;
 }
 
 /**
- * Merges the latest events of a node, newest first. `streamed` holds the stream's events about all nodes. `stored`
- * holds this node's events that were loaded from the console.
+ * Returns the latest events about the node `name`, newest first. It merges two lists. `streamed` comes from the
+ * console's live stream and covers all nodes. `stored` was requested from the console for this one node.
  */
 export function lastEvents(
   name: string,

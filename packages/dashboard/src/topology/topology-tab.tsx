@@ -37,8 +37,8 @@ const NO_NODES: ReadonlySet<string> = new Set();
 const kill = ({ name }: { readonly name: string }) => actionController.show({ kind: "kill", name });
 
 export function TopologyTab({ data, item }: TabProps) {
-  // The Timeline tab also embeds this map. Use the current tab in URLs, so that choosing a node there does not leave
-  // the timeline.
+  // The Timeline tab also embeds this map. Build URLs with the name of the current tab, so that a user who selects a
+  // node in the Timeline tab stays in that tab.
   const { tab } = useRoute();
   const [hovered, setHovered] = useState<string | null>(null);
   const cluster = data.cluster.value;
@@ -63,11 +63,11 @@ export function TopologyTab({ data, item }: TabProps) {
   const chosen = map.nodes.find(({ name, id }) => name === item || id === item)?.id ?? null;
   const focus = hovered ?? chosen;
   const near = useMemo(() => (focus === null ? NO_NODES : nearOf(map, focus)), [map, focus]);
-  // The panel keeps showing a chosen node while the pointer moves over other nodes.
+  // The details panel keeps showing the node that the user has selected, even while the pointer moves over other nodes.
   const looked = map.nodes.find(({ id }) => id === (chosen ?? hovered)) ?? null;
   const goTo = (name: string) => {
     window.location.hash = routeHash(tab, name);
-    // Wait one frame, because the panel exists only after the next rendering.
+    // Wait one frame, because the panel with the node's details exists only after the next rendering.
     requestAnimationFrame(() => document.querySelector<HTMLElement>("[data-panel]")?.focus());
   };
   const onKill = isPresent && canAct(cluster) ? kill : null;
@@ -136,8 +136,8 @@ function walk(event: KeyboardEvent<HTMLElement>, { cards }: CardMap): void {
 const SHOWN = 40;
 
 /**
- * Lists the latest events: joins, departures and actions. Updates of a member's record, which mostly concern its load,
- * are listed only if the user ticks a checkbox.
+ * Lists what has happened in the cluster lately: joins, departures and users' actions. Updates of a member's record,
+ * which mostly concern the member's load, are listed only if the user ticks a checkbox.
  */
 function EventList({ events }: { readonly events: readonly Received<EventView>[] }) {
   const [updatesToo, setUpdatesToo] = useState(false);

@@ -97,8 +97,8 @@ const MOST = 60;
 
 /**
  * Loads the newest traces that match the search. The list normally stays unchanged until the user refreshes it. An
- * empty list, however, is reloaded when a matching message arrives. `newer` is true if the console may have traces that
- * the list lacks.
+ * empty list, however, is reloaded when the console reports a new message that matches the search. The returned flag
+ * `newer` is true if the console may have traces that the list lacks.
  */
 function useTraceList(search: TraceSearch, { messages }: LiveData) {
   const result = useApi(targetOf("GET /api/traces", { query: { limit: MOST, ...traceQuery(search) } }));
@@ -113,8 +113,8 @@ function useTraceList(search: TraceSearch, { messages }: LiveData) {
 
 /**
  * Finds the newest message that matches the search, and returns its send time by the page's clock. Returns 0 if no
- * message matches. A list of traces that was loaded before that time may be out of date. This is only an estimate,
- * because the console also matches on spans that the page has not received.
+ * message matches. A list of traces that was loaded before that time may be out of date. This function can overlook a
+ * match, because the console's search also covers spans that the page has not received.
  */
 export function newestFor(search: TraceSearch, messages: readonly Received<MessageView>[]): number {
   if (search.kind !== "" && search.kind !== "message") return 0;
@@ -185,7 +185,10 @@ type TraceSearch = Readonly<Record<(typeof TRACE_FILTER)[number], string>>;
 /** The longest search string that the API accepts. */
 const MAX_CHARS = 64;
 
-/** The query for the API. It leaves out values that the API would refuse. */
+/**
+ * Converts the values of the search form into the query for `GET /api/traces`. It leaves out values that the API would
+ * refuse.
+ */
 export function traceQuery({ kind, service, operation, min, errors, meshes }: TraceSearch) {
   const minDurationMs = min.trim() === "" ? Number.NaN : Number(min);
   const known = KINDS.find((each) => each === kind);

@@ -1,6 +1,6 @@
 /**
- * Returns a value that changes when traces should be reloaded, at most once per `everyMs`. It changes when the live
- * stream reports messages or events, because new spans may then exist. Watching the console's span count instead would
+ * Returns a value that changes when traces should be reloaded, at most once per `everyMs`. It changes when the console
+ * reports new messages or events, because new spans may then exist. Watching the console's span count instead would
  * cause an endless loop, because every reload creates a span itself.
  */
 import { useMemo } from "react";

@@ -17,9 +17,12 @@ import { useArrivals } from "../traces/use-arrivals.js";
 import type { TrafficLine } from "./traffic.js";
 
 export interface LinePanelProps {
-  /** The chosen line, or null if no line is chosen. */
+  /** The line that the user has selected on the traffic map, or null if none is selected. */
   readonly line: TrafficLine | null;
-  /** The calls of the selected line, broken down into one line for each pair of nodes. */
+  /**
+   * A line on the traffic map can combine the calls of many nodes. This array splits the selected line into one entry
+   * for each pair of nodes.
+   */
   readonly within: readonly TrafficLine[];
   readonly live: LiveData;
 }

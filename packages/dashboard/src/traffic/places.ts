@@ -1,7 +1,8 @@
 /**
- * Computes the positions of the traffic map's boxes. A caller is placed before the boxes that it calls, and each mesh
- * has a band of rows. Narrow screens show the map rotated, so the layout uses its own axes instead of x and y. The axis
- * `a` runs along the direction of the calls, and `c` runs across it.
+ * Computes the coordinates of the boxes in the traffic map, a diagram of who calls whom. A caller's box is placed
+ * before the boxes that it calls, and each mesh has its own rows of boxes. Narrow screens show the map rotated, so the
+ * layout uses its own axes instead of x and y. The axis `a` runs along the direction of the calls, and `c` runs at a
+ * right angle to `a`.
  */
 import { groupsOf } from "../format/groups.js";
 import { byType, compareText } from "../format/texts.js";
@@ -16,8 +17,8 @@ export interface Placed extends Spot {
   readonly end: TrafficEnd;
   readonly column: number;
   /**
-   * The side on which lines from this box curve around other boxes: -1 is up and 1 is down, if calls run from left to
-   * right. With 0, the lines pass behind other boxes.
+   * The side on which lines from this box curve around other boxes. In a diagram that runs from left to right, -1 means
+   * above and 1 means below. With 0, the lines pass behind other boxes.
    */
   readonly bend: -1 | 0 | 1;
 }
@@ -53,7 +54,10 @@ export interface Band {
 export interface Places {
   readonly ends: ReadonlyMap<string, Placed>;
   readonly bands: readonly Band[];
-  /** The size of the whole map on the `c` axis, across the direction of the calls. */
+  /**
+   * The size of the whole traffic map, measured at a right angle to the direction of the calls. If calls run from left
+   * to right, this is the map's height.
+   */
   readonly depth: number;
 }
 
@@ -78,8 +82,9 @@ export function placesOf(
   for (const [mesh, members] of [...groupsOf(ends, (end) => end.mesh)].sort(([a], [b]) => compareText(a, b))) {
     const groups = groupsOf(members, ({ type }) => String(columns.get(type) ?? 0));
     const rows = Math.max(...[...groups.values()].map(({ length }) => length));
-    // In a mesh with a single row, lines bend up if it is the first mesh, and otherwise down. This keeps the space
-    // between the meshes free for calls between them.
+    // If a mesh is drawn as a single row of boxes, the lines between its boxes all bend one way: up in the first mesh,
+    // and down in any other mesh. This leaves the space between meshes free for the lines of calls from one mesh to
+    // another.
     const bendsUp = rows > 1 || bands.length === 0;
     const bendsDown = rows > 1 || bands.length > 0;
     const top = depth + title + (bendsUp ? room : 0);

@@ -11,10 +11,7 @@ const CALLS = [
   ["broker", "registry"],
 ] as const;
 
-/**
- * Builds traffic among `count` nodes of each type and mesh, which call each other as in the demo. With a `count` of 1,
- * the result resembles the map of services.
- */
+/** Builds traffic data for `count` nodes of each type in each mesh. The nodes call each other as in the demo. */
 function trafficOf(count: number, meshes = ["m1", "m2"]): Traffic {
   const nodes = (mesh: string, type: string) => Array.from({ length: count }, (_, at) => `${mesh}.${type}.${at}`);
   const ends = meshes.flatMap((mesh) => TYPES.flatMap((type) => nodes(mesh, type).map((key) => ({ key, mesh, type }))));

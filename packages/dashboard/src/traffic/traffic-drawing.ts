@@ -41,8 +41,8 @@ const DENSE_LABELS = 16;
 const SLOW_MS = 10;
 const TITLE = 26;
 /**
- * The gap between two meshes on the map. Unless the map is rotated or shows individual nodes, the height of a label is
- * added, so that the labels of two crossing lines fit.
+ * The gap between two meshes on the map. Normally the gap is widened by the height of a label, so that the labels of
+ * two crossing lines fit. It is not widened if the map is rotated or shows individual nodes.
  */
 const MESH_GAP = 24;
 /** The margin beside the first and the last column. It holds the lines between boxes of the same column. */
@@ -136,7 +136,10 @@ function pathOf([from, one, other, to]: Curve): string {
   return `M${text(from)}C${text(one)} ${text(other)} ${text(to)}`;
 }
 
-/** The positions that are tried for a label, in this order, as fractions of the curve. */
+/**
+ * The points on a curve at which its label may be placed, in order of preference. 0 is the start of the curve, and 1 is
+ * its end.
+ */
 const PLACES = [0.5, 0.54, 0.46, 0.58, 0.42, 0.62, 0.38, 0.66, 0.34, 0.7, 0.3, 0.74, 0.26, 0.82, 0.18];
 
 /**

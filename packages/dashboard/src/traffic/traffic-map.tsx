@@ -22,7 +22,10 @@ const FULL_INK_LINES = 60;
 /** A line is drawn at its maximum width if it represents at least this many calls per minute. */
 const FULL_PER_MINUTE = 10_000;
 const CHAR_PX = 8;
-/** The share of failed calls that counts as many. The alert about failing calls uses the same threshold. */
+/**
+ * If at least this fraction of a line's calls fail, the line is coloured as an error instead of as a warning. The alert
+ * about failing calls uses the same threshold.
+ */
 const MANY_FAILED = 0.1;
 
 export function TrafficMap({ traffic, level, chosen }: TrafficMapProps) {

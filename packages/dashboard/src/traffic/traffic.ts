@@ -16,7 +16,7 @@ export interface TrafficEnd {
 }
 
 export interface TrafficLine {
-  /** Identifies the line. It consists of `from` and `to`, joined by `>`. */
+  /** Identifies this line of the traffic map. The key consists of `from` and `to`, joined by `>`. */
   readonly key: string;
   readonly from: string;
   readonly to: string;
@@ -57,7 +57,10 @@ export function quietLines({ lines }: Traffic, chosen: string | null): ReadonlyS
   return new Set(lines.filter(({ key, perMinute }) => perMinute === 0 && key !== chosen));
 }
 
-/** Removes the lines in `left`, and then the services that have neither a remaining line nor a live node. */
+/**
+ * Returns the traffic map without the lines in `left`. A line stands for the calls from one service (a node type in a
+ * mesh) to another. A service is dropped too if it has neither a remaining line nor a live node.
+ */
 export function withoutLines(traffic: Traffic, left: ReadonlySet<TrafficLine>, nodes: Iterable<NodeView>): Traffic {
   const lines = traffic.lines.filter((line) => !left.has(line));
   const live = [...nodes].flatMap(({ live, mesh, type }) => (live ? [`${mesh}.${type}`] : []));

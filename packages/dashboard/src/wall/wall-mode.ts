@@ -6,7 +6,8 @@ import { routeHash } from "../state/route.js";
 
 export function enterWall(): void {
   window.location.hash = routeHash("wall");
-  // Some browsers, such as those of iPhones, have no full screen. The view then fills the window.
+  // Some browsers, such as those of iPhones, have no full-screen mode. The status display then fills only the browser's
+  // window.
   document.documentElement.requestFullscreen?.().catch(() => {});
 }
 

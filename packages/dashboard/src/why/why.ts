@@ -13,8 +13,8 @@ export interface WhyFacts {
   readonly a: NodeView;
   readonly b: NodeView;
   /**
-   * The directories of A and B. A directory is null if its node did not answer, and `failureOfA` or `failureOfB` then
-   * says why.
+   * The directories of the two nodes `a` and `b`. A directory is null if its node did not answer, and `failureOfA` or
+   * `failureOfB` then says why.
    */
   readonly ofA: DirectoryView | null;
   readonly ofB: DirectoryView | null;

@@ -1,4 +1,7 @@
-/** The page of one group. It lists the failed events even if no keeper has reported the group. */
+/**
+ * The page of one group. It lists the group's failed events, even if no keeper currently reports the group to the
+ * console.
+ */
 import { ageText, countText } from "../format/texts.js";
 import { Button } from "../parts/fields.js";
 import { PageHead, Totals } from "../parts/page.js";
