@@ -25,8 +25,8 @@ parent?.onConnection((socket) => service.accept(socket));
 try {
   const { node, url, port } = await service.start();
   if (!shutdown.requested) {
-    // Report `ready`, which includes this node's seed, before `listening`. The launcher starts the other nodes as soon
-    // as the console listens, and they need that seed.
+    // Send the launcher `ready` before `listening`. On `listening`, the launcher starts the other nodes. They need this
+    // node's seed, which is part of `ready`.
     await parent?.ready(node);
     await parent?.listening(url, port);
     await service.populate();

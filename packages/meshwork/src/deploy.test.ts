@@ -13,7 +13,10 @@ const secondsIn = (path: string, pattern: RegExp) =>
 
 /** The extra time that a console needs after its node has closed, to close its server and its own telemetry. */
 const CONSOLE_MS = 1_000;
-/** https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-termination */
+/**
+ * By default, Kubernetes gives a pod this long to stop before killing it:
+ * https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-termination
+ */
 const KUBERNETES_DEFAULT_S = 30;
 
 // https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted

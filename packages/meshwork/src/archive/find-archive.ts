@@ -62,8 +62,8 @@ function settingsOfKeeper(sources: Sources): Values {
 }
 
 /**
- * Returns the settings that a data directory remembers. Damaged files are ignored, because the archive is needed most
- * when a directory is damaged.
+ * Returns the settings that a node has saved in its data directory. Damaged files are ignored, because an operator
+ * needs to find the archive most when the data directory is damaged.
  */
 function rememberedIn(dataDir: string): Values {
   const last = attempt(() => readLastStart(dataDir));

@@ -53,8 +53,8 @@ export class RestoredTopic {
         this.#lock = takeLock(this.#dataDir);
         await rm(this.#unfinished, { recursive: true, force: true });
       }
-      // Skip a file number after a gap in the archive. A node treats the missing number as a lost file, and asks other
-      // nodes for the missing events.
+      // Log files are numbered consecutively. If the archive has a gap before this object, skip one number. The node
+      // that later opens these files then assumes that a file was lost, and asks other nodes for the missing events.
       this.#fileNumber += followsGap ? 2 : 1;
       await (
         await new NodeDisk(this.#unfinished).create(`${String(this.#fileNumber).padStart(10, "0")}.log`, file)
@@ -64,15 +64,18 @@ export class RestoredTopic {
     });
   }
 
-  /** Moves the restored files into place. Resolves with false if no object was added. */
+  /**
+   * Moves the restored files from their temporary folder to the topic's folder. Resolves with false if no archive
+   * object was restored.
+   */
   async finish(): Promise<boolean> {
     if (this.#lock === undefined) return false;
     await this.#onDisk(async () => {
       // Store the writers' passes before the events, because a node of a closed mesh accepts events only if it has
       // their writer's pass.
       await this.#storePasses();
-      // Remove the target first, because Windows cannot rename onto an empty folder. If the folder has files, `rename`
-      // reports that.
+      // If the topic's folder exists and is empty, remove it first, because Windows cannot rename onto an existing
+      // folder. If the folder has files, ignore the error of `rmdir`, because `rename` then fails too.
       await rmdir(this.path).catch(() => {});
       await rename(this.#unfinished, this.path);
     });
@@ -87,8 +90,8 @@ export class RestoredTopic {
   }
 
   /**
-   * Appends the passes to `.passes`, which may also hold passes for other topics. The appended text starts with a
-   * newline, because a crash may have cut off the file's last line.
+   * Appends the writers' passes from the archive to the file `.passes`, which may also hold the passes of other topics'
+   * writers. The appended text starts with a newline, because a crash may have cut off the file's last line.
    */
   async #storePasses(): Promise<void> {
     if (this.#passes.size === 0) return;

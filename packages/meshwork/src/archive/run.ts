@@ -19,7 +19,7 @@ const MAX_PRINTED_FAULTS = 50;
 
 export interface ArchiveOrder {
   readonly topic: string;
-  /** The data directory to restore to. Undefined for a check. */
+  /** The data directory into which `mesh archive restore` writes the topic. Undefined for `mesh archive check`. */
   readonly directory: string | undefined;
   readonly flags: Values;
   readonly isJson: boolean;

@@ -1,4 +1,7 @@
-/** Tests a console that starts in the same directory as the gateway and the authority's file of a closed mesh. */
+/**
+ * Tests a console for a closed mesh. The console shares its working directory with the mesh's gateway node, and that
+ * directory contains the authority's file.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

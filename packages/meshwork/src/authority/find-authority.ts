@@ -7,7 +7,8 @@
  *
  * Some commands also work without an authority file. They use one only if the user specifies it, or if it is in the
  * current directory (`authorityHere`). A wider search could pick up a file that an earlier `mesh up --closed` left
- * behind. With that file, `mesh node` would become an issuer, and a guest would refuse the members of an open mesh.
+ * behind. With that file, `mesh node` would become an issuer. A command that calls an open mesh of the same name would
+ * treat that mesh as closed, and refuse its members.
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -19,8 +20,8 @@ import { undecided } from "../terminal/failure.js";
 import type { Place } from "../terminal/io.js";
 
 /**
- * Opens the file of a mesh's authority. If no mesh is given, exactly one file must exist. Throws MESH_E_AUTHORITY or
- * MESH_E_USAGE.
+ * Opens the file of a mesh's authority. If `choice` names neither a mesh nor a file, the search must find the authority
+ * file of exactly one mesh. Throws MESH_E_AUTHORITY or MESH_E_USAGE.
  */
 export function openAuthority(
   place: Place,

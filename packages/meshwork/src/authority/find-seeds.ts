@@ -21,7 +21,7 @@ export async function findSeeds(io: Io, mesh: string, given: readonly string[] |
   if (given !== undefined) return parseSeedList(given.join(",")).map(formatSeed);
   // Skip damaged data directories silently. The damage is reported when a node starts in that directory.
   const nodes = dataDirectories(io).flatMap((directory) => nodesNear(directory, io));
-  // Compare the authority as well as the mesh's name, because another mesh of this user can have the same name.
+  // Compare the authority as well as the mesh's name, because two meshes on this machine can have the same name.
   const root = findAuthority(io, mesh)?.root;
   const members = nodes.filter(({ membership }) => root === undefined || membership.meshes.get(mesh)?.root === root);
   return [...new Set([...(await seedsOfConsole(io, mesh).catch(() => [])), ...localSeeds(members, mesh)])].slice(

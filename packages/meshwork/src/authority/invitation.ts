@@ -1,6 +1,7 @@
 /**
- * Creates an invitation in the data directory of an issuer on this machine, and returns the ticket for it. The issuer
- * needs no notification, because it reads the directory whenever a new node redeems a ticket.
+ * Creates a ticket, and stores a matching record, called an invitation, in the data directory of an issuer on this
+ * machine. The issuer needs no notification, because it reads the invitations from disk whenever a new node redeems a
+ * ticket.
  */
 import { resolve } from "node:path";
 import { createInvitation } from "@meshwork/node";
@@ -24,8 +25,8 @@ export interface InvitationRequest {
 }
 
 /**
- * Creates an invitation and its ticket. Throws MESH_E_AUTHORITY, with a hint, if no node on this machine may invite
- * other nodes.
+ * Stores an invitation for new nodes at an issuer on this machine, and returns the ticket that redeems the invitation.
+ * Throws MESH_E_AUTHORITY, with a hint, if no node on this machine may invite other nodes.
  */
 export function inviteNode(io: Io, request: InvitationRequest, nowMs: number) {
   const { role, type, label, uses } = request;

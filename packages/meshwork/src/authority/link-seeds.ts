@@ -7,9 +7,9 @@ import { type DirectoryEntry, MAX_LINK_SEEDS, type Seed } from "@meshwork/protoc
 import { isLocalAddress } from "./local-nodes.js";
 
 /**
- * Returns the seeds of up to two members. Members that answer guests are preferred, and then members that other
- * machines can reach. Among these, a member that runs a relay comes first, because it has a public address. In a tie,
- * the member that has run longest wins, because it will probably stay.
+ * Returns the seeds of up to two members. Members that admit guests are preferred. The second criterion is that other
+ * machines can reach the member. The third is that the member runs a relay, because it then has a public address. In a
+ * tie, the member that has run longest wins, because it will probably keep running.
  */
 export function linkSeeds(node: MeshNode, mesh: string): Seed[] {
   return node.directory

@@ -35,9 +35,9 @@ export function intactNodes(directories: readonly string[], onDamaged: (error: u
 }
 
 /**
- * Returns the nodes below `root`. If there are none, returns the user's running nodes in other directories. In the
- * default directory `./.mesh`, nodes of other users are ignored. Otherwise another user could place a node there, and
- * make a command connect to that user's mesh.
+ * Returns the nodes whose data directories are below `root`. If there are none, returns the user's running nodes in
+ * other directories. In the default directory `./.mesh`, nodes of other users are ignored. This prevents another user
+ * from placing a node there to make a command connect to that user's mesh.
  */
 export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error: unknown): void => {}): LocalNode[] {
   const isNamed = root !== join(cwd, DEFAULT_DATA_DIR);
@@ -45,14 +45,15 @@ export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error
   const nodes = intactNodes(below, onDamaged);
   if (nodes.length > 0) return nodes;
   const listed = listedDirectories(env).filter((dataDir) => !isOfOtherUser(dataDir, dataDir));
-  // A directory that the user has named can itself be a node's data directory, for example of another user's service.
+  // If the user has named `root`, also check whether `root` itself is a node's data directory. For example, it may
+  // belong to a service that runs under another account.
   return intactNodes([...new Set([...(isNamed ? [root] : []), ...listed])], onDamaged);
 }
 
 /**
- * Returns a filter that selects local nodes when the user has given a command no mesh. By default, the filter accepts
- * every node. If `mesh.env` sets a mesh, the filter accepts a node only if it belongs to that mesh or is in the
- * directory `named`.
+ * Returns a filter that selects the local nodes for a command whose arguments name no mesh. By default, the filter
+ * accepts every node. If the settings file `mesh.env` names a mesh, the filter accepts a node only if it belongs to
+ * that mesh or is in the directory `named`.
  */
 export function isMeant(place: Place, named?: string): (node: LocalNode) => boolean {
   const mesh = configuredMesh(place);
@@ -99,8 +100,8 @@ export function isLocalAddress(address: string): boolean {
 }
 
 /**
- * If any seed is on another machine, returns a `bind` option that covers all interfaces. A node that listens only on
- * loopback could not reach that seed.
+ * If any seed is on another machine, returns a `bind` option that makes a node listen on all network interfaces. A node
+ * that listens only on loopback could not reach that seed.
  */
 export function bindFor(seeds: readonly Seed[]): { readonly bind?: string } {
   const remote = seeds.map(({ address }) => address).filter((address) => !isLocalAddress(address));

@@ -1,6 +1,6 @@
 /**
- * Lists which live members of a mesh have a pass, and who issued it. In the admission mode `ask`, a mesh also has
- * members without a pass.
+ * Lists which live members of a mesh have a pass, and who issued it. Members may lack a pass in the admission mode
+ * `ask`, which lets every node join and only marks the nodes that have none.
  */
 import { type Authority, type MeshNode, Verifier } from "@meshwork/node";
 import { Admission, formatSeed } from "@meshwork/protocol";

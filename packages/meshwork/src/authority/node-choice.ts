@@ -23,7 +23,10 @@ import { directoryForTicket, freeDirectory } from "./node-directory.js";
 
 interface Wish {
   readonly tickets?: readonly string[];
-  /** True for `--check`, which writes nothing and treats a running node as stopped. */
+  /**
+   * True for `mesh node --check`, which only checks the settings and writes nothing. A node can then be chosen even if
+   * it is already running.
+   */
   readonly isCheck?: boolean;
 }
 

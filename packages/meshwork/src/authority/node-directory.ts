@@ -24,7 +24,10 @@ export interface NodeKind {
   readonly root: string;
   readonly mesh: string;
   readonly type: string;
-  /** True for `mesh node --check`, which writes nothing and treats the directory of a running node as free. */
+  /**
+   * True for `mesh node --check`. That command writes nothing, and may choose a data directory that a running node is
+   * using.
+   */
   readonly isCheck?: boolean;
 }
 
@@ -93,8 +96,8 @@ function wrongNode(): never {
 }
 
 /**
- * Returns a hash that identifies the ticket. The secret itself is not stored, because the directory may be copied or
- * backed up.
+ * Returns a hash that identifies the ticket. The data directory stores this hash instead of the ticket's secret,
+ * because the directory may be copied or backed up.
  */
 function markOf({ grant }: Ticket): string {
   const content = grant.kind === "pass" ? grant.pass : grant.secret;

@@ -155,11 +155,14 @@ export async function sameTicket(node: MeshNode, authority: Authority, id: strin
 }
 
 /**
- * Tells the linked meshes that the node `id` is revoked, so that the node loses access to them too. Normally the
- * charter lists the revocation, and a temporary node presents that charter in a handshake. The linked mesh refuses the
- * connection, but still applies and spreads the charter. If the revocation is stored outside the charter, the temporary
- * node connects as a guest and sends the revocation in a request. Returns the names of the linked meshes that could not
- * be notified.
+ * Tells the linked meshes that the node `id` is revoked, so that the node loses access to them too. Returns the names
+ * of the linked meshes that could not be notified.
+ *
+ * Normally this mesh's charter lists the revoked node. A temporary node then dials each linked mesh, and presents the
+ * charter in its handshake. Even if the linked mesh refuses the connection, it applies and spreads the charter.
+ *
+ * Revocations that do not fit into the charter are stored in separate signed lists. If `id` is in such a list, the
+ * temporary node connects as a guest and sends the lists in requests.
  */
 export async function tellLinkedMeshes(authority: Authority, id: string): Promise<string[]> {
   const file = new LinksFile(authority);

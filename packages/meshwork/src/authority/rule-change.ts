@@ -49,8 +49,9 @@ export function changedRules(rules: readonly Rule[], topic: string, change: Rule
 }
 
 /**
- * Returns `rule` with its lists of former writers and former keepers. These are the node types that could write or keep
- * the topic under the old rule `before`, and no longer may. Listing them keeps their earlier events readable.
+ * Returns a copy of `rule` in which `formerWriters` and `formerKeepers` are filled in. These fields list the node types
+ * that could write or keep the topic under the old rule `before`, and no longer may. The earlier events of the listed
+ * types stay readable.
  */
 function withHistory(rule: Rule, before: Rule | undefined, use: TopicUse): Rule {
   const { writers, keepers } = rule;

@@ -1,6 +1,6 @@
 /**
- * Synchronises rules and revocations between the operator's files and a mesh. Each side receives the documents that are
- * newer on the other side.
+ * Synchronises signed rules and revocations between the authority's files on this machine and the running mesh. Each
+ * side receives the documents that are newer on the other side.
  */
 import { type AskRules, type Authority, type MeshNode, pushRules, RulesFile } from "@meshwork/node";
 import {
@@ -20,8 +20,9 @@ import {
 
 const ANSWER_MS = 5_000;
 /**
- * The maximum number of members to try until one answers. A member does not answer if its version lacks support for
- * rules. Neither does a member of an open mesh that does not trust the authority.
+ * To exchange rules with the mesh, the command tries at most this many members until one answers. A member does not
+ * answer if its version lacks support for rules. In an open mesh, a member also does not answer if it does not trust
+ * the authority.
  */
 const ASKED = 8;
 const PARALLEL = 16;

@@ -11,17 +11,18 @@ import { asTemporaryNode } from "./temporary-node.js";
 import { until } from "./until.js";
 
 const MAX_SEEDS = 16;
-/** How long to wait for the temporary node's directory to become complete. */
+/** A command joins the mesh with a temporary node. It waits at most this long for that node to list all members. */
 const COMPLETE_MS = 5_000;
 /**
- * The maximum number of members to ask for the mesh's links until one answers. Members of earlier versions do not
- * support this request.
+ * To fetch the mesh's links, the command asks up to this many members in turn, until one answers. One member may not be
+ * enough, because members of earlier versions do not support the request.
  */
 const ASKED = 8;
 
 /**
- * Joins the mesh, and returns its members and the result of `look`. Returns undefined if no member can be reached.
- * Throws if the mesh refuses the authority.
+ * Joins the mesh with a temporary node, and calls `look` with that node. Returns the mesh's members and the result of
+ * `look`. Returns undefined if no member can be reached. Throws if the members do not accept `authority` as their
+ * authority.
  */
 export async function survey<T>(
   authority: Authority,
@@ -35,8 +36,9 @@ export async function survey<T>(
 }
 
 /**
- * Delivers the authority's newest charter to the members. They apply it before they answer, and pass it on. Returns
- * false if no member can be reached.
+ * Delivers the authority's newest charter by joining the mesh with a temporary node. The members that this node
+ * contacts apply the charter before they answer, and pass the charter on to the other members. Returns false if no
+ * member can be reached.
  */
 export async function deliver(
   authority: Authority,
@@ -66,8 +68,8 @@ async function unlessUnreachable<T>(visited: Promise<T>): Promise<T | undefined>
 
 /**
  * Joins the mesh with a temporary node, and runs `work` once that node knows the members. If the mesh has a newer
- * charter than the authority's file, the file is updated first. Otherwise the next charter might get a serial number
- * that the mesh has already passed.
+ * charter than the authority's file, the file is updated first. Otherwise the authority might sign its next charter
+ * with too low a serial number, and the members would ignore that charter.
  */
 function visit<T>(
   authority: Authority,
@@ -79,7 +81,8 @@ function visit<T>(
     await completeDirectory(node, mesh);
     const charter = node.admission.charterOf(mesh);
     if (charter !== undefined) authority.adopt(charter.bytes);
-    // Publish the documents from the authority's files, because they may contain changes that never reached the mesh.
+    // Publish the charter, the links and the rules from the authority's files, because they may contain changes that
+    // never reached the mesh.
     node.admission.publish(authority.charter.bytes);
     await bringLinks(node, authority);
     await bringRules(node, authority);
@@ -88,8 +91,8 @@ function visit<T>(
 }
 
 /**
- * Sends the links from the operator's file to a member. If the member has newer links, the file is updated instead.
- * Returns whether any member answered.
+ * The operator keeps the mesh's signed list of links in a file. This function sends that list to a member. If the
+ * member has a newer list, the file is updated instead. Returns whether any member answered.
  */
 export async function bringLinks(node: MeshNode, authority: Authority): Promise<boolean> {
   const file = new LinksFile(authority);
@@ -114,7 +117,7 @@ async function completeDirectory(node: MeshNode, mesh: string): Promise<void> {
     listed = await node.directoryOf(member, { timeoutMs: 2_000 }).catch(() => []);
     if (listed.length > 0) break;
   }
-  // Do not wait for revoked nodes. The asked member may still list them, but this node never will.
+  // Do not wait for revoked nodes. The directory that was just fetched may still list them, but this node never will.
   const isRevoked = (id: string) => node.admission.isRevoked(id, mesh);
   const live = listed.filter((entry) => entry.mesh === mesh && isLive(entry.state) && !isRevoked(entry.id));
   await until(() => {

@@ -3,8 +3,9 @@
  * file, or if the user gives it a seed or ticket.
  *
  * By default, the node only observes the mesh. A closed mesh admits the node with a ticket, or with a pass that the
- * authority signs for it. The node then presents the newest charter in its handshake. If a member trusts the authority
- * and has an older charter, it applies the new charter before answering, and passes it on.
+ * authority signs for it. A node that has the authority's file also presents the newest charter in its handshake. If a
+ * member trusts the authority and has an older charter, the member applies the new charter before answering, and passes
+ * it on.
  */
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -98,7 +99,8 @@ export async function withTemporaryNode<T>(
 
 /**
  * Returns the memberships that the temporary node starts with. Every node must belong to a mesh, so a node that only
- * observes gets a placeholder mesh named `own`. That mesh has an authority, so that no other node can join it.
+ * observes gets a placeholder mesh. The parameter `own` is that mesh's name. The placeholder mesh has an authority, so
+ * that no other node can join it.
  */
 function followedBy({ mesh, authority, guest }: Entry, own: string, id: string): Map<string, StoredMesh> {
   if (authority === undefined) return new Map([[own, { root: randomBytes(32).toString("hex"), seeds: [] }]]);

@@ -39,8 +39,8 @@ When the mesh runs, bring it there with: mesh authority status ${mesh} --seed ID
 }
 
 /**
- * Prints the consequence, and asks the user to confirm. If there is no terminal to ask on, it throws MESH_E_USAGE with
- * the hint. If the user declines, it sets the exit code to 1.
+ * Prints `consequence`, which says what the command is about to do, and asks the user to confirm. If there is no
+ * terminal to ask on, it throws MESH_E_USAGE with `hint`. If the user declines, it sets the exit code to 1.
  */
 export async function agreed(
   { io, setExitCode }: CommandContext,

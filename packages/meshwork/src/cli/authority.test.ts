@@ -37,7 +37,7 @@ function storedNode(cwd: string, name: string, authority: Authority, isIssuer: b
   return dataDir;
 }
 
-/** Makes this process the owner of the directory, as if the node were running. */
+/** Locks a node's data directory for this process, so that the node seems to be running. */
 function run(dataDir: string): void {
   writeFileSync(join(dataDir, "lock"), JSON.stringify(ownMark()));
 }

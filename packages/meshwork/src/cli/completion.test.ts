@@ -30,7 +30,8 @@ test.each(["zsh", "fish"])("%s knows every command and option", async (shell) =>
     expect(text).toMatch(new RegExp(`\\b${word}\\b`));
   }
   expect(text).toContain("exit-when-converged");
-  // Descriptions contain backquotes and dashes. None of them may end a quoted string early.
+  // The completion script quotes the descriptions of commands and options, which contain backquotes and dashes. No
+  // character in a description may end the quoted string early.
   for (const line of text.split("\n").filter((each) => each.startsWith("complete "))) {
     expect((line.match(/'/g) ?? []).length % 2).toBe(0);
   }

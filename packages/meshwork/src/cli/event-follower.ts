@@ -1,10 +1,10 @@
 /**
- * Follows the console's events for `mesh events --follow`, even across restarts of the console. Each event is delivered
- * once, in order.
+ * Follows the console's event log for `mesh events --follow`, even across restarts of the console. Each event is
+ * delivered once, in order.
  *
- * A message of the stream holds at most the newest 100 events. If events are missing between two messages, the follower
- * fetches them separately. If the console no longer stores them, the follower reports how many were missed. After a
- * restart, the console has a new `run` id and numbers its events from 1 again.
+ * The console streams updates, and each update holds at most the newest 100 events. If events are missing between two
+ * updates, this module fetches them separately. If the console no longer stores them, this module reports how many were
+ * missed. After a restart, the console has a new `run` id and numbers its events from 1 again.
  */
 import type { EventView } from "@meshwork/console/api-types";
 import { streamEvents } from "@meshwork/console/client";
@@ -49,8 +49,8 @@ export class EventFollower {
     try {
       for await (const { id, data } of streamEvents(body, SILENT_MS)) {
         onConnected();
-        // A message's id begins with the console's run id, which changes when the console restarts. Pings contain no
-        // events.
+        // The part of `id` before the dash identifies the current run of the console, and changes when the console
+        // restarts. `events` is missing if the message is only a ping.
         const [run = ""] = id.split("-");
         const { events = [] } = JSON.parse(data) as { readonly events?: readonly EventView[] };
         await this.#handleMessage(client, run, [...events].reverse());

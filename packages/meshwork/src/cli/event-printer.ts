@@ -1,13 +1,13 @@
 /**
- * Prints events as the lines of `mesh read --json`. If the position is short, every line includes it. A position with
- * many writers would dominate the output, so most lines then have only the event's `mark`. A long position is printed
- * on these lines:
+ * Prints events as the lines of `mesh read --json`. Each line normally includes the position after its event. With many
+ * writers, positions are long and would dominate the output, so most lines then have only the `mark` of the event's
+ * writer. A long position is printed only on these lines:
  *
  * 1. The first line.
  * 2. The last line before the command waits for further events, and the final line.
  * 3. Occasional lines in between, so that positions make up about a tenth of the output.
  *
- * The printer buffers at most one event, so the command must call `end` when it finishes.
+ * The printer may hold back one event. The command must call `end` when it finishes, to print that event.
  */
 
 import type { TopicEvent } from "@meshwork/node";
@@ -21,8 +21,8 @@ export class EventPrinter {
   readonly #out: (text: string) => void;
   readonly #hasAllPositions: boolean;
   /**
-   * The newest event, which has not been printed yet. It is held back because its line must include the position if no
-   * further event follows.
+   * The newest event, which has not been printed yet. Not every printed line includes the read position, but the last
+   * line must. The event is therefore held back until it is clear whether another event follows.
    */
   #held: TopicEvent | undefined;
   #positionChars = 0;

@@ -22,7 +22,10 @@ const event = (id: number, extra: Partial<EventView> = {}): EventView => ({
   ...extra,
 });
 
-/** A fake console that stores and streams events. `run` changes when it restarts. */
+/**
+ * A fake console that stores and streams the events of its log, such as a node joining. `run` is an id that changes
+ * with each start of the console.
+ */
 class Console {
   events: EventView[] = [];
   run = "aaaaaaaaaaaa";
@@ -80,7 +83,10 @@ class Console {
       response.write(`id: ${this.run}-9\nevent: ping\ndata: ${JSON.stringify({ seq: 9, atMs: 0 })}\n\n`);
   }
 
-  /** Simulates a restart of the console: changes the run id, replaces the events, and closes the open streams. */
+  /**
+   * Simulates a restart of the console: changes `run`, which identifies one start of the console, replaces the logged
+   * events, and closes the open streams.
+   */
   restart(events: EventView[]): void {
     this.run = "bbbbbbbbbbbb";
     this.events = events;

@@ -14,7 +14,8 @@ let dataDir: string;
 let node: MeshNode;
 
 beforeAll(async () => {
-  // The failing handler causes a warning.
+  // The worker below fails on purpose, which causes a process warning with the text `HARMFUL`. Sanitise such warnings
+  // before they reach the terminal.
   cleanWarnings();
   dataDir = mkdtempSync(join(tmpdir(), "meshwork-foreign-"));
   node = await startNode({ mesh: "shop", type: "office", dataDir, keep: ["sales", "prices"], sharedProcess: true });

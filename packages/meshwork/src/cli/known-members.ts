@@ -6,7 +6,10 @@ import type { DirectoryEntry, MeshNode } from "@meshwork/node";
 import { isLeaf } from "../control/leaf-commands.js";
 import { ReportedError } from "../terminal/failure.js";
 
-/** How long to wait for a leaf's home. A leaf that has just started finds its home within this time. */
+/**
+ * How long a command on a leaf waits for the leaf to connect to its home. This time is enough for a leaf that has just
+ * started.
+ */
 const HOME_MS = 5_000;
 
 /**

@@ -86,7 +86,8 @@ test("a backbone admits a mesh by its line, and the mesh links the backbone with
   const { exitCode, err } = await mesh(["link", line, "--mesh", "berlin", "--offer", "broker"], { cwd });
   expect([exitCode, err]).toEqual([3, expect.stringContaining("the backbone backbone and its meshes")]);
   expect(new LinksFile(authority).links).toMatchObject([{ name: "backbone", pass: expect.any(Uint8Array) }]);
-  // Changing the link's offers must not remove the backbone's pass from the link.
+  // The link holds the pass with which the backbone admitted this mesh. Changing the link's offers must not remove that
+  // pass.
   await mesh(["link", "backbone", "--mesh", "berlin", "--offer", "desk"], { cwd });
   expect(new LinksFile(authority).links).toMatchObject([{ offers: ["desk"], pass: expect.any(Uint8Array) }]);
   const others = (await admit(lineOf("lima"))).out.trim();

@@ -1,6 +1,6 @@
 /**
- * Formats the report of `mesh netcheck`. The report's conclusions about the network ignore answers from nodes on this
- * machine.
+ * Formats the report of `mesh netcheck`, which tests this machine's network by contacting members. The report's
+ * conclusion ignores members that run on this machine, because their answers say nothing about the network.
  */
 import type { AddressTranslation, MemberCheck, NetworkReport } from "@meshwork/node";
 import { duration } from "../terminal/format.js";

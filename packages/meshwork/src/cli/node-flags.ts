@@ -9,8 +9,8 @@ import { collect, collectPaths, quantity } from "../terminal/command.js";
 import { withLog } from "./server-options.js";
 
 /**
- * Converts the flags on the command line to their equivalent variables. For example, `--mesh shop` becomes `{ MESH_ID:
- * "shop" }`.
+ * Converts the flags on the command line to their equivalent environment variables. For example, `--mesh shop` becomes
+ * `{ MESH_ID: "shop" }`.
  */
 export function givenFlags(command: Command): Values {
   const variables: Values = VARIABLE_OF_FLAG;

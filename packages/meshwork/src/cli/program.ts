@@ -186,8 +186,9 @@ const withHelp = (args: readonly string[]): string[] =>
   args[0] === "help" && args.length > 2 ? [...args.slice(1), "--help"] : [...args];
 
 /**
- * Converts an internal error to MESH_E_REPLACED. This is used if meshwork was upgraded while a node kept running. The
- * new version's command then runs inside the old version's node, and may call a function that the node lacks.
+ * Converts an internal error to MESH_E_REPLACED. This is used if meshwork was upgraded while a node kept running.
+ * `mesh` commands can run inside a node's process. After such an upgrade, a command of the new version may therefore
+ * call a function that the old node lacks.
  */
 function asReplaced(error: unknown): unknown {
   const { code, message } = describeFailure(error);

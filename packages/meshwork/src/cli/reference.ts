@@ -12,7 +12,7 @@ export interface ParameterReference {
    * text.
    */
   readonly text: string;
-  /** The variable that has the same effect as a flag of `mesh node`. */
+  /** The environment variable that has the same effect as this flag. Only flags of `mesh node` have this field. */
   readonly variable?: string | undefined;
 }
 

@@ -5,8 +5,8 @@ import { isLeaf } from "../control/leaf-commands.js";
 import type { CommandContext } from "../terminal/command.js";
 
 /**
- * The command waits this much longer than the request's timeout. The user then sees the request's own timeout error
- * instead of a timeout of the console.
+ * A command waits for the console's answer this much longer than the console waits for the target node. If the node
+ * does not answer, the user then sees that the node has timed out, and not that the console has.
  */
 const MARGIN_MS = 5_000;
 

@@ -87,8 +87,9 @@ export async function appendAtKeeper(
       refusal = error;
     }
   }
-  // Append on this node instead if no keeper can append the event. For example, the event may be too large for a
-  // request, or a rule may forbid keepers to write.
+  // No keeper has appended the event for this command. Append it on this node instead if there was no keeper to ask, or
+  // if the keepers cannot do it at all. For example, the event may be too large for a request, or a rule may forbid
+  // keepers to write.
   const isOther =
     refusal === undefined ||
     ["MESH_E_NO_SUCH_OPERATION", "MESH_E_BODY_TOO_LARGE", "MESH_E_REFUSED"].includes((refusal as MeshError).code);

@@ -1,6 +1,9 @@
 /**
- * Finds the console and calls its API. The address comes from `--url` and `--token`, then from `MESH_CONSOLE_URL` and
- * `MESH_CONSOLE_TOKEN`, then from the `console.json` that `mesh up` writes into its data directory.
+ * Finds the console and calls its API. The console's address comes from the first of these sources that is present:
+ * 1. `--url` and `--token`
+ * 2. `MESH_CONSOLE_URL` and `MESH_CONSOLE_TOKEN`
+ * 3. the `console.json` that `mesh up` writes into its data directory
+ *
  * If the console cannot be found or reached, the error is MESH_E_NO_CONSOLE.
  */
 import { join, resolve } from "node:path";
@@ -117,7 +120,10 @@ export class ConsoleClient {
     return this.#isExact ? answer : withPlainTexts(answer);
   }
 
-  /** Returns a response body that continues until `signal` aborts or either side ends it. */
+  /**
+   * Calls a streaming endpoint, and returns the response's body. The body continues until `signal` aborts, the caller
+   * cancels the body, or the console ends it.
+   */
   stream(path: string, signal: AbortSignal): Promise<ReadableStream<Uint8Array>> {
     return this.#api.stream(path, signal).catch(fail);
   }

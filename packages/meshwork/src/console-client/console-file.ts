@@ -44,7 +44,10 @@ export function readConsoleFile(path: string): ConsoleFile | undefined {
   return file;
 }
 
-/** Removes the file only if it contains this token, because a newer launcher may have replaced it. */
+/**
+ * Removes `console.json`, but only if it still contains this token. Otherwise a launcher that started later has
+ * replaced the file, and still needs it.
+ */
 export function removeConsoleFile(path: string, token: string): void {
   try {
     if (readConsoleFile(path)?.token === token) rmSync(path, { force: true });

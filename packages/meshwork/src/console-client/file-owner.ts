@@ -1,8 +1,8 @@
 /**
- * Checks who owns the files below `./.mesh`. In a shared directory such as /tmp, another user could plant a socket or a
- * console.json there. That user would then receive a command's arguments, tickets, tokens and standard input. When a
- * command searches these default locations, it therefore trusts only files of the current user and of root. Mounted
- * files, for example, often belong to root.
+ * Checks who owns the files below `./.mesh`, where commands look for a node or console by default. In a shared
+ * directory such as /tmp, another user could plant a socket or a console.json there. That user would then receive a
+ * command's arguments, tickets, tokens and standard input. A command that searches there therefore trusts only files of
+ * the current user and of root. Root is included because mounted files, for example, often belong to root.
  */
 import { lstatSync, type Stats } from "node:fs";
 import { dirname } from "node:path";

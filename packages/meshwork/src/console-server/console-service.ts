@@ -1,9 +1,10 @@
 /**
- * Runs the console, which consists of an HTTP server and a node of type `console` that observes the other meshes. `mesh
- * up` runs it in a child process (console-process.ts), and `mesh console` runs it directly.
+ * Runs the console, which consists of an HTTP server and a node of type `console`. That node is a member of one mesh,
+ * and an observer of any further meshes that the console shows. `mesh up` runs the console in a child process
+ * (console-process.ts), and `mesh console` runs it directly.
  *
- * The console can control processes, inject faults, run tests and switch the demo traffic only if it has an IPC channel
- * to a launcher.
+ * The console can control processes, inject faults, run tests and turn the demo traffic on or off only if it has an IPC
+ * channel to a launcher.
  */
 
 import { existsSync } from "node:fs";
@@ -167,8 +168,8 @@ async function chaosOf(launcher: Link<SupervisorOperations & ChaosOperations>, t
 }
 
 /**
- * Creates the test controller, which exists only if chaos is enabled. The tests run on temporary clusters in other
- * processes.
+ * Creates the controller through which the console runs meshwork's built-in mesh tests. It exists only if chaos is
+ * enabled. The tests run on temporary clusters in other processes.
  */
 async function testsOf(bundleUrl: string) {
   const [{ TestController }, { startTestsIn }] = await Promise.all([

@@ -27,15 +27,18 @@ const NEWCOMER_RETRIES_MS = [200, 1_000, 5_000] as const;
 export async function createDemoSwitch(node: MeshNode, launcher: Link<SwitchOperations>): Promise<DemoSwitch> {
   let { running } = await launcher.call("demo-load", undefined);
 
-  /** Resolves with false instead of failing if the node does not answer, so that the other nodes are still switched. */
+  /**
+   * Tells one node to start or stop its demo traffic. If the node does not answer, resolves with false instead of
+   * rejecting, so that the remaining nodes are still told.
+   */
   const tell = (id: string): Promise<boolean> =>
     node.request(id, running ? "demo.start" : "demo.stop", "", { timeoutMs: TIMEOUT_MS }).then(
       () => true,
       () => false,
     );
   /**
-   * Starts the traffic of a node that has just joined. The request is retried, because a node is listed shortly before
-   * it registers its handlers.
+   * Starts the demo traffic of a node that has just joined. The request is retried, because a node appears in the
+   * directory shortly before it registers its handlers.
    */
   const tellNewcomer = async (id: string): Promise<void> => {
     for (const waitMs of NEWCOMER_RETRIES_MS) {

@@ -28,7 +28,8 @@ test("asks for seeds of a mesh only while the node has no neighbour there", asyn
   neighbors.mesh2 = ["m"];
   await vi.advanceTimersByTimeAsync(100);
   neighbors.mesh2 = [];
-  // At the last check, the node had neighbours in every mesh. In that case, the next check follows only after a second.
+  // The console's node had neighbours in every mesh when it last checked. It therefore checks again after a second
+  // instead of after 100 ms.
   await vi.advanceTimersByTimeAsync(900);
   expect(asked).toHaveLength(3);
   await vi.advanceTimersByTimeAsync(100);

@@ -2,9 +2,10 @@
  * Determines the address on which the console listens, and the host names that it accepts. The console refuses requests
  * for other names, which prevents DNS rebinding.
  *
- * By default, only this machine can reach the console. If it listens on a network address, the token travels over plain
- * HTTP. The user must therefore opt in by listing the host names with `--allow-remote`. Alternatively, the console can
- * stay on loopback behind a TLS proxy, and `--allow-remote` then gives the proxy's origin.
+ * By default, only this machine can reach the console. If the console listens on a network address, its login token
+ * crosses the network unencrypted. The user must therefore opt in by listing the host names with `--allow-remote`.
+ * Alternatively, the console can stay on loopback behind a TLS proxy. The user then passes the proxy's origin to
+ * `--allow-remote`.
  */
 import { isIP } from "node:net";
 import { MeshError, withLoopback } from "@meshwork/protocol";

@@ -1,7 +1,7 @@
 /**
- * Saves the port and tokens of a console. `mesh console` keeps them in its node's directory, and `mesh up` in its data
- * directory. The next start uses them again, so that bookmarks, scripts and the nodes' settings stay valid. Only the
- * owner can read the file.
+ * Saves the port and tokens of a console in `access.json`, which only the file's owner can read. `mesh console` keeps
+ * the file in its node's data directory, and `mesh up` in its own data directory. The next start uses the same port and
+ * tokens, so that bookmarks, scripts and the nodes' settings stay valid.
  */
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -26,8 +26,8 @@ export interface Access extends Tokens {
 const FILE = "access.json";
 
 /**
- * Returns undefined if the file is missing or damaged, or if another user controls it. Files of earlier versions
- * contain only the main token.
+ * Reads the console's saved port and tokens from `access.json`. Returns undefined if the file is missing or damaged, or
+ * if another system user controls it. In files of earlier versions, the only token is the main one (`token`).
  */
 export function readAccess(directory: string): (Partial<Access> & Pick<Access, "port" | "token">) | undefined {
   const path = join(directory, FILE);
@@ -44,8 +44,9 @@ export function readAccess(directory: string): (Partial<Access> & Pick<Access, "
 }
 
 /**
- * Chooses the console's three tokens. A token from the user has priority, followed by the saved token of the last
- * start. Missing tokens are generated. If the user gives a new main token, all saved tokens are discarded.
+ * Chooses the console's three tokens. Each token is the one that the user has given, or else the one saved at the last
+ * start, or else a new random one. If the user gives a main token (`token`) that differs from the saved one, all saved
+ * tokens are discarded.
  */
 export function tokensFor(given: Given, saved: Given | undefined): Tokens {
   const last = given.token === undefined || given.token === saved?.token ? saved : undefined;

@@ -22,12 +22,16 @@ export class NodeEnded extends MeshError {
 /** Matches the error, as text or JSON, that a command prints if its node is closing. */
 const CLOSING = /^(error |\{"code":")MESH_E_CLOSED\b/;
 
-/** The command warns if its node sends nothing for this long. The node is then suspended or very busy. */
+/**
+ * A `mesh` command prints a warning if the node that runs it sends nothing for this long. Such a node is either
+ * suspended or very busy.
+ */
 const SILENT_MS = 10_000;
 
 /**
- * Runs the command in the node, and resolves with the exit code. If the node falls silent, this function prints a
- * warning and keeps waiting. With `mayRepeat`, this function throws `NodeEnded` if the node ends before any output.
+ * Runs the `mesh` command `args` inside a running node, and resolves with the exit code. If the node sends nothing for
+ * 10 s, this function prints a warning and keeps waiting. If `mayRepeat` is set and the node ends before the command
+ * has printed anything, this function throws `NodeEnded`, so that the caller can run the command again.
  */
 export async function askNode(
   conversation: Conversation,
@@ -65,7 +69,8 @@ async function converse(
   let watch = startWatch();
   let hasPrinted = false;
   for await (const message of messages as AsyncGenerator<FromNode>) {
-    // Pause the silence timer while handling the message, because the terminal or its user may be slow.
+    // Stop the timer that warns about a silent node. Handling the message may have to wait for the terminal or the
+    // user, and that wait is not the node's fault.
     clearTimeout(watch);
     switch (message.kind) {
       case "out":
@@ -89,8 +94,8 @@ async function converse(
         break;
       case "input-part":
         inputParts ??= io.readInputParts!(stopInput.signal)[Symbol.asyncIterator]();
-        // Do not await the input. It may take hours to arrive, and this loop must still notice if the node fails
-        // meanwhile.
+        // Do not await the next chunk of standard input. It may take hours to arrive, and this loop must still notice
+        // if the node fails meanwhile.
         void nextPartOf(inputParts).then((part) => write(socket, part));
         break;
       case "interruptible":

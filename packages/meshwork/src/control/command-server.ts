@@ -14,12 +14,12 @@ import { remoteIo } from "./remote-io.js";
 
 /** The maximum number of commands that run at the same time. Further commands are refused. */
 const MAX_COMMANDS = 64;
-/** The interval of the heartbeats that the node sends to a waiting command. */
+/** The interval of the heartbeats that the node sends to a `mesh` command while the command waits for its result. */
 const BEAT_MS = 2_000;
 
 /**
- * Starts serving commands on the node's socket. `load` imports the commands' code. Throws if no socket can be created
- * in the data directory.
+ * Opens the socket through which `mesh` commands reach the node, and serves these commands. `load` imports the
+ * commands' code. Throws if no socket can be created in the data directory.
  */
 export async function serveCommands(node: MeshNode, load: () => Promise<RunCommand>): Promise<{ close(): void }> {
   const sockets = new Set<Socket>();
@@ -55,8 +55,8 @@ async function answer(
 ): Promise<void> {
   const messages = read<Order | FromCommand>(socket);
   const first = await messages.next().catch(() => undefined);
-  // No command has arrived, so there is nothing to run. The caller only wanted the greeting in which the node describes
-  // itself, or does not speak this protocol.
+  // If no command has arrived, there is nothing to run. Either the caller only wanted the node's description, which is
+  // sent on every new connection, or the caller does not speak this protocol.
   if (first === undefined || first.done) return;
   const order = first.value as Order;
   const io = remoteIo(socket, order, messages as AsyncGenerator<FromCommand>);

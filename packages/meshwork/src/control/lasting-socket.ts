@@ -9,12 +9,12 @@ import { isNoSpace } from "@meshwork/log";
 import { listNode, unlistNode } from "./running-list.js";
 import { isTooLong, removeSocket, shortPathFor, socketOf } from "./socket.js";
 
-/** How often the node checks that its socket still exists. A check takes 10 µs. */
+/** How often the node checks that the socket on which it receives `mesh` commands still exists. A check takes 10 µs. */
 const CHECK_MS = 5_000;
 
 /**
- * Opens the socket for commands, and throws if it cannot be created in the directory. A full disk is not an error: the
- * socket is then created once there is space.
+ * Opens the socket through which `mesh` commands reach the node. Throws if the socket cannot be created in `dataDir`. A
+ * full disk is not an error: the socket is then created once there is space.
  */
 export async function listenForCommands(
   dataDir: string,

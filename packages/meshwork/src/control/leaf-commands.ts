@@ -15,7 +15,7 @@ const REASONS: Readonly<Record<string, string>> = {
   trace: "needs telemetry, which a leaf neither sends nor collects",
   meshes: "lists other meshes, and a leaf reaches only its own",
 };
-/** The commands that a leaf answers by itself. On a full member, the same commands use a console. */
+/** These commands normally need a console, which a leaf cannot run. A leaf answers them without a console. */
 const WITHOUT_CONSOLE = ["status", "send", "ping"];
 
 /** Throws MESH_E_LEAF if a leaf cannot run this command. */

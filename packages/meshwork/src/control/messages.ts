@@ -12,7 +12,7 @@ import type { Io } from "../terminal/io.js";
 
 export interface Greeting extends Pick<MeshNode, "name" | "mesh" | "observes" | "dataDir"> {
   readonly version: string;
-  /** Whether the node sends `alive` while a command runs. Earlier versions do not. */
+  /** Whether the node sends heartbeats (`alive` messages) while a command runs. Nodes of earlier versions do not. */
   readonly beats?: boolean;
   /** The names of the meshes that are linked with the node's mesh. */
   readonly links?: readonly string[];

@@ -4,7 +4,10 @@ import { keptTopics } from "@meshwork/node/parts";
 import type { Place } from "../terminal/io.js";
 
 interface PreparedMqtt {
-  /** The node's `keep` option, extended by the MQTT topics that the program has not configured itself. */
+  /**
+   * The node's `keep` option, extended by the topics in which a hub stores MQTT data. If the program has configured one
+   * of these topics itself, the program's settings apply.
+   */
   readonly keep: NonNullable<NodeOptions["keep"]>;
   /**
    * Starts serving MQTT, and closes the node if that fails. Call it after the HTTP port is open, because WebSockets
@@ -15,7 +18,10 @@ interface PreparedMqtt {
 
 const MESSAGE_DAYS = 30;
 
-/** Validates the MQTT settings, and returns undefined if the node serves no MQTT. Throws MESH_E_BAD_OPTION. */
+/**
+ * Validates the MQTT settings, and throws MESH_E_BAD_OPTION if they are invalid. Returns undefined if the node serves
+ * no MQTT.
+ */
 export async function prepareMqtt(
   options: NodeOptions,
   variables: Place["env"] = process.env,

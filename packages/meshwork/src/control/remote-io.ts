@@ -39,8 +39,9 @@ export function remoteIo(socket: Socket, order: Order, messages: AsyncGenerator<
       write(socket, question);
     });
   /**
-   * Yields standard input chunk by chunk. It needs no stop signal, because the terminal's process ends the input when
-   * the command is interrupted or ends.
+   * Yields the command's standard input chunk by chunk. The chunks come from the `mesh` process in the user's terminal.
+   * The caller needs no way to abort this generator, because that process ends the input when the command is
+   * interrupted or ends.
    */
   async function* readInputParts(): AsyncGenerator<Uint8Array> {
     for (;;) {

@@ -1,7 +1,8 @@
 /**
- * Decides where a command runs. A console is preferred, because it has the mesh's history. The command uses the console
- * given in its options or environment variables, or else a console on this machine. Without a console, one of the
- * user's nodes runs the command. Commands that use topics or streams always run in a node.
+ * Decides where a `mesh` command runs. A console is preferred, because it has recorded what happened in the mesh
+ * earlier. The command uses the console given in its options or environment variables, or else a console on this
+ * machine. Without a console, one of the user's nodes runs the command. Commands that use topics or streams always run
+ * in a node.
  */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -85,7 +86,8 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
     // The user has named a console's directory, but no console runs there. Do not fall back to a node, so that the
     // command reports that the console is down.
     if (answerer === "console" && (flags.dataDir ?? DEFAULT_DATA_DIR) !== DEFAULT_DATA_DIR) return;
-    // With these flags, the command joins the mesh by itself. So does `mesh console` if it is given a mesh.
+    // With one of these flags, the command joins the mesh by itself, and needs no running node to execute it. The same
+    // is true of `mesh console` if it is given a mesh's name.
     if (flags.seed !== undefined || flags.ticket !== undefined || flags.authority !== undefined) return;
     if (command.name() === "console" && (flags.mesh !== undefined || io.env.MESH_ID?.trim())) return;
   }
@@ -164,8 +166,8 @@ export async function prepareBeside(context: CommandContext, command: Command, b
 }
 
 /**
- * Starts a console on behalf of a node of an earlier version. The old node would otherwise load the console from its
- * own package files, which an upgrade may have replaced.
+ * Starts a console for a running node of an older version of meshwork. Such a node tries to load the console from the
+ * package files of its own version, which fails if an upgrade has replaced those files.
  */
 async function consoleOfOldNode(node: MeshNode, load: () => Promise<StartConsole>) {
   const token = randomBytes(32).toString("hex");

@@ -30,8 +30,8 @@ export function listNode(dataDir: string, env: Env): void {
   if (list === undefined || existsSync(entryOf(list, dataDir))) return;
   try {
     mkdirSync(list, { recursive: true, mode: 0o700 });
-    // If the list is full, remove the stale entries of killed nodes. `mesh` commands also remove stale entries, but the
-    // user may never run a command.
+    // If the list of running nodes is full, call `listedDirectories`, which removes the stale entries of killed nodes.
+    // `mesh` commands also remove stale entries, but the user may never run a command.
     if (readdirSync(list).length >= MAX_LISTED) listedDirectories(env);
     writeFileSync(entryOf(list, dataDir), resolve(dataDir), { mode: 0o600 });
   } catch {
@@ -51,8 +51,9 @@ export function unlistNode(dataDir: string, env: Env): void {
 }
 
 /**
- * Returns the data directories of the user's nodes. A killed node leaves its entry in the list. This function removes
- * the entry once that node's data directory no longer exists.
+ * Returns the data directories from the list of the user's running nodes. A killed node leaves its entry in that list.
+ * This function removes an entry once the node's command socket no longer exists, for example because the data
+ * directory was deleted.
  */
 export function listedDirectories(env: Env): string[] {
   const list = listOf(env);

@@ -214,7 +214,8 @@ test.skipIf(process.getuid?.() !== 0)(
     process.seteuid!(65_534);
     try {
       expect((await mesh(["members"], { cwd })).out).toBe("ran by shop.open.aaaaaa");
-      // Commands that join the mesh with a temporary node search for local nodes through `nodesNear`.
+      // `nodesNear` must also skip the node that this user cannot access. Commands that start a temporary node use that
+      // function to find the nodes on this machine.
       expect(nodesNear(join(cwd, "elsewhere"), { env: { XDG_CACHE_HOME: join(cwd, "cache") }, cwd })).toEqual([]);
       expect((await mesh(["members", "--node", closed], { cwd })).err).toContain("belongs to another user");
       expect((await mesh(["members"], { cwd, env: { MESH_DATA_DIR: closed } })).err).toContain(
@@ -234,7 +235,7 @@ test("while the console here is down, a node answers", async () => {
   const file = { url: closed.url, token: closed.token, ...ownMark() };
   writeFileSync(join(cwd, ".mesh/console.json"), JSON.stringify(file));
   expect((await mesh(["status"], { cwd })).out).toBe("ran by shop.a.aaaaaa");
-  // A console that the user names explicitly is used, with no fallback to a node.
+  // If the user names a console with `--url`, the command fails instead of falling back to a node.
   expect((await mesh(["status", "--url", closed.url, "--token", closed.token], { cwd })).exitCode).toBe(3);
 });
 

@@ -1,5 +1,5 @@
 /**
- * Finds the node that answers a command. It searches these locations in order:
+ * Finds the node that answers a `mesh` command. It searches these locations in order:
  *
  * 1. the node in the directory of `--node`
  * 2. the node in MESH_DATA_DIR
@@ -7,14 +7,15 @@
  * 4. the user's other nodes on this machine
  *
  * The user has not explicitly chosen locations 3 and 4, so nodes of other users are ignored there
- * (console-client/file-owner.ts). If the command specifies no mesh, the mesh in `mesh.env` also restricts these two
- * locations. A node must then belong to that mesh, or to the mesh of the node that the command calls (its target).
+ * (console-client/file-owner.ts). If the command specifies no mesh but the file `mesh.env` does, a node in these two
+ * locations must belong to the mesh in `mesh.env`. Some commands send a call to a further node, their target. For these
+ * commands, a node of the target's mesh is accepted too.
  *
  * Among several nodes, a member of the requested mesh is preferred, and then an observer of that mesh. If no mesh is
  * requested, a member of the target's mesh is preferred. Nodes whose process is suspended are reported and skipped.
  *
- * A command that changes something never guesses its node. It asks the user to specify a node or mesh if the search
- * passed a stopped node before it found a running one, or if location 4 has several candidates.
+ * A command that changes something never guesses its node. It asks the user to specify a node or mesh in two cases: a
+ * stopped node comes before the first running node in the search order, or location 4 has several candidates.
  */
 import { setMaxListeners } from "node:events";
 import { connect, type Socket } from "node:net";
@@ -34,8 +35,9 @@ import { addressOf, socketOf } from "./socket.js";
 
 const GREETING_MS = 5_000;
 /**
- * How long to wait for the other nodes after the first suitable node has answered. A suspended node delays each command
- * by this time.
+ * A command contacts several local nodes at once, to choose the one that will run it. After the first suitable node has
+ * answered, the command waits at most this long for the others. A node whose process is suspended never answers, so it
+ * delays each command by this time.
  */
 const FURTHER_MS = 1_000;
 /** The maximum number of nodes that an error or warning lists by name. */
@@ -53,10 +55,13 @@ export interface Conversation {
 }
 
 export interface NodeChoice {
-  /** Data directory of the node. */
+  /** The data directory of the node that should run the command, as given with `--node`. */
   readonly node?: string | undefined;
   readonly mesh?: string | undefined;
-  /** The mesh of the node that the command calls. If no node of that mesh runs here, a node of another mesh answers. */
+  /**
+   * If the command sends a call to a node, this is that node's mesh. The command preferably runs on a local node of
+   * this mesh. If there is none, it runs on a local node of another mesh.
+   */
   readonly targetMesh?: string | undefined;
   /** If true, the command is answered by a node whose mesh is linked with `mesh`. */
   readonly isLinked?: boolean;
@@ -112,7 +117,8 @@ export async function findNode(
     const { name, mesh: itsMesh, dataDir } = chosen.greeting;
     if (silent.length > 0) io.err(`${describeSilent(silent)}; ${name} answers instead\n`);
     const meshes = new Set(fitting.map(({ greeting }) => greeting.mesh));
-    // Say which node answers, because the user may expect a different node that has crashed.
+    // Tell the user which node will answer the command. The node that the user has in mind may have crashed, so that a
+    // different node was chosen.
     if (kind === "elsewhere" && !isMember(chosen))
       io.err(`no node runs below ${DEFAULT_DATA_DIR}; asking ${name} of mesh ${itsMesh} in ${dataDir}\n`);
     else if (meshes.size > 1 && mesh === undefined && io.interactive)
@@ -195,7 +201,10 @@ function describeSilent(directories: readonly string[]): string {
     : `the nodes in ${named} do not answer; they may be stopped (Ctrl+Z) or busy`;
 }
 
-/** Sorts leaves after full members, because a full member can answer all commands and its traffic is not metered. */
+/**
+ * Sorts leaves after full members, so that a command prefers a full member. A leaf cannot answer all commands, and may
+ * be on a metered connection.
+ */
 const leavesLast = (a: Conversation, b: Conversation) =>
   Number(wasLeaf(a.greeting.dataDir)) - Number(wasLeaf(b.greeting.dataDir));
 
@@ -214,13 +223,13 @@ function* placesOf({ env, cwd }: Io) {
 }
 
 /**
- * Connects to the nodes in all directories. Once a suitable node has answered, the other nodes get only `FURTHER_MS` to
- * answer.
+ * Connects to the node in each of the given data directories. Once a node that satisfies `isFitting` has answered, the
+ * other nodes get only `FURTHER_MS` to answer.
  */
 async function greetAll(directories: readonly string[], isFitting: (one: Conversation) => boolean) {
   /**
-   * A node is `silent` if a process holds its socket but sends nothing, and `closed` if this user may not open the
-   * socket.
+   * `silent` lists the data directories of nodes whose process has its command socket open, but does not answer.
+   * `closed` lists those whose socket the current user has no permission to open.
    */
   const greeted = { answered: [] as Conversation[], silent: [] as string[], closed: [] as string[] };
   const ended = new AbortController();

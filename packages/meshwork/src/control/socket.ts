@@ -26,10 +26,11 @@ export function socketOf(dataDir: string): string {
 export const isTooLong = (path: string) => process.platform !== "win32" && Buffer.byteLength(path) > MAX_SOCKET_BYTES;
 
 /**
- * If `path` is too long, the socket is placed in a temporary directory, and `path` becomes a symbolic link to it. This
- * function returns the prefix of the temporary directory's name. The prefix contains a hash of the data directory's
- * path, and commands follow the link only if the prefix matches. A copy of the data directory has a different hash, so
- * its link cannot lead commands to the original node.
+ * A node's socket is normally at `path`, in its data directory. If `path` is too long for a socket, the socket is
+ * placed in a temporary directory, and `path` becomes a symbolic link to the socket. This function returns the prefix
+ * of the temporary directory's name. The prefix contains a hash of the data directory's path, and `mesh` commands
+ * follow the link only if its target has this prefix. A copy of the data directory has a different hash, so its link
+ * cannot lead commands to the original node.
  */
 const prefixOf = (path: string) => `meshwork-${hashOf(realpathSync(dirname(path))).slice(0, 8)}-`;
 

@@ -1,6 +1,6 @@
 /**
  * Defines the library's `startNode`. It starts a node, and also opens the socket through which `mesh` commands reach
- * the node. The node processes of this package use the same code to open their sockets.
+ * the node. The nodes that the launcher starts use this file's `takeCommands` to open their sockets too.
  */
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -20,12 +20,17 @@ import { serveCommands } from "./command-server.js";
 import { checkPorts } from "./free-ports.js";
 import { prepareMqtt } from "./prepare-mqtt.js";
 
-/** What `commands.js` exports (../cli/program.ts). */
+/**
+ * The exports of `commands.js`, the built file that contains the `mesh` commands. Their source is ../cli/program.ts.
+ */
 interface Commands {
   runCommand(args: readonly string[], io: Io, bundleUrl: string, beside: Beside): Promise<number>;
 }
 
-/** The directory of the bundle, or of one of its chunks. In a CommonJS bundle, only `__dirname` exists. */
+/**
+ * The directory of the built JavaScript file that contains this code. If that file is CommonJS, only `__dirname`
+ * exists.
+ */
 const HERE = import.meta.dirname ?? __dirname;
 
 /**
@@ -45,7 +50,8 @@ export function startNode(options: NodeOptions = {}): Promise<MeshNode> {
 /** Like `startNode`, but reads its variables from `env` instead of the process's environment. */
 export async function startNodeWith(options: NodeOptions, env: Io["env"]): Promise<MeshNode> {
   const mqtt = await prepareMqtt(options, env);
-  // Check the ports before an identity is created, so that a failed start leaves no unused identity behind.
+  // Before a new identity is created, check that the node's ports are free. A start that fails because of a port then
+  // leaves no unused identity on the disk.
   const hooks = { env, onNewIdentity: () => checkPorts(options, env) };
   const node = await startMeshNode(mqtt === undefined ? options : { ...options, keep: mqtt.keep }, hooks);
   await takeCommands(node, options.control ?? allowsCommands(env));
@@ -54,7 +60,7 @@ export async function startNodeWith(options: NodeOptions, env: Io["env"]): Promi
   return node;
 }
 
-/** Returns the settings for the node's HTTP clients. An option overrides its environment variable. */
+/** Returns the settings with which the node serves HTTP clients. An option overrides its environment variable. */
 export function clientOptions(options: NodeOptions, variables: Io["env"]): ClientOptions {
   const env = readEnvironment(variables);
   const { http = env.MESH_HTTP, serve = env.MESH_SERVE } = options;
@@ -95,8 +101,9 @@ export async function takeCommands(node: MeshNode, isAllowed = allowsCommands(pr
  * Returns a function that loads the code of the `mesh` commands. That code is a separate file in `dist`, so that
  * bundlers do not add it to the user's program.
  *
- * An upgrade can replace the package while a node runs. The node then loads the new commands, because the old files are
- * gone. The function throws MESH_E_REPLACED if that fails.
+ * An upgrade can replace the installed meshwork package while a node runs. The node then loads the new version's
+ * commands, because the old files are gone. The returned function throws MESH_E_REPLACED if the new commands cannot be
+ * loaded.
  */
 function commandsLoader(): () => Promise<RunCommand> {
   const path = ["commands.js", "../commands.js"].map((name) => join(HERE, name)).find((file) => existsSync(file));
@@ -107,7 +114,8 @@ function commandsLoader(): () => Promise<RunCommand> {
     const isReplaced = stamp !== started;
     const url = pathToFileURL(path).href;
     try {
-      // Node.js caches modules by URL, so a replaced file needs a new URL.
+      // An upgrade may have replaced `commands.js` since the node started. Node.js caches modules by URL, so the new
+      // file must be imported under a new URL.
       const from = isReplaced ? `${url}?${stamp}` : url;
       const { runCommand }: Commands = await import(/* webpackIgnore: true */ /* @vite-ignore */ from);
       return (args, io, beside) => runCommand(args, io, url, { ...beside, isReplaced });
@@ -118,7 +126,7 @@ function commandsLoader(): () => Promise<RunCommand> {
   };
 }
 
-/** Returns a fingerprint of the file, which changes with each installation. */
+/** Returns a fingerprint of a file. The fingerprint changes when a new installation of meshwork replaces the file. */
 function stampOf(path: string): string {
   const found = statSync(path, { throwIfNoEntry: false });
   return found === undefined ? "" : `${found.ino}-${found.size}-${found.mtimeMs}`;

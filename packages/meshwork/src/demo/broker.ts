@@ -1,8 +1,11 @@
 /**
- * The demo's broker. `produce` appends the body to a bounded in-memory log and replies with the record's offset as
- * decimal text. `fetch` takes an offset, or an empty body for the newest record, and replies with the record. The
- * broker also stores the messages of the topic `prices`. For each `produce`, it asks a registry of its own mesh for the
- * schema. If no registry answers, the broker stores the record anyway.
+ * The demo's broker, which holds a bounded list of entries in memory. The handler `produce` appends the request's body
+ * to the list, and replies with the new entry's offset as decimal text. The handler `fetch` takes an offset, or an
+ * empty body for the newest entry, and replies with that entry. The broker also appends the messages of the topic
+ * `prices`.
+ *
+ * For each `produce`, the broker asks a node of the type `registry` in its own mesh for a schema. If no registry
+ * answers, the broker stores the entry anyway.
  */
 import type { MeshNode } from "@meshwork/node";
 import { type Behaviour, INNER_TIMEOUT_MS, requestAny } from "./behaviour.js";

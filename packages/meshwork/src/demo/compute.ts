@@ -1,8 +1,12 @@
 /**
- * The demo's compute node, which has two handlers. `run` fetches a record from the in-memory log of a broker in the
- * same mesh, and replies with the record's SHA-256 in hex. The request's body is the record's offset, or empty for the
- * newest record. `revenue` replies with the number and total value of the orders that the node has read. As demo
- * traffic, the node fetches the newest record, reads new orders, and streams a report to a broker.
+ * The demo's compute node, which has two handlers, `run` and `revenue`.
+ *
+ * Each demo broker holds a list of entries in memory. `run` fetches one entry from a broker in the same mesh, and
+ * replies with the entry's SHA-256 in hex. The request's body is the entry's offset, or empty for the newest entry.
+ * `revenue` replies with the number and total value of the orders that the node has read.
+ *
+ * To generate traffic for the demo, the node also fetches the newest entry, reads new orders, and streams a report to a
+ * broker.
  */
 import { createHash } from "node:crypto";
 import type { MeshNode } from "@meshwork/node";

@@ -21,8 +21,8 @@ const CHUNKS = 32;
 const PAUSE_MS = 250;
 
 /**
- * Reads the demo's reports and discards them. Files that users send go to `inbox`, and are refused if there is no
- * inbox.
+ * Receives files from other nodes. The report files that demo nodes send each other are read and discarded. Files that
+ * users send go to `inbox`, and are refused if there is no inbox.
  */
 export function takeFiles(node: MeshNode, inbox: StreamHandler = refuseFile): () => void {
   return node.handleStream(FILE_OPERATION, async (stream, incoming) => {

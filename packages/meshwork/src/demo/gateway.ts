@@ -13,8 +13,8 @@ import { takeOrders } from "./orders.js";
 import type { Operation } from "./traffic.js";
 
 /**
- * The timeout of the gateway's requests. It allows for two hops, because a `produce` passes through a broker and a
- * registry.
+ * The timeout of the gateway's requests. It allows for two hops, because a broker that receives a `produce` request
+ * calls a registry node in turn.
  */
 const TIMEOUT_MS = 4_000;
 

@@ -3,8 +3,8 @@
  * compute or registry).
  *
  * A node of any type answers `ping` with the body that it received. It answers `demo.start`, `demo.stop` and
- * `demo.status` with `{"running":…}`. It also accepts the demo's reports, and discards them. If its type is not one of
- * the four above, the node does nothing else.
+ * `demo.status` with `{"running":…}`. It also accepts the report files that compute nodes send, and discards them. If
+ * its type is not one of the four above, the node does nothing else.
  */
 import type { MeshNode, StreamHandler } from "@meshwork/node";
 import type { Behaviour } from "./behaviour.js";

@@ -20,7 +20,7 @@ export function demoOptions(type: string | undefined): Pick<NodeOptions, "keep">
 /** Whether nodes of this type have events on their disk. */
 export const storesEvents = (type: string): boolean => type === "gateway" || type === "broker";
 
-/** Returns an operation that appends one order. The operation succeeds even without a network. */
+/** Returns a function that appends one order. The append succeeds even without a network. */
 export function takeOrders(node: MeshNode): Operation {
   let count = 0;
   return async () => {

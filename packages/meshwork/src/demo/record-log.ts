@@ -41,7 +41,10 @@ export class RecordLog {
     return this.#next;
   }
 
-  /** Stores the array itself, not a copy, and returns its offset. Throws a RangeError if the record exceeds the size limit of the log. */
+  /**
+   * Appends `record` without copying its bytes, and returns its offset. Throws a RangeError if the record exceeds the
+   * size limit of the log.
+   */
   append(record: Uint8Array): number {
     if (record.byteLength > this.#limits.maxBytes) {
       throw new RangeError(

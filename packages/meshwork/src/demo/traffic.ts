@@ -1,12 +1,13 @@
 /**
- * Generates demo traffic by cycling through a list of operations. One operation runs every few seconds, and operations
- * never overlap. A failure is counted, and the next operation follows as usual.
+ * Generates demo traffic by cycling through a list of operations, such as sending a request. One operation runs every
+ * few seconds, and operations never overlap. A failure is counted, and the next operation follows as usual.
  *
- * Each operation should start a new trace, so the timer runs outside the caller's async context. Otherwise the span of
- * the request `demo.start` would be the parent of all later operations.
+ * Each operation should start a new trace, so operations are scheduled outside the async context of the code that calls
+ * `start()`. Otherwise the span of the request `demo.start`, which turns the traffic on, would be the parent of all
+ * later operations.
  *
- * `behave` (index.ts) owns the traffic. The traffic ends when the node closes or `stop()` is called, which also cancels
- * the current operation.
+ * The function `behave` (index.ts) owns the `Traffic` object. The traffic ends when the node closes or `stop()` is
+ * called, which also cancels the current operation.
  */
 import { AsyncResource } from "node:async_hooks";
 

@@ -14,7 +14,7 @@ const WINDOWS_DEVICE = /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i;
 
 export function safeFileName(text: string): string {
   const last = text.normalize("NFC").split(/[/\\]/).at(-1) ?? "";
-  // Dots and spaces at the end disappear on Windows, and a dot at the beginning hides a file.
+  // Remove trailing dots and spaces, because Windows drops them. Replace a leading dot, because it would hide the file.
   const clean = last
     .replace(UNSAFE, "_")
     .trim()

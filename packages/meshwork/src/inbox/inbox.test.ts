@@ -1,4 +1,7 @@
-/** Tests the limits on the files that members can store in a node's inbox. */
+/**
+ * Tests the limits of a node's inbox, which is the folder where the node stores the files that other members send to
+ * it.
+ */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

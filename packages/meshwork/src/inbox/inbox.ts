@@ -15,8 +15,8 @@ import { numbered, safeFileName } from "./file-name.js";
 import { StoredFiles } from "./stored-files.js";
 
 /**
- * The operation with which nodes receive files. The sender opens a stream with the body `{ name, bytes }`, and the
- * receiver answers with a string.
+ * The operation with which nodes receive files. The sender opens a stream with the body `{ name, bytes }`, where
+ * `bytes` is the file's size, and writes the file to the stream. The receiver answers with `stored as <name>`.
  */
 export const FILE_OPERATION = "file";
 export const DEFAULT_MAX_BYTES = 10e9;

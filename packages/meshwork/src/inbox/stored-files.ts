@@ -1,9 +1,10 @@
 /**
- * Tracks the received files that are still in the inbox. Their total size is limited to ten times the maximum file
- * size, and one sender may use half of that total. So no member can fill the disk or occupy the whole inbox.
+ * Keeps a list of the files in the inbox, the directory that receives files from `mesh cp`. The files' total size is
+ * limited to ten times the maximum size of one file, and one sender may use half of that total. So no member can fill
+ * the disk or occupy the whole inbox.
  *
- * The inbox owns this list, and saves it in the node's data directory so that it survives restarts. A file leaves the
- * list when somebody moves or deletes it.
+ * The inbox's code owns this object. The list is saved in the node's data directory, so that it survives restarts. A
+ * file leaves the list when somebody moves or deletes it.
  */
 import { appendFile, readFile, stat, writeFile } from "node:fs/promises";
 import { MeshError } from "@meshwork/protocol";
@@ -47,10 +48,14 @@ export class StoredFiles {
       /** Records that the file has arrived completely. */
       stored: async (path: string) => {
         stored.set(path, file);
-        // Ignore a failed write. Its only effect is that this file is not counted after a restart.
+        // Ignore a failure to save the list of received files. The only effect is that, after a restart, this file does
+        // not count towards the inbox's size limit.
         await appendFile(this.#list, lineOf(path, file), { mode: 0o600 }).catch(() => {});
       },
-      /** Releases the reservation. Call it whether or not the file was stored. */
+      /**
+       * Releases the room that was reserved in the inbox while the file was arriving. Call this whether or not the file
+       * was stored.
+       */
       end: () => void this.#arriving.delete(file),
     };
   }

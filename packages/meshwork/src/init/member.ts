@@ -74,7 +74,8 @@ function hintFor({ code, message }: MeshError, site: Site): string | undefined {
     return `the ticket was not used; stop the node${how}, then run the same command again`;
   }
   if (code !== "MESH_E_TICKET" || !message.includes(REMOVED_NODE)) return undefined;
-  // Resolve the path, because systemd replaces a service's directory by a symbolic link.
+  // Name the real directory, which is the one that the user must rename. Under systemd, the path of a service's data
+  // directory is only a symbolic link.
   const directory = realpathSync(pathsOf(site).dataDir);
   return `the ticket was not used; rename ${directory}, then run the same command again. Keep the renamed directory, because events that have not reached a keeper are only there (docs/how-to/close-a-mesh.md#a-node-that-needs-a-new-ticket)`;
 }

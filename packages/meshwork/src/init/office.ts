@@ -26,7 +26,10 @@ export interface OfficeOrder {
 
 export interface Office {
   readonly files: WrittenFile[];
-  /** True if this node replaces an earlier first node of the mesh, whose identity is lost. */
+  /**
+   * True if the mesh was set up before, and this node takes the place of the mesh's original first node. That node's
+   * identity has been lost.
+   */
   readonly isReplacement: boolean;
 }
 
@@ -47,8 +50,9 @@ export async function initOffice(site: Site, { bind, consolePort, values }: Offi
   ];
   removeTemporaryFiles(new RulesFile(authority).path);
   const id = admittedId(dataDir, mesh) ?? (await admitNode({ mesh, type, dataDir, authority: path }));
-  // A systemd service runs without the authority's file, because it cannot read the current directory. It does not need
-  // the file: its node is already an issuer, and can invite nodes by itself.
+  // A node that runs as a systemd service does not use the authority's file. The file is in the directory where `mesh
+  // init` runs, which the service cannot read. The node does not need the file: it is already an issuer, and can invite
+  // nodes by itself.
   const MESH_AUTHORITY = serviceRoot === undefined ? undefined : "off";
   files.push(...writeSettings(site, { ...values, MESH_BIND_ADDR: bind, MESH_KEEP: "*", MESH_AUTHORITY }));
   if (serviceRoot === undefined) return { files, isReplacement };
@@ -87,9 +91,10 @@ function earlierAuthority(path: string, site: Site): Authority | undefined {
 
 /**
  * Returns whether an earlier `mesh init` has created this authority. `mesh init` creates the authority of a closed
- * mesh, signs the rules, and then makes the mesh's first node (the office) an issuer. It may have been interrupted
- * after any of these steps. A finished run is normally recognised by the office's id among the issuers. If the data
- * directory with that id is lost, the settings file or the signed rules serve as evidence instead.
+ * mesh, signs the rules, and then makes the mesh's first node (the office) an issuer. The command may have been
+ * interrupted after any of these steps. If it finished, the charter lists the office's id as an issuer. This function
+ * normally reads that id from the office's data directory. If that directory is lost, it checks instead whether the
+ * office's settings file exists, or whether the rules let the office's type keep all topics.
  */
 function isOfEarlierRun(authority: Authority, site: Site): boolean {
   const { issuers, admission } = authority.charter;

@@ -24,7 +24,7 @@ export function checkSystemd(): void {
 
 /**
  * Returns a PATH in which a service finds `node` and `mesh`, or undefined if systemd's default PATH is sufficient.
- * Throws MESH_E_USAGE if either program is missing or hidden from services.
+ * Throws MESH_E_USAGE if either program is missing, or is in a directory that the service cannot read, such as /home.
  */
 export function servicePath(env: Place["env"], hidden: readonly string[] = HIDDEN): string | undefined {
   const directories = ["node", "mesh"].map((program) => {
@@ -52,7 +52,10 @@ export function installUnit(root: string, template: Template, mesh: string, path
   return [unit, createFile(join(directory, `${unitOf(template, mesh)}.d`, "path.conf"), content, 0o644)];
 }
 
-/** Enables and starts the units, and returns when the node is ready. Units that already run are left as they are. */
+/**
+ * Enables and starts the systemd units, and returns when the node that they run is ready. Units that already run are
+ * left as they are.
+ */
 export function startUnits(units: readonly string[], env: Place["env"]): void {
   for (const args of [["daemon-reload"], ["enable", "--now", ...units]]) {
     const { status, stderr, error } = spawnSync("systemctl", args, { env, encoding: "utf8" });

@@ -22,7 +22,10 @@ const NAMES = "MESH_ID=shop\nMESH_NODE_TYPE=office\n";
 const write = (content: string | Uint8Array, name = "mesh.env") => writeFileSync(join(cwd, name), content);
 const check = (args: readonly string[] = [], env = {}) => mesh(["node", "--check", ...args], { cwd, env });
 
-/** Runs `mesh node --check`, and maps each variable to a string of the form `value (origin)`. */
+/**
+ * Runs `mesh node --check`, and returns the settings that it prints. Each key is the name of an environment variable,
+ * and each value has the form `value (origin)`.
+ */
 async function settings(args: readonly string[] = [], env = {}): Promise<Record<string, string>> {
   const { out, err, exitCode } = await check([...args, "--json"], env);
   expect(exitCode, err).toBe(0);

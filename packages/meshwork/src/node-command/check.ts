@@ -21,7 +21,7 @@ import { prepareSinks } from "./sinks.js";
 
 interface Row {
   readonly variable: string;
-  /** The value, or null if it is a secret. */
+  /** The value of the setting, or null if the value is a secret. */
   readonly value: string | null;
   readonly source: string;
   readonly origin: string;
@@ -85,8 +85,9 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
 }
 
 /**
- * Checks the settings file for lines that systemd would misread, and returns true if there are none. If systemd is
- * known to read the file, a bad line is an error. If it is unclear who reads the file, a bad line causes a warning.
+ * Checks the settings file for lines that systemd would misread, and returns true if there are none. If it is certain
+ * that systemd reads the file, a bad line is an error. If either systemd or `mesh node` might read it, a bad line
+ * causes a warning.
  */
 function checkForSystemd({ file, io }: Plan): boolean {
   if (file === undefined || readerOf(file) === "mesh node") return true;

@@ -49,8 +49,8 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
   const { dataDir } = first.choice;
   const last = dataDir === undefined ? undefined : lastStartIn(dataDir, warn);
   const taken = hasFlags(flags) ? undefined : last;
-  // A node that last ran as a leaf stays a leaf unless a setting says otherwise. If a forgotten `--leaf` made it a full
-  // member, it would send gigabytes a month over its metered uplink.
+  // A node that last ran as a leaf stays a leaf unless a setting says otherwise. Without this rule, a user who forgets
+  // `--leaf` would turn the node into a full member, which sends gigabytes a month over the metered uplink.
   const leaf = dataDir !== undefined && wasLeaf(dataDir) && { MESH_LEAF: "1" };
   const remembered = { ...(taken?.flags ?? namesOfOpenNode(first.choice, last)), ...leaf };
   const plan = dataDir === undefined ? first : await again(first, dataDir, remembered);
@@ -64,8 +64,9 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
   return { ...plan, file, start, notes: file === undefined ? plan.notes : [`using ${file.name}`, ...plan.notes] };
 
   /**
-   * Chooses the node and its settings a second time, now including the flags of the last start. These flags are stored
-   * in the node's data directory, which is known only after the first choice.
+   * Works out a second time which node to start and with which settings, now including the flags of the node's last
+   * start. These flags are stored in the node's data directory, so the first round (`before`) had to find that
+   * directory.
    */
   async function again(before: Chosen, directory: string, remembered: Values): Promise<Chosen> {
     const used = mergeSettings({ ...sources, remembered }).filter(({ source }) => source === "remembered");

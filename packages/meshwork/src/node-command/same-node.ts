@@ -41,12 +41,13 @@ export function checkSameNode(file: ConfigFile | undefined, settings: readonly S
 }
 
 /**
- * Throws MESH_E_DATA_DIR if MESH_REQUIRE_PASS is set and the node has no pass. This detects a lost data directory.
- * Without the check, a member of a closed mesh would then start alone, in an open mesh of the same name.
+ * Throws MESH_E_DATA_DIR if MESH_REQUIRE_PASS is set and the node has no pass. Without this check, a member of a closed
+ * mesh that has lost its data directory would start alone, in an open mesh of the same name.
  */
 export function checkPass({ env }: Io, { mesh, dataDir, ticket }: Choice): void {
   const isRequired = commandSwitch(env, "MESH_REQUIRE_PASS") ?? false;
-  // `dataDir` is undefined if the mesh or type is missing. Skip the check then, because `startNode` reports that error.
+  // `dataDir` is undefined if the settings name no mesh or no type. Do not check for a pass then, because `startNode`
+  // reports the missing setting.
   if (!isRequired || ticket !== undefined || dataDir === undefined) return;
   const stored = readMembership(dataDir);
   const name = mesh ?? stored?.mesh;

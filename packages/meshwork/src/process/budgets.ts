@@ -20,8 +20,8 @@ export const DEMO_BUDGETS: Readonly<Record<string, Budget>> = {
 };
 
 /**
- * Returns the budget of a demo type, capped by the container's limits. For any other type the result is empty, and the
- * node uses its own default.
+ * Returns the CPU and memory budget for one of the demo's node types. If this process runs in a container, the
+ * container's limits cap the budget. For any other type the result is empty, and the node uses its own default.
  */
 export function budgetOf(type: string, limits: GroupLimits = readGroupLimits()): Partial<Budget> {
   const budget = Object.hasOwn(DEMO_BUDGETS, type) ? DEMO_BUDGETS[type] : undefined;
@@ -33,7 +33,7 @@ export function budgetOf(type: string, limits: GroupLimits = readGroupLimits()):
   };
 }
 
-/** Returns the default budgets, which the console's page shows. */
+/** Returns the default CPU and memory budgets of each node type. The console's page shows them. */
 export function defaultBudgets() {
   const { cpuCores, memoryBytes } = availableResources();
   const byType = Object.entries(DEMO_BUDGETS).map(

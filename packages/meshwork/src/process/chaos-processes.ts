@@ -56,8 +56,9 @@ export type ChaosOperations = {
 type ChaosLink = Link<SupervisorOperations & ChaosOperations>;
 
 /**
- * The timeout of a call to the launcher. The slowest call injects a delay into all network links of a node, for which
- * it has to create a network device on each host. Starting a node is faster than that call, even on a busy machine.
+ * The timeout of a call to the launcher. It must suffice for the slowest call, which adds a delay to all network paths
+ * of a node. For that, the launcher has to create a network device on each host. A call that starts a node is faster,
+ * even on a busy machine.
  */
 const TIMEOUT_MS = 60_000;
 

@@ -17,7 +17,10 @@ import { MeshError, parseListenAddress } from "@meshwork/protocol";
 export const MAX_CONNECTIONS = 16;
 const REQUEST_TIMEOUT_MS = 5_000;
 
-/** `obstacle` returns why the node is not ready, or undefined if it is. Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND. */
+/**
+ * Starts the HTTP server for health probes, or throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND. The callback
+ * `obstacle` returns why the node is not ready, or undefined if the node is ready.
+ */
 export async function serveHealth(address: string, obstacle: () => string | undefined) {
   const parsed = parseListenAddress(address);
   if ("why" in parsed)

@@ -32,7 +32,10 @@ function logSettings(flags: LogFlags, env: Environment) {
   };
 }
 
-/** The variables that make other processes log in the same way. Throws MESH_E_BAD_OPTION. */
+/**
+ * Returns the environment variables that give a child process the same log level and format as this process. Throws
+ * MESH_E_BAD_OPTION.
+ */
 export function logEnvironment(flags: LogFlags, env: Environment): Record<string, string> {
   const settings = logSettings(flags, env);
   return settings === undefined ? {} : { MESH_LOG_LEVEL: settings.level, MESH_LOG_FORMAT: settings.format };

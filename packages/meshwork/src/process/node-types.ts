@@ -8,8 +8,8 @@ export const DEFAULT_MESHES: readonly string[] = ["mesh1", "mesh2"];
 export const DEFAULT_TYPES = "gateway=2,broker=3,compute=2,registry=2";
 
 /**
- * The minimum size of a mesh of made-up members (`mesh up --synthetic`). A smaller mesh would not form a gossip
- * overlay.
+ * The minimum size of a mesh of made-up members (`mesh up --synthetic`). Fewer members would not form a network of
+ * gossip neighbours.
  */
 export const MIN_SYNTHETIC_PER_MESH = 16;
 

@@ -3,8 +3,8 @@
  * process closes the node and exits with 0. On a second signal, it exits at once. An uncaught error is printed with its
  * code, and the process exits with 1.
  *
- * The first signal after a stop message does not force an immediate exit, because the launcher itself sends SIGTERM if
- * the process does not react to the message.
+ * A stop message does not count as the first signal. The launcher follows it with SIGTERM if the process does not
+ * react, and that SIGTERM must not force an immediate exit.
  */
 
 import type { connectParent } from "@meshwork/supervisor";

@@ -5,7 +5,10 @@ import { readCommandVariable } from "../terminal/variables.js";
 import { serveHealth } from "./health-server.js";
 import { serviceManager } from "./service-manager.js";
 
-/** Call this before the node boots, so that probes get an answer meanwhile. */
+/**
+ * Starts reporting the node's state to HTTP health probes and to systemd. Call this before the node boots, so that the
+ * probes get an answer during the boot.
+ */
 export async function watchOver(io: Io) {
   const readiness = new Readiness();
   const address = readCommandVariable(io.env, "MESH_HEALTH");

@@ -25,8 +25,8 @@ export const targetOf = (node: MeshNode, { mesh, topic, group }: GroupRef) => ({
 });
 
 /**
- * Changes a group, and resolves with the number of failed events that were retried or discarded. If a rule covers the
- * topic, a keeper is asked to make the change.
+ * Changes a group, and resolves with the number of failed events that were retried or discarded. Normally `node` makes
+ * the change itself. If a rule covers the topic, it asks a keeper to make the change.
  */
 export function changeGroup(node: MeshNode, ref: GroupRef, change: Parameters<typeof changeConsumer>[3]) {
   const { mesh, topic } = ref;

@@ -3,7 +3,10 @@ import { MeshError, readSwitch } from "@meshwork/protocol";
 import type { Place } from "../terminal/io.js";
 import { type CommandVariable, readCommandVariable } from "../terminal/variables.js";
 
-/** Returns the switch's value, or undefined if the variable is not set. Throws MESH_E_BAD_OPTION. */
+/**
+ * Reads a boolean environment variable. Returns undefined if it is not set. Throws MESH_E_BAD_OPTION if its value is
+ * invalid.
+ */
 export function commandSwitch(env: Place["env"], variable: CommandVariable): boolean | undefined {
   const text = readCommandVariable(env, variable);
   if (text === undefined) return undefined;

@@ -10,7 +10,7 @@ import { type EnvLine, lineError, parseEnvLines } from "./env-lines.js";
 export const CONFIG_FILE = "mesh.env";
 
 export interface ConfigFile {
-  /** The path for messages, which is relative if the file is below the current directory. */
+  /** The file's path as shown to the user. It is relative if the file is below the current directory. */
   readonly name: string;
   readonly path: string;
   /** Relative paths in the file are resolved against this directory. */

@@ -90,7 +90,7 @@ export function flagOf(variable: string, value: string): string | undefined {
   return flags.find((flag) => VALUE_OF_SWITCH[flag] === value) ?? flags[0];
 }
 
-/** Writes values as the flags of a command line. */
+/** Formats environment variables and their values as the equivalent flags of a command line. */
 export function asCommandLine(values: Values): string {
   const parts = Object.entries(values).map(([variable, value = ""]) => {
     const flag = flagOf(variable, value) ?? variable;

@@ -1,7 +1,8 @@
 /**
- * Saves the settings of a node's last start in `last-start.json` in its data directory. The file stores the flags,
- * which are reused if the next start has no flags. It also stores the kept topics and the ports, even if they were not
- * set by flags. A later start can thus warn if it omits a topic or port. The file never contains a secret.
+ * Saves the settings of a node's last start in `last-start.json` in its data directory. The file stores the
+ * command-line flags, which are reused if the next start has no flags. It also stores which topics the node kept and
+ * which ports it served, even if these were not set by flags. If a later start omits one of these topics or ports, the
+ * node can thus print a warning. The file never contains a secret.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -17,25 +18,28 @@ const LAST_START_FILE = "last-start.json";
 
 export interface LastStart {
   readonly flags: Values;
-  /** The flags that are missing in `flags`, because they contained a secret. */
+  /** The names of the command-line flags whose values were not saved, because they contained a secret. */
   readonly withheld: readonly string[];
   /** The values of MESH_KEEP, of MESH_LEAF, of MESH_ARCHIVE and of the variables in `PORTS`. */
   readonly served: Values;
 }
 
 /**
- * Flags that only select the node or configure its logging. They are not remembered. If a command line has no other
- * flags, the node reuses the flags of its last start.
+ * Flags that only say where the node's files are, or configure its logging. They are not saved for the node's next
+ * start. If a command line has only such flags, the node reuses the flags of its last start.
  */
 const OF_ONE_RUN: readonly string[] = ["MESH_CONFIG", "MESH_DATA_DIR", "MESH_LOG_LEVEL", "MESH_LOG_FORMAT"];
-/** These flags are not remembered, because a node needs its ticket only once. */
+/** These flags are not saved for the node's next start, because a node needs its ticket only once. */
 const USED_ONCE: readonly string[] = ["MESH_TICKET", "MESH_TICKET_FILE"];
 const PORTS: readonly Variable[] = ["MESH_BIND_ADDR", "MESH_HTTP", "MESH_MQTT", "MESH_RELAY_LISTEN", "MESH_HEALTH"];
 const SERVED: readonly string[] = ["MESH_KEEP", "MESH_LEAF", "MESH_ARCHIVE", ...PORTS];
 
 export const hasFlags = (flags: Values): boolean => Object.keys(flags).some((name) => !OF_ONE_RUN.includes(name));
 
-/** Returns undefined if `mesh node` has never run in the directory. Throws MESH_E_DATA_DIR if the file is damaged. */
+/**
+ * Reads the settings of the node's last start from `last-start.json`. Returns undefined if `mesh node` has never used
+ * this data directory. Throws MESH_E_DATA_DIR if the file is damaged.
+ */
 export function readLastStart(dataDir: string): LastStart | undefined {
   const read = (json: Record<string, unknown>): LastStart => ({
     flags: valuesField(json, "flags"),
@@ -75,8 +79,9 @@ export function startOf(settings: readonly Setting[], taken: LastStart | undefin
     settings.filter(({ variable, value }) => SERVED.includes(variable) && value !== "" && !isSecret(variable, value)),
   );
   if (taken !== undefined) {
-    // Forget a remembered flag if the settings file now sets the same variable. Otherwise the old flag would take
-    // effect again as soon as the user deleted that line from the file.
+    // Drop a flag that was saved at an earlier start if the settings file now sets the same variable. The file takes
+    // precedence over the saved flag. But if the flag were kept, it would take effect again as soon as the user deleted
+    // the variable from the file.
     const inFile = valuesOf(settings.filter(({ source }) => source === "file"));
     const flags = Object.fromEntries(Object.entries(taken.flags).filter(([variable]) => !(variable in inFile)));
     return { flags, withheld: taken.withheld, served };

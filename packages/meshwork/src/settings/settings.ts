@@ -16,7 +16,7 @@ export interface Setting {
   /** The value, with all paths made absolute. */
   readonly value: string;
   readonly source: "flag" | "environment" | "file" | "remembered";
-  /** The source in words, such as `--keep` or `mesh.env, line 3`. */
+  /** Tells the user where the setting came from, such as `--keep` or `mesh.env, line 3`. */
   readonly origin: string;
 }
 
@@ -65,7 +65,7 @@ function setting(variable: string, text: string, base: string, source: Setting["
 }
 
 const UNITS: Readonly<Record<string, { readonly unit: string }>> = { ...NODE_VARIABLES, ...COMMAND_VARIABLES };
-/** Matches a public key or `off`, which some variables accept in place of a path. */
+/** Matches a public key or `off`. Some environment variables accept these values in place of a path. */
 const NO_PATH = /^(?:[0-9a-f]{64}|off)$/i;
 
 /**

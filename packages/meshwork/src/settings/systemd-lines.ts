@@ -11,8 +11,8 @@ import { hasRelativePath } from "./settings.js";
 const IN_QUOTES = /^(?:"(?:[^"\\]|\\.)*"|'[^']*')/;
 
 /**
- * Guesses which program reads the file. The systemd units read the files in /etc/meshwork. A file with the default name
- * is for `mesh node`, and any other file may be for either.
+ * Guesses which program reads a configuration file. A file in /etc/meshwork is read by systemd. Elsewhere, a file named
+ * `mesh.env` is read by `mesh node`. Any other file may be meant for either program.
  */
 export function readerOf({ path }: ConfigFile): "systemd" | "mesh node" | "unknown" {
   const paths = [path, attempt(() => realpathSync(path)) ?? path];

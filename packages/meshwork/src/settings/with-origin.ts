@@ -6,7 +6,10 @@ import { describeFailure, ReportedError } from "../terminal/failure.js";
 import { flagsOf, type Values } from "./flag-table.js";
 import type { Setting } from "./settings.js";
 
-/** Maps an error code to the variable that causes it, for errors whose messages do not mention the variable. */
+/**
+ * Maps an error code to the environment variable whose value causes that error. It covers the errors whose messages do
+ * not mention the variable.
+ */
 const VARIABLE_OF_CODE: Values = {
   MESH_E_BAD_MESH: "MESH_ID",
   MESH_E_BAD_TYPE: "MESH_NODE_TYPE",
@@ -15,8 +18,8 @@ const VARIABLE_OF_CODE: Values = {
 };
 
 /**
- * If the error is about a setting from the settings file or from the node's last start, adds that origin to it. Any
- * other error is returned unchanged.
+ * Prefixes an error's message with the origin of the setting that caused the error. It does so if the setting comes
+ * from the settings file, or was saved at the node's last start. Any other error is returned unchanged.
  */
 export function withOrigin(error: unknown, settings: readonly Setting[]): unknown {
   const { code, message, hint } = describeFailure(error);

@@ -11,7 +11,8 @@ export function binaryArray(type: keyof typeof TYPE_IDS, values: readonly (strin
   for (const value of values) size += typeof value === "string" ? Buffer.byteLength(value) : (value?.length ?? 0);
   const bytes = Buffer.allocUnsafe(size);
   let at = 0;
-  // The header has the dimensions, a flag for NULLs, the type, the length and the first index.
+  // The header of a PostgreSQL array holds the number of dimensions, a flag for NULLs, the element type, the number of
+  // elements and the index of the first element.
   for (const field of [1, 1, TYPE_IDS[type], count, 1]) at = bytes.writeInt32BE(field, at);
   for (let index = 0; index < count; index++) {
     const value = values[index];

@@ -21,7 +21,10 @@ export interface Database {
   /** The name under which the database appears in messages. */
   readonly label: string;
   readonly sslMode: (typeof SSL_MODES)[number];
-  /** Returns the password and the TLS options, reading their files on each call. Throws MESH_E_BAD_OPTION. */
+  /**
+   * Returns the password and the TLS options, reading their files on each call. Throws MESH_E_BAD_OPTION if a file
+   * cannot be read.
+   */
   secrets(): { readonly password: string | undefined; readonly tls: ConnectionOptions };
 }
 

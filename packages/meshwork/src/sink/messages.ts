@@ -9,7 +9,7 @@ import { describeFailure } from "../terminal/failure.js";
 const REPEAT_MS = 60_000;
 /**
  * These error codes mean that no keeper answers. The sink prints its own message for them, because the original
- * messages recommend a `read` option that sinks do not have.
+ * messages recommend an option of `node.read()` that sinks do not have.
  */
 const NO_ANSWER = ["MESH_E_NO_CANDIDATE", "MESH_E_UNREACHABLE", "MESH_E_TIMEOUT"];
 

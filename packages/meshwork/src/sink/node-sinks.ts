@@ -11,7 +11,10 @@ import { allSettled } from "@meshwork/protocol";
 import { postgresTarget } from "./postgres-target.js";
 import type { SinkSettings } from "./settings.js";
 
-/** The label is cut to this length, because it becomes part of a reader's name, which has at most 128 bytes. */
+/**
+ * A sink's label is cut to this length, because it becomes part of the name under which the sink reads. That name has
+ * at most 128 bytes.
+ */
 const MAX_LABEL_CHARS = 110;
 
 interface Running {

@@ -25,7 +25,10 @@ class Connection implements SinkConnection {
   readonly #session: Session;
   readonly #table: TableName;
   readonly #topic: string;
-  /** The method `checkpoint` sets this field. A sink calls that method first on each new connection. */
+  /**
+   * The sink's PostgreSQL tables. The method `checkpoint` sets this field. On each new connection, a sink calls
+   * `checkpoint` before any other method.
+   */
   #tables: Tables | undefined;
 
   constructor(session: Session, table: TableName, topic: string) {
@@ -54,7 +57,8 @@ class Connection implements SinkConnection {
       return await storeWith(insertAll);
     } catch (error) {
       if (isRowFault(error)) return storeWith(insertEach);
-      // A table has been dropped. Returning false makes the sink call `checkpoint` again, which recreates the table.
+      // One of the sink's PostgreSQL tables has been dropped. Returning false makes the sink call `checkpoint` again,
+      // which recreates the table.
       if (codeOf(error) === UNDEFINED_TABLE && !hasMoved) return false;
       throw error;
     }

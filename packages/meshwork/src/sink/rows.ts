@@ -34,8 +34,8 @@ const ROW_FAULTS = ["22", "23", "54", "0A", "42601"];
 export const isRowFault = (error: unknown): boolean => ROW_FAULTS.some((fault) => codeOf(error).startsWith(fault));
 
 /**
- * The columns whose values PostgreSQL never refuses. In `PLAIN_VALUES`, `e` is the event. Even an extreme event time
- * fits, because PostgreSQL's timestamps reach beyond 2^53 ms.
+ * The columns whose values PostgreSQL never refuses. In `PLAIN_VALUES`, `e` is the event. Even the largest event time
+ * fits into the column `time`, because PostgreSQL's timestamps reach beyond 2^53 ms.
  */
 const PLAIN_COLUMNS = "id, writer, n, time, expires, is_deletion, missed";
 const PLAIN_VALUES = `e.id, split_part(e.id, '/', 1), e.n, to_timestamp(e.time / 1000), to_timestamp(e.expires / 1000),
@@ -110,8 +110,9 @@ export async function insertEach(query: Query, table: string, events: readonly R
 }
 
 /**
- * Returns the PL/pgSQL loop of `insertEach`. Its variable `as_bytes` is a bit mask of the values that an attempt stores
- * as raw bytes: 1 for the body, 2 for the key, and 4 for the headers.
+ * Returns the PL/pgSQL loop with which `insertEach` inserts events one by one. If PostgreSQL refuses a row, the loop
+ * tries again and stores some values as raw bytes. The bit mask `as_bytes` selects these values: 1 for the body, 2 for
+ * the key, and 4 for the headers.
  */
 function loopFor(table: string): string {
   const textAndBytes = (name: string, type: string, bit: number) =>

@@ -47,9 +47,9 @@ export async function openSession(database: Database, signal: AbortSignal): Prom
   const query: Query = (text, values) => (lost === undefined ? client.query(text, values) : Promise.reject(lost));
   return {
     async transaction(timeoutMs, work) {
-      // Set timeouts on the server, in addition to the sink's own timeout. Otherwise each retry against a locked table
-      // would leave another server process waiting. A sink that has lost its connection would also keep its locks, and
-      // block a standby sink.
+      // Set timeouts on the PostgreSQL server, in addition to the sink's own timeout. Without `statement_timeout`, each
+      // retry against a locked table would leave another server process waiting. Without the idle timeout, a sink that
+      // has lost its connection would keep its locks, and block a second sink that should take over.
       await query(`BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${timeoutMs};
         SET LOCAL idle_in_transaction_session_timeout = ${timeoutMs}`);
       try {

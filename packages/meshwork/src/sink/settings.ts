@@ -9,7 +9,7 @@ import { badSetting, type Database, parseDatabase } from "./database.js";
  * fill, and has one row for each of those tables.
  */
 export const POSITIONS_TABLE = "mesh_sinks";
-/** The longest allowed name. PostgreSQL would silently truncate a longer name. */
+/** The maximum length of a table's or schema's name. PostgreSQL would silently truncate a longer name. */
 const MAX_NAME_BYTES = 63;
 const MAX_SINKS = 32;
 
@@ -32,7 +32,7 @@ export interface SinkSettings {
  * name for the error message.
  */
 export function sinkSettings(source: string, database: Database, topic: string, table?: string): SinkSettings {
-  // The message leaves the value out, because the user may have put a URL with a password in place of the topic.
+  // The error message does not quote `topic`, because the user may have put a URL with a password there by mistake.
   if (topic.includes("*") || parseKeptName(topic) === undefined)
     throw badSetting(`${source} needs the name of a topic, such as sales`);
   const text = table ?? topic.replace(/[^a-zA-Z0-9]/g, "_");
@@ -45,7 +45,10 @@ export function sinkSettings(source: string, database: Database, topic: string, 
   return { topic, database, table: { schema: parts.at(-2), name }, label: `${database.label}/${text}` };
 }
 
-/** Returns the sinks that the variables of `mesh node` describe. Throws MESH_E_BAD_OPTION. */
+/**
+ * Returns the sinks that `MESH_SINK` and related environment variables configure. Throws MESH_E_BAD_OPTION if a
+ * variable is missing or invalid.
+ */
 export function configuredSinks({ env, cwd }: Place): SinkSettings[] {
   const items = listItems(readCommandVariable(env, "MESH_SINK"));
   const url = readCommandVariable(env, "MESH_SINK_URL");

@@ -60,8 +60,9 @@ export class Tables {
   }
 
   /**
-   * Reads the sink's stored position without writing anything. Returns undefined if no position is stored, or if the
-   * target table's files have been replaced since. The caller must then call `prepare`.
+   * Reads the sink's stored position without writing anything. Returns undefined if no position is stored, or if a
+   * command such as TRUNCATE has since replaced the files of the target table. In both cases, the caller must call
+   * `prepare`.
    */
   async checkpoint(query: Query): Promise<Checkpoint | undefined> {
     const row = (await exists(query, this.#positions)) ? await this.#row(query) : undefined;
@@ -90,8 +91,8 @@ export class Tables {
   }
 
   /**
-   * Advances the stored position if it still equals `from`. Other sinks and TRUNCATE are then blocked until this
-   * transaction ends.
+   * Advances the sink's position in PostgreSQL to `to`, if that position still equals `from`. Until this transaction
+   * ends, it then blocks other sinks of the target table, and any TRUNCATE of that table.
    */
   async move(query: Query, { from, to, events }: SinkBatch): Promise<boolean> {
     // The condition on `storage` checks that nothing, such as TRUNCATE, has replaced the target table's files. The WITH
@@ -165,8 +166,9 @@ export class Tables {
    * sink cannot detect which events the table already has.
    */
   async #checkRefill(query: Query): Promise<void> {
-    // The unique index must detect an event that is inserted twice, so it may cover only `id`, `writer`, `n` and
-    // `time`. Any other column could be null, or differ between the two inserts.
+    // Look for a unique index on `id` that detects an event that is inserted twice. Besides `id`, the index may cover
+    // only `writer`, `n` and `time`. Any other column could be null, or differ between the two inserts, and would then
+    // hide the duplicate.
     const uniqueIds = `pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
       WHERE indrelid = to_regclass($1) AND indisunique AND indisvalid AND indpred IS NULL AND attname = 'id'
       AND indkey[0:indnkeyatts - 1] <@ ARRAY(SELECT attnum FROM pg_attribute

@@ -1,8 +1,8 @@
 /**
- * Starts the cluster of a soak test by running `mesh up` in a separate process. The soak asks that launcher to inject
- * its faults, just as the console of `mesh up --chaos` does.
+ * Starts the cluster of a soak test by running the launcher, `mesh up`, in a separate process. To inject a fault, the
+ * soak test sends a request to the launcher, just as the console of `mesh up --chaos` does.
  *
- * `close` stops the cluster. The launcher also stops the cluster if the soak's process dies.
+ * `close` stops the cluster. The launcher also stops the cluster if the soak test's process dies.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -40,7 +40,9 @@ const CLOSE_TIMEOUT_MS = 15_000;
 
 /** Starts the cluster, and resolves when all nodes know each other. Throws MESH_E_NOT_CONVERGED if they fail to. */
 export async function launchCluster(options: {
-  /** URL of a module in the directory of the bundled programs. */
+  /**
+   * The URL of any module of the built meshwork package. The `mesh` program is looked up in that module's directory.
+   */
   readonly bundleUrl: string;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Whether each process runs on its own virtual host in a network lab. */
@@ -55,7 +57,7 @@ export async function launchCluster(options: {
   const env = Object.fromEntries(
     Object.entries(options.env).filter(([name]) => !/^MESH_(CONSOLE|SYNTHETIC)_/.test(name)),
   );
-  // The launcher is detached, so that Ctrl+C reaches only the soak, which then stops the launcher.
+  // The launcher is detached, so that Ctrl+C reaches only the `mesh soak` process, which then stops the launcher.
   const launcher = spawn(process.execPath, [programPath(bundleUrl, "cli"), "up", ...flags], {
     stdio: ["ignore", "pipe", "pipe", "ipc"],
     env: { ...env, MESH_CONSOLE_KEEP: CONSOLE_KEEP },
@@ -68,8 +70,8 @@ export async function launchCluster(options: {
   });
   const close = async () => {
     launcher.kill("SIGTERM");
-    // Kill the launcher if it does not stop in time. The supervisor's watchdog process then ends the cluster's other
-    // processes.
+    // Kill the launcher if it does not stop in time. The launcher has a separate watchdog process, which then ends the
+    // cluster's other processes.
     const timer = setTimeout(() => launcher.kill("SIGKILL"), CLOSE_TIMEOUT_MS);
     await ended;
     clearTimeout(timer);
@@ -111,8 +113,9 @@ async function attach(launcher: ChildProcess, { consolePid, url, token }: Starte
 }
 
 /**
- * Briefly delays the network links to all hosts, which makes the lab create their tunnel devices. If a fault created
- * the devices later, during the measurement, their file descriptors would look like a leak.
+ * The network lab creates tunnel devices when it first delays a host's traffic. This function briefly delays the
+ * traffic to all hosts, so that the devices exist from the start. If a fault created the devices during the soak test,
+ * their file descriptors would look like a leak.
  */
 async function createDelayDevices(nodes: Cluster, { lab }: ChaosEnvironment): Promise<void> {
   const [first] = nodes.nodes;

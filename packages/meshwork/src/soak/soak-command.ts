@@ -48,7 +48,10 @@ export interface SoakFlags extends Output {
   readonly quiet?: number;
   readonly out?: string;
   readonly continue?: string;
-  /** How much longer a continued soak runs. It replaces the remaining time of the soak's plan. */
+  /**
+   * How long a soak test runs after it is resumed with `--continue`. By default, it runs for the rest of its originally
+   * planned duration.
+   */
   readonly further?: number;
 }
 

@@ -33,7 +33,10 @@ export interface MemberOptions {
   readonly network: MemoryNetwork;
   readonly random: () => number;
   readonly neighbors: () => readonly string[];
-  /** Returns how many members the mesh's real nodes know. A made-up member has no directory of its own. */
+  /**
+   * Returns how many members the mesh's real nodes list. A simulated member reports this number, because it has no
+   * directory of its own.
+   */
   readonly directorySize: () => number;
   readonly refreshIntervalMs: number;
 }
@@ -152,8 +155,8 @@ export class SyntheticMember {
   }
 
   /**
-   * Returns the member's statistics. Its CPU and memory use are made up, but the counts of sent and received frames are
-   * real. The process statistics are those of the console's process.
+   * Returns the simulated member's statistics. Its CPU and memory use are made up, but the counts of sent and received
+   * frames are real. The field `process` describes the console's process, in which the member runs.
    */
   #figures(transport: Transport): NodeStats {
     const { mesh, type, neighbors, directorySize } = this.#options;

@@ -1,21 +1,23 @@
 /**
  * Simulates one mesh of made-up members, and publishes their changes as signed records and obituaries.
  *
- * The members run HyParView and the real failure detector on a simulated network. Every second, a fraction of the
- * members changes. A random seed determines all changes, and `advance` moves the virtual time forward.
+ * The members run HyParView (the protocol that chooses gossip neighbours) and the real failure detector on a simulated
+ * network. Every second, a fraction of the members changes. A random seed determines all changes, and `advance` moves
+ * the virtual time forward.
  *
  * 1. Most changes affect the load of a member. Some members crash, leave or restart. A departed member returns with a
  * new generation.
- * 2. A crash is published only when a neighbour notices that the member is silent. That neighbour and a second member
- * then sign an obituary.
+ * 2. A crash is published only when a neighbour notices that the member does not answer. That neighbour and a second
+ * member then sign an obituary.
  * 3. At most a tenth of the members are away at the same time.
  *
  * The console learns of the made-up members through a few real nodes, called carriers, which run on an in-memory
- * network. The carriers gossip with each other and with the console, verify what they forward, and answer syncs and
- * probes. The endpoint `#publisher` sends the records and obituaries of the made-up members to the carriers.
- * `#publisher` is neither a member of the mesh nor a neighbour of any node.
+ * network. The carriers gossip with each other and with the console, verify what they forward, and answer directory
+ * syncs and liveness probes. A separate network endpoint, `#publisher`, sends the records and obituaries of the made-up
+ * members to the carriers. `#publisher` is neither a member of the mesh nor a neighbour of any node.
  *
- * `Synthetic` owns this object, and ends it with `close`. The number of members limits the size of all its collections.
+ * The class `Synthetic` owns this object, and ends it with `close`. The object's memory use is bounded by the number of
+ * members.
  */
 import { randomBytes } from "node:crypto";
 import { rmSync } from "node:fs";
@@ -34,7 +36,7 @@ import { SyntheticMember } from "./member.js";
 const CARRIERS = 6;
 const MIN_REFRESH_MS = 30_000;
 const REFRESH_MS_PER_MEMBER = 4_000;
-/** How many members publish their first record per tick. */
+/** The made-up members publish their first records in batches of this size. */
 const INTRODUCED_AT_ONCE = 50;
 
 const BOOT_SPACING_MS = 2;
@@ -57,7 +59,10 @@ export interface SyntheticMeshOptions {
   readonly nodes: number;
   readonly typeOf: (index: number) => string;
   readonly seed: number;
-  /** Share of the members that changes every second. */
+  /**
+   * The fraction of the members that change each second. A change is a new load level, a crash, a departure or a
+   * restart.
+   */
   readonly changedShare: number;
   readonly random: () => number;
   readonly hash: Hash;
@@ -72,8 +77,8 @@ export class SyntheticMesh {
   readonly #cluster: Cluster;
   readonly #members: readonly SyntheticMember[];
   /**
-   * The members that are away. `found` says whether the departure has been published. An entry is removed when its
-   * member returns.
+   * The made-up members that have crashed or left. `found` says whether the member's obituary or leave announcement has
+   * been published. An entry is removed when its member returns.
    */
   readonly #gone = new Map<number, { found: boolean }>();
   #nextCarrier = 0;
@@ -108,7 +113,10 @@ export class SyntheticMesh {
     });
   }
 
-  /** Starts the mesh's few real nodes (the carriers), and resolves with their seeds. */
+  /**
+   * Most members of this mesh are made up. This method starts the few real nodes that gossip on their behalf, and
+   * resolves with the real nodes' seeds.
+   */
   async start(): Promise<readonly string[]> {
     const { mesh, network, dataDir, typeOf } = this.#options;
     for (let index = 0; index < CARRIERS; index++) {
@@ -217,13 +225,14 @@ export class SyntheticMesh {
     const witness = this.#neighborsOf(observer)
       .map((id) => this.#cluster.indexOf(id))
       .find((index) => index !== peer && !this.#gone.has(index));
-    // An obituary needs a second signer. If there is none, the next neighbour that finds the member silent tries again.
+    // An obituary for `peer` needs a second signer besides `observer`. If there is none, do nothing now. This method
+    // runs again when another neighbour notices that `peer` does not answer.
     if (witness === undefined) return;
     gone.found = true;
     this.#broadcast(this.#members[peer]!.obituary(this.#members[observer]!, this.#members[witness]!));
   }
 
-  /** The ids in the member's active view, which is empty while the member is away. */
+  /** Returns the ids of a made-up member's gossip neighbours. The list is empty while the member is not running. */
   #neighborsOf(index: number): readonly string[] {
     return this.#cluster.nodes[index]?.neighbors() ?? [];
   }
@@ -232,7 +241,10 @@ export class SyntheticMesh {
     this.#broadcast(member.record().bytes);
   }
 
-  /** Sends the broadcast to one of the mesh's real nodes, which gossips it to the others. */
+  /**
+   * Broadcasts `content` on behalf of a made-up member. It is sent to one of the mesh's real nodes, which gossips it to
+   * the other nodes.
+   */
   #broadcast(content: Uint8Array): void {
     const { hash, mesh } = this.#options;
     const to = this.#carriers[this.#nextCarrier++ % this.#carriers.length]!;

@@ -76,7 +76,10 @@ export class Synthetic {
     return { nodes, populated: this.#populated, changedPerSecond: changedShare * speed * nodes };
   };
 
-  /** Starts the meshes and joins `console` to them. The members start to change when the console lists all of them. */
+  /**
+   * Starts the synthetic meshes, and makes the console's node join them. Once the console lists all synthetic members,
+   * the simulation begins to change these members.
+   */
   async start(console: Pick<MeshNode, "join" | "directory">): Promise<void> {
     const { meshes, nodes, types, dataDir } = this.#options;
     const changedShare = this.#options.changedShare ?? DEFAULT_CHANGED_SHARE;

@@ -26,7 +26,7 @@ export interface Beside {
   readonly isReplaced?: boolean;
   /**
    * Starts the console's API for this node. `load` imports the console's code from the same meshwork version as the
-   * command, which may differ from the node's version. When the command has ended, it calls `release`.
+   * command, which may differ from the node's version. Call the returned `release` when the command has ended.
    */
   console(
     load: () => Promise<StartConsole>,

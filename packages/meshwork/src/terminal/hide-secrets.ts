@@ -20,7 +20,7 @@ export function hideSecrets(): void {
   // Save the process name, which is available only on Linux.
   const name = attempt(() => readFileSync("/proc/self/comm", "utf8").trimEnd());
   process.title = hidden.join(" ");
-  // Restore the process name, which setting the title has overwritten.
+  // Setting `process.title` has also overwritten the process name, so restore the name.
   if (name !== undefined) writeFileSync("/proc/self/comm", name);
 }
 

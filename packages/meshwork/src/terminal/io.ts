@@ -21,11 +21,11 @@ export interface Place {
 
 export interface Io extends Place {
   /**
-   * Prints one line of results. Line breaks in `text` are replaced, unless the text comes from `table`, `pairs` or
-   * `ownLines` (`plain-text.ts`).
+   * Prints one line to standard output. Line breaks in the middle of `text` do not start a new line, unless the text
+   * was built by one of the functions `table`, `pairs` and `ownLines` (see `plain-text.ts`).
    */
   out(text: string): void;
-  /** Like `out`, for progress, errors and hints. */
+  /** Like `out`, but prints to standard error. Use it for progress, errors and hints. */
   err(text: string): void;
   /**
    * Resolves when the reader of standard output has caught up. A command with large output must await this, or the
@@ -41,8 +41,8 @@ export interface Io extends Place {
   readInput(): Promise<Uint8Array>;
   /**
    * Yields standard input as it arrives. `stop` must abort when the command is interrupted or ends. The iterator then
-   * yields any buffered bytes, and ends. This method is missing if the node, or the `mesh` process in the user's
-   * terminal, runs an earlier version of meshwork.
+   * yields any buffered bytes, and ends. For a command that runs inside a node, this method is missing if that node or
+   * the user's `mesh` process is too old to support it.
    */
   readInputParts?(stop: AbortSignal): AsyncIterable<Uint8Array>;
   /**
@@ -100,8 +100,8 @@ export function processIo(args: readonly string[] = []): Io {
         const output = fstatSync(1);
         if (output.isFile() && (output.mode & 0o077) !== 0) fchmodSync(1, output.mode & 0o700);
       } catch {
-        // Carry on if the file's mode cannot be changed, which happens if another user owns the file or the output is
-        // closed.
+        // Carry on if the permissions of the output file cannot be changed. That happens if another user owns the file,
+        // or if standard output is closed.
       }
     },
     readInput: async () => readFileSync(0),

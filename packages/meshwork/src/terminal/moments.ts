@@ -51,18 +51,18 @@ export class Moments {
     return this.#instantOf(midnightMs + inDayMs) - (hours === undefined ? 1 : 0);
   }
 
-  /** Returns `14:10` for today, and otherwise `2026-12-25 14:10`. */
+  /** Formats a time like `14:10` if it is today, and otherwise like `2026-12-25 14:10`. */
   short(atMs: number): string {
     const [minute, today] = [this.minute(atMs), this.minute(this.#nowMs).slice(0, 11)];
     return minute.startsWith(today) ? minute.slice(11) : minute;
   }
 
-  /** Returns `2026-12-25 14:10`. */
+  /** Formats a time to the minute, such as `2026-12-25 14:10`. */
   minute(atMs: number): string {
     return this.#format.format(atMs).slice(0, -3);
   }
 
-  /** Returns `2026-12-25 14:10:00 (Europe/Berlin)`. */
+  /** Formats a time with seconds and time zone, such as `2026-12-25 14:10:00 (Europe/Berlin)`. */
   exact(atMs: number): string {
     return `${this.#format.format(atMs)} (${this.#format.resolvedOptions().timeZone})`;
   }

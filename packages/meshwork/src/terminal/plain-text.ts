@@ -89,8 +89,8 @@ export const plainJson = (json: string): string =>
   json.replace(CONTROL_IN_JSON, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 /**
- * `ownLines` and `ownCodes` mark line breaks and colour codes as safe to print. This function removes their markers,
- * and leaves all other text unchanged. Use it for files and JSON values.
+ * Removes the markers that `ownLines` and `ownCodes` put into a string to flag line breaks and colour codes as safe to
+ * print. All other text stays unchanged. Use this function for text that goes into a file or a JSON value.
  */
 export const unmarked = (text: string): string => mapParts(text, codeOf, same);
 

@@ -20,7 +20,7 @@ export class Progress {
     this.#shown = true;
   }
 
-  /** Prints a permanent line. */
+  /** Prints a line that later progress updates do not overwrite. */
   line(text: string): void {
     this.clear();
     this.#io.err(`${text}\n`);

@@ -6,8 +6,9 @@ import { runCommand } from "../cli/program.js";
 import type { Io } from "../terminal/io.js";
 
 /**
- * Stands in for the URL of the built bundle. It points to `src`, a sibling of `dist`, so the relative path to the
- * manual still works. The bundled programs are not there, so commands cannot start them.
+ * Commands find other files relative to the URL of the built `mesh` program in `dist`. Tests use this URL instead. It
+ * points to `src`, a sibling of `dist`, so the relative path to the manual still works. The other built programs are
+ * not in `src`, so commands cannot start them.
  */
 const BUNDLE_URL = new URL("../index.ts", import.meta.url).href;
 

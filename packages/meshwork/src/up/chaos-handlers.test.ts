@@ -107,7 +107,7 @@ test("when the console ends, killed nodes restart with their identity, frozen no
   expect(Object.fromEntries(supervisor.states)).toEqual({ n1: "ready", n2: "ready" });
   expect(lines).toHaveLength(2);
   expect([...(await launcher.undone())].sort()).toEqual(["mesh1.broker.n1", "mesh1.broker.n2"]);
-  // When a second console process ends, the launcher does not undo the faults again.
+  // Simulate that the restarted console ends too. The launcher must not undo the same faults again.
   supervisor.consoleEnds();
   await settled();
   expect(supervisor.done).toHaveLength(4);

@@ -70,7 +70,9 @@ export function createLauncherChaos(
     stand.release();
   };
 
-  /** Registers the undo action before it injects the fault, and removes it if the injection fails. */
+  /**
+   * Records `action`, which undoes a fault, and then injects the fault. Forgets `action` again if the injection fails.
+   */
   const withPendingUndo = async (slot: string, action: UndoAction, inject: () => Promise<void>): Promise<void> => {
     pendingUndos.set(slot, action);
     try {
@@ -132,8 +134,8 @@ export function createLauncherChaos(
     spawn: async (mesh, type) => {
       const before = endedConsoles;
       const { slot } = await supervisor.spawn({ mesh, type, ...budgetOf(type) });
-      // If the console has ended while the node was starting, stop the node now. The cleanup after the console's exit
-      // has already run, and has missed this node.
+      // When the console exits, the launcher stops the nodes that its chaos run has started. If the console exited
+      // while this node was still starting, that cleanup has missed the node, so stop the node now.
       if (endedConsoles === before) pendingUndos.set(slot, "dismiss");
       else await dismiss(slot);
       return slot;

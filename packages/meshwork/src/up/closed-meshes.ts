@@ -1,10 +1,11 @@
 /**
  * Sets up the closed meshes for the launcher of `mesh up --closed`. Each mesh has an authority, whose file stays in the
- * data directory. The console's node opens these files, becomes an issuer, and issues the tickets for all other nodes.
- * The meshes are linked, so that gateways can call the brokers of the other meshes.
+ * cluster's data directory. The console's node opens these files, becomes an issuer, and issues the tickets for all
+ * other nodes. The meshes are linked, so that gateways can call the brokers of the other meshes.
  *
- * The console's key is stored too, so the next `mesh up` has the same issuer. Old issuers therefore do not pile up in
- * the charter. Passes also stay valid for nodes that outlive the cluster, such as those of `mesh node`.
+ * The private key of the console's node is stored in the same directory, so the next `mesh up` has the same issuer. Old
+ * issuers therefore do not pile up in the charter. The passes from that issuer also stay valid, which matters for nodes
+ * that outlive the cluster, such as nodes started with `mesh node`.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +21,8 @@ export class ClosedMeshes {
   #console: ConsoleProcess | undefined;
 
   /**
-   * Creates the authorities, links and console key that do not exist yet. Throws MESH_E_AUTHORITY or MESH_E_SECRET_KEY.
+   * Creates each mesh's authority, the links between the meshes, and the private key of the console's node, unless they
+   * exist already. Throws MESH_E_AUTHORITY or MESH_E_SECRET_KEY.
    */
   constructor({ dataDir, meshes }: Pick<UpOptions, "dataDir" | "meshes">) {
     const paths = meshes.map((mesh) => join(dataDir, `${mesh}${AUTHORITY_SUFFIX}`));
@@ -54,8 +56,8 @@ function closedMesh(path: string, mesh: string): Authority {
 }
 
 /**
- * Links each mesh with every other mesh, and keeps the links that the user has added. The new links need no seeds,
- * because the supervisor gives the gateways the addresses of the other meshes.
+ * Links each mesh with every other mesh, and keeps the links that the user has added. The new links need no seeds. The
+ * demo's gateway nodes, which call other meshes, get those meshes' addresses from the supervisor.
  */
 function linkAll(authorities: readonly Authority[]): void {
   for (const own of authorities) {

@@ -1,11 +1,11 @@
 /**
- * `mesh up` starts the console and the nodes, and waits until they have converged. It then runs until it receives a
- * stop signal or one of its ancestor processes ends. `launch` resolves with the exit code when all child processes have
- * ended.
+ * `mesh up` starts the console and the nodes, and waits until every node's directory is complete and up to date. It
+ * then runs until it receives a stop signal or one of its ancestor processes ends. `launch` resolves with the exit code
+ * when all child processes have ended.
  *
- * Before starting any process, the launcher checks that the port is free and that no other cluster uses the data
- * directory. From then on, every exit path calls `supervisor.close()`. If the launcher gets a SIGKILL, a watchdog
- * process ends the children.
+ * Before starting any process, the launcher checks that the console's port is free and that no other cluster uses the
+ * data directory. From then on, every exit path calls `supervisor.close()` to end the child processes. If the launcher
+ * gets a SIGKILL, a watchdog process ends them.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { ChaosResources, chaosDirectory, makeChaosDirectory, serveProcessAgent } from "@meshwork/chaos";
@@ -37,7 +37,10 @@ import type { UpOptions } from "./options.js";
 import { type Launch, type LaunchInput, startConsole } from "./start-console.js";
 import { watchForStop } from "./stop-request.js";
 
-/** The timeout of a call to the console. It is longer than the console's own deadlines for asking the nodes. */
+/**
+ * The timeout of a call to the console. To answer, the console may have to call nodes, so this timeout is longer than
+ * the timeouts of those calls.
+ */
 const ASK_TIMEOUT_MS = 15_000;
 const TELEMETRY_SHUTDOWN_MS = 250;
 const SYNTHETIC_POLL_MS = 200;
@@ -52,8 +55,8 @@ export async function launch(input: LaunchInput): Promise<number> {
   let supervisor: Supervisor | undefined;
   const pidOf = (slot: string) => supervisor?.get(slot)?.pid;
   const chaos = options.chaos ? await openStand(options, env, pidOf, (line) => reporter.log(line)) : undefined;
-  // Choose the console's port only after the chaos collector has bound its port, so that the two cannot get the same
-  // one.
+  // With chaos enabled, `openStand` above binds a port. Choose the console's port only afterwards, so that the two
+  // ports cannot be the same.
   const port = await freePort(options.address.host, options.port);
   // Reuse the saved tokens, so that bookmarks, scripts and Prometheus keep working after a restart.
   const tokens = tokensFor({}, readAccess(options.dataDir));
@@ -73,8 +76,8 @@ export async function launch(input: LaunchInput): Promise<number> {
     const owner = supervise(input, intake, telemetry, chaos?.stand, closed);
     supervisor = owner;
     const chaosHandlers = chaos && handlersOf(createLauncherChaos(owner, chaos.stand, (line) => reporter.log(line)));
-    // If a soak test has started this process, the two are connected by an IPC channel. Through it, the soak test can
-    // inject the same faults as the console. The soak test must undo its faults itself.
+    // If a soak test has started this process, the two are connected by an IPC channel. Through this channel, the soak
+    // test can inject any fault that the console can inject. The soak test must undo its faults itself.
     soak = chaosHandlers && connectSupervisor(undefined, { ...chaosHandlers, list: async () => owner.list() });
     const starting = start({
       ...input,
@@ -113,8 +116,8 @@ export async function launch(input: LaunchInput): Promise<number> {
 }
 
 /**
- * Creates the supervisor. With `--chaos`, the parameter `stand` decides on which host each process runs. In the network
- * lab, the console runs on a virtual host, and the nodes send their telemetry to that host's address.
+ * Creates the supervisor. With `--chaos`, the parameter `stand` decides on which host each process runs. With `--lab`
+ * as well, the console runs on a host of a virtual network, and the nodes send their telemetry to that host's address.
  */
 function supervise(
   { options, bundleUrl, reporter, env }: LaunchInput,
@@ -126,8 +129,9 @@ function supervise(
   const consoleHost = stand?.consoleHost();
   const bind = consoleHost === undefined ? options.bind : "0.0.0.0:0";
   const { port } = new URL(intake.url);
-  // The demo shop runs only in the plain demo. Its jobs sometimes fail on purpose, which would disturb a chaos run. Its
-  // MQTT hub has no passwords, which would let any local program write to a closed or read-only mesh.
+  // The demo includes a simulated shop, except in a chaos run and in a closed or read-only mesh. The shop's jobs
+  // sometimes fail on purpose, which would disturb a chaos run. The shop's MQTT hub has no passwords, which would let
+  // any local program write to a closed or read-only mesh.
   const hasShop = options.traffic && !options.chaos && !options.closed && !options.readOnly;
   return new Supervisor({
     nodeEntry: programPath(bundleUrl, options.chaos ? "chaos-node" : "node-process"),
@@ -140,10 +144,11 @@ function supervise(
     env: { ...env, MESH_DEMO_SHOP: hasShop ? "1" : undefined },
     log: (line) => reporter.log(line),
     // Nodes use different data directories with and without `--closed`. This keeps the events of a closed mesh out of
-    // an open mesh. A pass left in the directory would also prevent the node from joining an open mesh.
+    // an open mesh. Also, a node could not join an open mesh if its data directory still held a pass from a run with
+    // `--closed`.
     directoryName: ({ mesh, type }) => `${mesh}.${type}${options.closed ? ".closed" : ""}`,
-    // Keep the directories of nodes that store events. Keep the console's directory as well, because it holds the
-    // mesh's history of the last day.
+    // When the cluster stops, keep the data directories of nodes that store events. Keep the console's data directory
+    // as well, because it records what happened in the mesh during the last day.
     directoryLasts: ({ type }) => storesEvents(type) || type === CONSOLE_TYPE,
     ...(options.inline ? { inlineEntry: programPath(bundleUrl, "inline-process") } : {}),
     ...defined({ bind, ticketsFor: closed?.ticketsFor }),
@@ -185,9 +190,10 @@ async function start(launch: Launch): Promise<number | undefined> {
 }
 
 /**
- * For `mesh up --synthetic`, waits until the console lists all made-up members, and tells the user. Convergence is not
- * checked, because no node processes run. Resolves with undefined if the console should keep running, or with an exit
- * code after a timeout.
+ * `mesh up --synthetic` fills the console with made-up members instead of running nodes. This function waits until the
+ * console lists all these members, and tells the user. It does not wait for the members to list each other, because
+ * they do not really run. Resolves with undefined if the console should keep running, or with an exit code after a
+ * timeout.
  */
 async function showSynthetic(
   client: ConsoleClient,
@@ -240,9 +246,10 @@ export function commandsToTry(
 }
 
 /**
- * Prepares the working directory, the hosts and the services for `mesh up --chaos`, before the cluster's first process
- * starts. Throws MESH_E_LAB_UNABLE if this machine lacks a feature that the network lab needs. The returned `close`
- * removes everything after the last process has ended, and logs what it could not remove.
+ * Prepares what `mesh up --chaos` needs to inject faults, such as a working directory and the hosts of the network lab.
+ * It runs before the cluster's first process starts. Throws MESH_E_LAB_UNABLE if this machine lacks a feature that the
+ * lab needs. Call the returned `close` after the last process has ended. It removes these resources, and logs any that
+ * it could not remove.
  */
 async function openStand(
   { lab }: Pick<UpOptions, "lab">,

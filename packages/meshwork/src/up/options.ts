@@ -41,7 +41,7 @@ export function resolveUpOptions(flags: UpFlags, cwd: string) {
   if (flags.closed) checkClosed(flags, meshes.length);
   return {
     meshes,
-    /** Number of nodes of each type in each mesh, in the given order. */
+    /** The number of nodes of each type in each mesh, in the order of `--types`. */
     types,
     /** 0 means any free port. */
     port: flags.port,
@@ -68,7 +68,10 @@ export function resolveUpOptions(flags: UpFlags, cwd: string) {
     closed: flags.closed ?? false,
     /** Whether the console may inject faults. */
     chaos: flags.chaos ?? false,
-    /** Whether each process runs on its own virtual host, which also allows host and link faults. */
+    /**
+     * Whether each process runs on its own virtual host. Faults can then also hit whole hosts and the network between
+     * them.
+     */
     lab: flags.lab ?? false,
     /** The number of simulated members, or undefined if the cluster runs real nodes. */
     synthetic: flags.synthetic,

@@ -36,8 +36,8 @@ export function jsonReporter(io: Io): Reporter {
   return {
     starting: () => {},
     started: ({ pid, consolePid, url, token }) => {
-      // This event contains the console's token, because programs need it. If the output is a file, make that file
-      // private first.
+      // The `started` line contains the console's token, because programs that read this output need the token. If the
+      // output goes to a file, make that file private first.
       io.keepPrivate?.();
       emit("started", { pid, consolePid, url, token });
     },
@@ -80,7 +80,8 @@ export function textReporter(
     started: () => {},
     node: ({ name, bootMs }) => {
       ready += 1;
-      // The first `total + 1` nodes are the requested ones and the console. Later ones were added while the cluster runs.
+      // The cluster starts with `total` nodes plus the console. Any further node was added to the running cluster, and
+      // is labelled "new".
       nodeLine(ready <= total + 1 ? `${ready}/${total + 1}` : "new", name, bootMs);
       if (ready <= total) progress.update("starting…");
       else if (ready === total + 1) progress.update("waiting until every node knows every other…");

@@ -30,7 +30,10 @@ const SMALL_YOUNG_SPACE = ["--max-semi-space-size=4"];
 
 export interface LaunchInput {
   readonly options: UpOptions;
-  /** URL of a module in the directory of the bundled programs. */
+  /**
+   * The URL of any module in the directory that holds meshwork's built programs. The launcher uses it to locate those
+   * programs, such as the console's.
+   */
   readonly bundleUrl: string;
   readonly reporter: Reporter;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -44,7 +47,10 @@ export interface Launch extends LaunchInput {
   readonly access: Tokens & { readonly url: string };
   /** The authorities and tickets of the meshes. Undefined without `--closed`. */
   readonly closed: ClosedMeshes | undefined;
-  /** The hosts and services for chaos runs. Undefined without `--chaos`. */
+  /**
+   * The resources that chaos runs need, such as a virtual network and a telemetry collector. Undefined without
+   * `--chaos`.
+   */
   readonly stand: ChaosResources | undefined;
   readonly chaosHandlers: ReturnType<typeof chaosHandlers> | undefined;
   /** Returns whether the cluster is stopping. Process exits are then expected, and are not reported. */
@@ -89,7 +95,8 @@ export async function startConsole(launch: Launch): Promise<ConsoleClient> {
   });
   closed?.attach(console);
   if (labAddress !== undefined) await listenForConsole(options.address, port, (socket) => console.handOver(socket));
-  // Publish the URL from `access`, because the console's listen address may be a wildcard.
+  // Tell users and commands the URL in `access`, not the console's listen address. The listen address may be a wildcard
+  // such as 0.0.0.0.
   const { url, token } = access;
   writeConsoleFile(options.consoleFile, { ...access, ...ownMark() });
   supervisor.ownFile(options.consoleFile);
@@ -128,11 +135,13 @@ function report(event: SupervisorEvent, reporter: Reporter): void {
 }
 
 /**
- * With `mesh up --chaos --lab`, the console runs on a virtual host. This function makes it reachable from the machine's
- * own network. The launcher accepts the connections and passes each socket to the console's process. A socket stays in
- * the network namespace in which it was accepted, so no route between the two networks is needed.
+ * With `mesh up --chaos --lab`, the console runs on a host of a virtual network. This function makes the console
+ * reachable from the machine's own network. The launcher listens on `port`, and passes each accepted socket to the
+ * console's process. A socket stays in the network namespace in which it was accepted, so no route between the two
+ * networks is needed.
  *
- * The listener ends with the launcher and does not keep it running. Throws MESH_E_PORT_TAKEN.
+ * The listening socket closes when the launcher exits, and does not keep the launcher running. Throws
+ * MESH_E_PORT_TAKEN.
  */
 async function listenForConsole(
   { host }: ListenAddress,

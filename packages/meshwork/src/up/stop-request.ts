@@ -25,8 +25,8 @@ export function watchForStop() {
       if (!hungUp) ask(`parent process ${pid} (${name}) has ended`);
     });
   });
-  // Stop watching the ancestor processes after a hangup. Under `nohup`, a hangup ends npm and the other ancestors, but
-  // the cluster must keep running.
+  // The cluster normally stops when an ancestor process, such as npm, ends. After a hangup, stop watching the
+  // ancestors: under `nohup`, a hangup ends them, but the cluster must keep running.
   process.once("SIGHUP", onHangup);
   return {
     /** Resolves with the reason for stopping, such as the name of a signal. */

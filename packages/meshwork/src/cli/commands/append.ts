@@ -66,8 +66,9 @@ interface Outcome {
 /** Stores each line as it arrives. After Ctrl+C or SIGTERM, it reads no further, and stores the lines that it has read. */
 async function storeLines(io: Io, target: Target): Promise<Outcome> {
   const { data, file = "-" } = target.flags;
-  // Handle Ctrl+C only if the input is streamed. If the node or the process in the terminal runs an earlier version of
-  // meshwork, standard input is read in one piece. Only ending the process can interrupt that read.
+  // Handle Ctrl+C only if the input is streamed. Standard input is normally streamed. It is read in one piece if the
+  // node, or the `mesh` process that the user started, is of an earlier version of meshwork. Such a read cannot be
+  // interrupted, so Ctrl+C must then end the process.
   const canStop = data === undefined && (file !== "-" || io.readInputParts !== undefined);
   const stop = new AbortController();
   if (canStop) io.untilInterrupted().addEventListener("abort", () => stop.abort());

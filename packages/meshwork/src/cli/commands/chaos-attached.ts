@@ -22,10 +22,10 @@ export interface AttachFlags {
 const POLL_MS = 400;
 /**
  * How long to wait for a console that does not answer. A crashed console restarts within 5 s. By then the launcher has
- * reverted the injected faults, but the chaos run is lost.
+ * reverted the injected faults, and the restarted console does not continue the chaos run.
  */
 const CONSOLE_BACK_MS = 8_000;
-/** The timeout for stopping a run, which includes restarting its killed nodes. */
+/** The timeout for stopping a chaos run. Stopping includes restarting the nodes that the run has killed. */
 const STOP_TIMEOUT_MS = 60_000;
 
 /**
@@ -134,8 +134,9 @@ function progressText({ fault, phase, targets, known, witnesses }: NonNullable<C
 }
 
 /**
- * Converts a verdict of the API for a report. The API sends null for an unknown value, while a report leaves the field
- * out. Only `healedMs` stays null, which means that the recovery took too long.
+ * Converts the result of one injected fault from the format of the console's API to the format of a chaos report. The
+ * API sends null for an unknown value, while a report leaves the field out. Only `healedMs` keeps a null, because null
+ * there means that the recovery took too long.
  */
 function verdictOf(verdict: ChaosVerdict): Verdict {
   const known = Object.entries(verdict).filter(([name, value]) => value !== null || name === "healedMs");

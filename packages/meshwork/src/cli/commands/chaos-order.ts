@@ -1,4 +1,7 @@
-/** The specs and options of a chaos run. They come from the command line, or from a report for `mesh chaos replay`. */
+/**
+ * Describes a chaos run: the faults to inject (`specs`) and the run's options. They come from the command line. For
+ * `mesh chaos replay`, they come from the report of an earlier run.
+ */
 import { resolve } from "node:path";
 import { type ChaosSpec, FAULTS } from "@meshwork/chaos";
 import { readTextFile } from "@meshwork/node";
@@ -7,7 +10,10 @@ import { orUsageError } from "../../terminal/failure.js";
 import { defined } from "../../terminal/optional.js";
 
 export interface ChaosOrder {
-  /** The command line that repeats the run, without the token of a console. */
+  /**
+   * The command line that repeats the run. If it contains a console's URL, the access token has been removed from that
+   * URL.
+   */
   readonly command: string;
   readonly specs: readonly ChaosSpec[];
   readonly seed?: number;
@@ -28,8 +34,8 @@ export interface OrderFlags {
 }
 
 /**
- * Builds a `ChaosOrder` from the command line. Throws MESH_E_USAGE if `--spec` is not a JSON file. `planOf` validates
- * the specs later.
+ * Builds a `ChaosOrder` from the command line. Throws MESH_E_USAGE if `--spec` is not a JSON file. The descriptions of
+ * the faults (`specs`) are validated later, by `planOf`.
  */
 export function orderFromFlags(names: readonly string[], flags: OrderFlags, cwd: string): ChaosOrder {
   const { all, spec, target, for: forMs, seed, blind, lab, attach } = flags;

@@ -30,7 +30,8 @@ export function printFaults<
     { title: "fault", cell: ({ name }: T) => name },
     { title: "available", cell: isAvailable },
     { title: "within", cell: ({ withinMs }: T) => duration(withinMs) },
-    // If the fault cannot be injected, show the reason (`obstacle`) instead.
+    // The column normally says what the nodes must detect. For a fault that cannot be injected, it says why not
+    // (`obstacle`).
     { title: "every other node must detect", cell: ({ expects, obstacle }: T) => obstacle ?? expects },
   ];
   context.io.out(table(columns, faults, context.io.columns));

@@ -1,4 +1,4 @@
-/** `mesh chaos`: injects faults into a cluster and checks what its other nodes detect. */
+/** `mesh chaos`: injects faults into some nodes of a cluster, and checks what the other nodes detect. */
 import { detectAbilities, FAULTS, isOwned, readLedgers, removeLeftOvers, runSpecs } from "@meshwork/chaos";
 import { signalExactly } from "@meshwork/telemetry/process";
 import type { Command } from "commander";

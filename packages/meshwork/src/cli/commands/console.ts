@@ -62,8 +62,8 @@ export function addConsole(program: Command, context: CommandContext): void {
     .action(async (flags: ConsoleFlags & { readonly json?: boolean }) => {
       const { io, colours } = context;
       const options = resolveOpenOptions(flags, io, context.node);
-      // Turn off backtraces in the Rust library, which would otherwise capture one for every invalid signature. One
-      // worker thread is enough for the sockets of one node.
+      // Turn off Rust backtraces, because the native library would otherwise capture one for every invalid signature.
+      // Also default to a single worker thread in that library, which is enough for the sockets of one node.
       delete process.env.RUST_BACKTRACE;
       process.env.TOKIO_WORKER_THREADS ??= "1";
       // Import the server on demand, because no other command needs it.

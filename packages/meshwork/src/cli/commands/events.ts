@@ -52,7 +52,8 @@ ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --me
       const { since, mesh } = options;
       const node = await nameOf(context, options);
       const limit = since === undefined ? DEFAULT_COUNT : MAX_COUNT;
-      // The console includes events from before its last restart only if the query has a maximum age.
+      // The console includes events from before its last restart only if the query has a maximum age. With `--node`,
+      // those events are wanted too, so the maximum age defaults to a day.
       const maxAgeMs = since ?? (node === undefined ? undefined : DAY_MS);
       const past: EventQuery = { limit, maxAgeMs, mesh, node };
       const print = (event: EventView) => {

@@ -103,8 +103,8 @@ function withLink(
 }
 
 /**
- * Checks that the backbone issued the pass for this mesh, and that the mesh has no other backbone. A mesh can have only
- * one backbone, because a node presents only one backbone pass.
+ * Checks that the backbone in a link code has issued `pass` for the user's mesh, and that the user's mesh has no other
+ * backbone. A mesh can have only one backbone, because a node presents only one backbone pass.
  */
 function checkBackbone({ mesh, root }: LinkLine, pass: Uint8Array, own: Authority, others: readonly Link[]): void {
   const { verify } = new Verifier();

@@ -14,7 +14,8 @@ export function addManual(program: Command, context: CommandContext): void {
     .argument("[page]", "name of the page, such as configuration, or its path, such as docs/how-to/configuration.md")
     .addHelpText("after", examples(["mesh manual", "mesh manual errors"]))
     .action((name: string | undefined) => {
-      // The bundle is in packages/meshwork/dist, both in a checkout and in the installed package.
+      // `bundleUrl` locates the built `mesh` program. That file is in packages/meshwork/dist, both in a checkout and in
+      // the installed package.
       const directory = fileURLToPath(new URL("../../../docs", context.bundleUrl));
       context.io.out(ownLines(name === undefined ? contents(directory) : pageText(directory, name)));
     });

@@ -18,8 +18,8 @@ interface MembersOptions extends ClientOptions {
 }
 
 /**
- * The fields of a member that the command can always show. The command normally reads members from the console's
- * directory, or with `--as` from another node's directory.
+ * The fields of a member that `mesh members` can show, whichever directory it reads. The command normally reads the
+ * console's directory. With `--as`, it reads another node's directory.
  */
 interface Member {
   readonly name: string | null;
@@ -119,8 +119,8 @@ function stateColumns({ colours }: CommandContext): Column<Member>[] {
 }
 
 /**
- * Names the nodes that have reported a member's state. Nodes that see a different state follow in parentheses:
- * `mesh1.console.aaaaaa (alive for mesh1.broker.bbbbbb)`.
+ * Names the nodes that suspect a member or have declared it dead. Nodes that see the member in a different state follow
+ * in parentheses: `mesh1.console.aaaaaa (alive for mesh1.broker.bbbbbb)`.
  */
 export function byWhom({ accusedBy, observers = [] }: Pick<Member, "accusedBy" | "observers">): string {
   const others = observers.map(({ observer, state }) => `${state} for ${observer}`).join(", ");

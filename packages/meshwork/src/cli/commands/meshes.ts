@@ -1,6 +1,6 @@
 /**
- * `mesh meshes`: lists the meshes that a node can call. For each linked mesh, it also shows what that mesh may call in
- * the node's mesh, and when it last called.
+ * `mesh meshes`: lists the meshes that a node can call. For each linked mesh, it also shows the opposite direction:
+ * which operations the linked mesh may call, and when its last call arrived.
  */
 import type { CallableMesh } from "@meshwork/node";
 import type { Command } from "commander";

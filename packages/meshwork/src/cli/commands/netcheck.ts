@@ -24,7 +24,10 @@ import { knownMembers } from "../known-members.js";
 import { describeNetwork } from "../network-report.js";
 import type { NodeFlags } from "../node-access.js";
 
-/** By default, the command asks the members that a node on this machine knows. It asks at most this many. */
+/**
+ * `mesh netcheck` tests the network by contacting members. By default, it takes them from the members that a node on
+ * this machine knows, and contacts at most this many.
+ */
 const MAX_ASKED = 8;
 
 interface NetcheckOptions extends Pick<NodeFlags, "seed" | "ticket" | "json"> {

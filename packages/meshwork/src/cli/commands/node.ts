@@ -31,8 +31,8 @@ ${examples([
     .action(async ({ check = false, json = false }: { readonly check?: boolean; readonly json?: boolean }) => {
       const plan = await planStart(context.io, givenFlags(command), check);
       if (!json && !check) for (const note of plan.notes) context.io.err(`${note}\n`);
-      // Turn off backtraces in the Rust library, which would otherwise capture one for every invalid signature. One
-      // worker thread is enough for the sockets of one node.
+      // Turn off Rust backtraces, because the native library would otherwise capture one for every invalid signature.
+      // Also default to a single worker thread in that library, which is enough for the sockets of one node.
       delete process.env.RUST_BACKTRACE;
       process.env.TOKIO_WORKER_THREADS ??= "1";
       // Import these modules on demand, because no other command needs them.

@@ -36,8 +36,8 @@ export function addPing(program: Command, context: CommandContext): void {
         const body = { to, operation: OPERATION, timeoutMs: TIMEOUT_MS, oneWay: false };
         const result = await send(body).catch((error: Error) => error);
         if (result instanceof Error) {
-          // Do not count a cancelled request as a lost ping. If a leaf runs this command, it cancels the request when
-          // the user ends the command.
+          // Do not count a cancelled request as a lost ping. A request is cancelled if this command runs inside a leaf
+          // node and the user interrupts the command.
           if ("code" in result && result.code === "MESH_E_CANCELLED") throw result;
           // Stop at an error such as a wrong name or a missing console, because the next ping would fail in the same
           // way.

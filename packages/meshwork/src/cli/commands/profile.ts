@@ -22,7 +22,10 @@ interface ProfileCommandOptions extends ClientOptions {
   readonly out?: string;
 }
 
-/** The command waits this much longer than the sampling time, so that the console's own timeout comes first. */
+/**
+ * The command waits this much longer than the profile should take. If the node does not answer, the console's request
+ * to that node thus times out before the command does.
+ */
 const MARGIN_MS = 15_000;
 
 export function addProfile(program: Command, context: CommandContext): void {

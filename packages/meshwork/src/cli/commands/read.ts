@@ -67,8 +67,8 @@ export function addRead(program: Command, context: CommandContext): void {
           ...(since !== undefined && { since: Date.now() - since }),
           ...(after !== undefined && { after: after.length === 1 ? after[0]! : after }),
         });
-        // Print a hint if the wait is long. A read starts only after a keeper has stored this node's own events, and
-        // that can take a long time if disks are full.
+        // Print a hint if the first event takes long to arrive. A read starts only after a keeper has stored the events
+        // that this node has appended, and that can take a long time if disks are full.
         const quiet = setTimeout(
           () =>
             io.err(

@@ -49,7 +49,7 @@ interface RulesFlags extends AuthorityFlags {
 
 /** Parses `--days`. A rule stores its retention in whole seconds, so the minimum is about one second. */
 const readDays = quantity("number", 0.000_01, 36_500);
-/** A message names at most this many members. `--json` names all of them. */
+/** When the command prints a list of members, it names at most this many. With `--json`, it names all of them. */
 const MAX_NAMED = 10;
 
 export function addRules(program: Command, context: CommandContext): void {

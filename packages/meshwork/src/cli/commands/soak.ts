@@ -8,7 +8,9 @@ import { usage } from "../../terminal/failure.js";
 
 const MIN_INTERVAL_MS = 1_000;
 const DAY_MS = 86_400_000;
-/** The default times of a soak that runs with `--accelerated`. */
+/**
+ * The defaults of `--duration`, `--interval` and `--quiet` if `mesh soak` runs with `--accelerated`, in virtual time.
+ */
 const VIRTUAL = { duration: 4 * DAY_MS, interval: 120_000, quiet: DAY_MS + 3_600_000 } as const;
 /** Options that need real processes, and that the simulator therefore does not support. */
 const REAL_ONLY = ["faults", "churn", "plantLeak", "lab", "continue"] as const;

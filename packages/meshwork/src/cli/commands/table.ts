@@ -52,8 +52,9 @@ async function openTable(node: MeshNode, mesh: string, topic: string): Promise<V
   if (await hasKeeper(node, mesh, topic)) return node.table(topic, { mesh });
   const stored = await node.table(topic, { mesh, from: "disk" });
   try {
-    // Open the table a second time, so that a node that is still joining its mesh waits briefly for a keeper. This call
-    // succeeds even without a keeper, because `stored` holds the table open.
+    // `stored` was opened from disk, without waiting for a keeper. Open the table again in the normal way, which waits
+    // briefly for a keeper if the node is still joining its mesh. The second call succeeds even without a keeper,
+    // because the table is already open.
     if (stored.size > 0) return await node.table(topic, { mesh });
   } finally {
     await stored.close();

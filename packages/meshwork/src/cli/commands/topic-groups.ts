@@ -39,8 +39,8 @@ export function showGroups({ io }: CommandContext, groups: readonly ShownGroup[]
 }
 
 /**
- * Sets `filter` on each group that implements an MQTT shared subscription. The filter is known only while some session
- * at a hub still has that subscription.
+ * Adds the MQTT topic filter, as `filter`, to each group that implements an MQTT shared subscription. This function can
+ * find the filter only while some session at a hub still has that subscription.
  */
 export async function withFilters(
   node: MeshNode,

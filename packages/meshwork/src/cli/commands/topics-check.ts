@@ -20,7 +20,8 @@ export function addTopicsCheck(topics: Command, context: CommandContext): void {
     .addOption(jsonOption())
     .addHelpText("after", examples(["mesh topics check .mesh/shop.office"]))
     .action(async (directory: string, _: unknown, command: Command) => {
-      // Include the parent's options, because `mesh topics` also has `--json` and consumes the flag first.
+      // Include the options of the parent command, `mesh topics`. It also has `--json`, and consumes the flag before
+      // this subcommand sees it.
       const { json } = command.optsWithGlobals<{ json?: boolean }>();
       const { io } = context;
       const root = join(resolve(io.cwd, directory), "topics");

@@ -1,9 +1,9 @@
 /**
- * Simulates the demo shop's MQTT devices. When a broker's demo traffic begins, the broker opens an MQTT hub on a free
- * loopback port. Three devices connect to the hub over TCP, and take turns to publish their temperature as a retained
- * message.
+ * Simulates the demo shop's MQTT devices. When the demo traffic begins, each node of the type `broker` opens an MQTT
+ * hub on a free loopback port. Three devices connect to the hub over TCP, and take turns to publish their temperature
+ * as a retained message.
  *
- * The devices belong to the broker's `Behaviour`. When the node closes, the hub stops and closes their connections.
+ * The devices run in that node's process. When the node closes, the hub stops and closes their connections.
  */
 import { connect, type Socket } from "node:net";
 import type { MeshNode } from "@meshwork/node";
@@ -35,8 +35,8 @@ export function devices(node: MeshNode): Behaviour {
       port ??= await (await import("@meshwork/mqtt")).serveMqtt(node, { mqtt: `${HOST}:0` });
       if (!sockets.get(name)?.writable) sockets.set(name, connectDevice(port!, `${name}-${site}`));
       const reading = JSON.stringify({ celsius: Math.round(10 * (usualCelsius + Math.random())) / 10 });
-      // The MQTT topic leaves out the broker's name, so that the number of retained messages does not grow with each
-      // new broker.
+      // The devices of all `broker` nodes publish to the same MQTT topics. If the topics included the node's name, each
+      // new node would add more retained messages.
       sockets.get(name)!.write(packetOf(PUBLISH_RETAINED, stringOf(`shop/${name}/temperature`), Buffer.from(reading)));
       return true;
     };

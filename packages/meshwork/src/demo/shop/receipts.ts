@@ -15,7 +15,10 @@ import { isFirstOfType, isKept } from "./roles.js";
 export const RECEIPTS_TOPIC = "receipts";
 export const PRINTERS_GROUP = "printers";
 
-/** The delay of the first jam. It is long, so that a new cluster shows no alert while the user explores it. */
+/**
+ * The time until the first simulated printer jam. It is long, so that a new cluster shows no alert while the user
+ * explores it.
+ */
 const FIRST_JAM_MS = 10 * 60_000;
 const JAM_EVERY_MS = 30 * 60_000;
 /**

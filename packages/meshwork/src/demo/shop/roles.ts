@@ -1,4 +1,7 @@
-/** Directory queries with which a node of the demo shop decides whether to run an operation. */
+/**
+ * A node of the demo shop uses these functions to decide whether to run a task. They look only at the node's directory
+ * of members.
+ */
 import type { MeshNode } from "@meshwork/node";
 
 export const isKept = ({ mesh, directory }: MeshNode, topic: string): boolean =>
